@@ -83,7 +83,7 @@ final class EtcdHomeMap implements HomeMap {
                 .collect(Collectors.toUnmodifiableSet());
     }
 
-    /** A wrong guess costs a round trip to that home, waiting costs one to the map, and most guesses are right. */
+    /** Returns whether to try the default home before the map has answered. Most such guesses are right, and a wrong one costs a round trip to that home. */
     private static boolean isWorthGuessing(double mapMillis, double homeMillis) {
         return 2 * mapMillis > homeMillis;
     }
@@ -249,7 +249,7 @@ final class EtcdHomeMap implements HomeMap {
                 .orElseGet(() -> guess(item));
     }
 
-    /** A sidecar does not start without a rule. */
+    /** Returns the home by the default rule, which is always known because a sidecar does not start without it. */
     private Home guess(ItemId item) {
         return reader.guess(item).orElseThrow().home();
     }

@@ -75,7 +75,7 @@ final class HomeConnection implements AutoCloseable {
         return new Lane<>(name, threads, settings.maxQueued(), maxBatch, size, this::writeBatch);
     }
 
-    /** The threads stay in their calls until these time out, but the clients need not. A write that is in flight may still take effect. */
+    /** Fails the requests now, so that their clients need not wait until the calls time out. A write that is in flight may still take effect. */
     private void abandonAll() {
         inFlight.values().forEach(batch -> batch.forEach(request -> homes.giveUp(request, Routing.Reason.UNKNOWN, "")));
         reads.drain().forEach(group -> group.forEach(homes::onHomeDown));
@@ -201,7 +201,7 @@ final class HomeConnection implements AutoCloseable {
         }
     }
 
-    /** A store does a call that has several epochs of one item write by write, so those come one after the other. */
+    /** Sends one call for each epoch of an item, because a store would perform a call with mixed epochs one write at a time. */
     private void write(List<HomeRequest.Write> candidates) {
         Map<Key, Long> epochs = new HashMap<>();
         List<HomeRequest.Write> together = new ArrayList<>();

@@ -134,12 +134,12 @@ public final class Homes implements AutoCloseable {
         return map.locate(item);
     }
 
-    /** Strict reads, those of one home in one round trip, those of several in parallel. In the order of the keys. */
+    /** Reads from the homes in parallel, with one round trip to each. The results are in the order of the keys. */
     public List<CompletableFuture<ItemCopy>> read(List<Key> keys) {
         return read(keys, key -> key, key -> locate(key.item()));
     }
 
-    /** The same for a caller that has work to do between finding a home and asking it. */
+    /** Reads as {@link #read(List)} does, for a caller that has work to do between finding a home and asking it. */
     <T> List<CompletableFuture<ItemCopy>> read(
             List<T> wanted, Function<T, Key> keyOf, Function<T, CompletableFuture<Home>> locate) {
         List<CompletableFuture<ItemCopy>> results = new ArrayList<>(wanted.size());
@@ -161,14 +161,14 @@ public final class Homes implements AutoCloseable {
         return results;
     }
 
-    /** A write, done exactly once if the result says so; an unknown outcome fails with that reason. */
+    /** Writes at the home. If the result succeeds, the write was applied exactly once. If the outcome is unknown, the failure says so. */
     public CompletableFuture<Written> write(Key key, Mutation mutation) {
         HomeRequest.Step step = HomeRequest.Step.of(mutation);
         write(new HomeRequest.Write(key, List.of(step), /* prompt= */ true));
         return step.written();
     }
 
-    /** Each write of it is answered as {@link #write(Key, Mutation)} does. */
+    /** Sends a batch of writes to one item, each of which is answered as by {@link #write(Key, Mutation)}. */
     void write(HomeRequest.Write write) {
         follow(write, locate(write.key().item()));
     }
@@ -196,7 +196,7 @@ public final class Homes implements AutoCloseable {
         return connection(partition).orElseThrow().reachability();
     }
 
-    /** Whether it is in this region. */
+    /** Returns the tier of an answer from this home, which depends on whether the home is in this region. */
     public Tier tierOf(PartitionId home) {
         return settings.nearby().contains(home) ? Tier.LOCAL_HOME : Tier.REMOTE_HOME;
     }
@@ -344,7 +344,7 @@ public final class Homes implements AutoCloseable {
         return clock.millis();
     }
 
-    /** Whether there is time left for it; it is answered if not. One that was given up during its call is never sent again. */
+    /** Returns whether the request may still be sent, and fails it if its time is up. One that was given up during its call is never sent again. */
     boolean isInTime(HomeRequest<?> request) {
         if (request.result().isDone() || request.isHandedOver()) {
             return false;
@@ -452,7 +452,7 @@ public final class Homes implements AutoCloseable {
         Runnable fail = () ->
                 unlessElsewhere(request, request.nextAttempt(), () -> giveUp(request, Routing.Reason.UNREACHABLE, ""));
         if (request instanceof HomeRequest.Write write && !write.isPrompt()) {
-            // Its end sends the next write of its pipeline, so on one thread the stack would grow with each.
+            // A failure sends the pipeline's next write, so failing on this thread would recurse.
             onTimer(request, 0, fail);
         } else {
             fail.run();

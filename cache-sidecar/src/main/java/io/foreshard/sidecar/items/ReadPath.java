@@ -158,7 +158,7 @@ public final class ReadPath {
      */
     public record Wanted(Key key, long keepUntilMillis) {}
 
-    /** The same for copies that no client has requested yet. Shadows are not asked: they would count it as demand. */
+    /** Fetches copies that no client has requested yet. Shadows are not asked, because they would count that as demand. */
     public List<Lookup> prefetch(List<Wanted> wanted) {
         List<Lookup> lookups = wanted.stream()
                 .map(one -> new Lookup(one.key(), local.token(one.key()), one.keepUntilMillis()))
@@ -168,7 +168,7 @@ public final class ReadPath {
         return lookups;
     }
 
-    /** The first source by itself: a valid copy in this process, or null. */
+    /** Returns a valid copy from the cache of this process, or null. It asks no other source. */
     public @Nullable ItemCopy cached(Key key, long nowMillis) {
         ItemCopy copy = local.get(key);
         return copy != null && mayAnswer(copy, nowMillis) ? copy : null;
@@ -185,7 +185,7 @@ public final class ReadPath {
                 && copy.isAsYoungAs(staleness.oldestMillis(nowMillis));
     }
 
-    /** Without a copy the clock is not read. */
+    /** Answers from the cache of this process. The clock is read only if there is a copy to check. */
     private void askLocalCache(List<Lookup> lookups) {
         long now = 0;
         for (Lookup lookup : lookups) {
@@ -308,9 +308,8 @@ public final class ReadPath {
     }
 
     /**
-     * A home is asked for a key once at a time. Lookups that come meanwhile share the answer, unless the item has changed since that one
-     * began, or that one has waited for longer than a copy may be old: its answer might be older than what their connection has seen, or
-     * than the bound.
+     * Lets lookups of one key share a read that is in flight. A lookup does not join a read that began before the item's last change, or longer ago than the
+     * staleness bound, because the answer might be too old.
      */
     private void joinOrAskHomes(List<Lookup> lookups, long nowMillis) {
         List<Lookup> first = new ArrayList<>(lookups.size());
@@ -358,7 +357,7 @@ public final class ReadPath {
         });
     }
 
-    /** Those of one home in one round trip. */
+    /** Reads from the homes, with one round trip to each. */
     private void askHomes(List<Lookup> lookups) {
         var answers = homes.read(lookups, lookup -> lookup.key, regionalLookups::locate);
         for (int i = 0; i < answers.size(); i++) {

@@ -11,7 +11,7 @@ import java.util.function.Consumer;
  */
 record RegionalLookups(LocalCache local, RegionalCache regional, Homes homes) {
 
-    /** The copy of an item whose home is not loaded has to answer without a wait for the map, so Redis is asked for it. */
+    /** Asks Redis unless the item is known to be local or may not be cached here. It never waits for the shard map to find that out. */
     void read(Lookup lookup, Consumer<RegionalCache.Found> then) {
         if (!local.allows(lookup.key)) {
             then.accept(RegionalCache.Found.NOTHING);

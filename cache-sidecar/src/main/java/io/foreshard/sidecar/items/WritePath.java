@@ -37,12 +37,12 @@ public final class WritePath {
         return clock;
     }
 
-    /** For the writes of one connection. */
+    /** Returns a sequence that keeps the writes of one connection in order. */
     public WriteSequence newSequence() {
         return new WriteSequence(homes);
     }
 
-    /** All changes in parallel, but those of one key in their order, after what the sequence has been given before. */
+    /** Writes different keys in parallel. The changes of one key keep their order, and follow its earlier ones in the sequence. */
     public List<CompletableFuture<Written>> write(List<Change> changes, WriteSequence sequence) {
         return changes.stream()
                 .map(change -> guard.write(change.key(), () -> write(change, sequence)))

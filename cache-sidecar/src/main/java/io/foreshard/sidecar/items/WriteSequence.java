@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class WriteSequence {
 
-    /** Of one item's batch, as {@link HomeRequest.Write#size} counts: about 250 small writes. */
+    /** One item's batch is limited to this {@link HomeRequest.Write#size}, which is about 250 small writes. */
     static final long MAX_BATCH_BYTES = 256 << 10;
 
     private final Homes homes;
@@ -63,7 +63,7 @@ public final class WriteSequence {
         }
     }
 
-    /** The write before them may still take effect, and none may overtake it. */
+    /** Fails the writes that wait for this item, because the one before them may still take effect and must not be overtaken. */
     private void abandon(Key key) {
         Deque<HomeRequest.Step> behind;
         synchronized (this) {

@@ -196,7 +196,7 @@ public final class RedisRegionalCache implements RegionalCache {
             return;
         }
         ItemCopy copy = Objects.requireNonNull(found.copy());
-        // The value comes again, and may be large.
+        // Redis returns the value again, so the callback does not hold on to this possibly large copy.
         Key key = copy.key();
         Found withoutCopy = new Found(null, found.token());
         Callbacks.onSuccess(
@@ -235,7 +235,7 @@ public final class RedisRegionalCache implements RegionalCache {
         return change(new Change.Barrier(passed)) ? passed : CompletableFuture.completedFuture(false);
     }
 
-    /** Each batch sends what is left over, so an idle process needs one. */
+    /** Sends the uses, invalidations and counts that are pending. They leave with the next batch, which an idle process would never send. */
     @Override
     public void catchUp() {
         StandingIndex index = standing;

@@ -15,10 +15,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RequestParser {
 
-    /** Of an argument in memory, besides its content. */
+    /** An argument takes this much memory besides its content. */
     private static final long ARGUMENT_OVERHEAD_BYTES = 24;
 
-    /** The name in every complete GET, to be recognized without reading its characters. */
+    /** All GETs that are parsed in one step share this array as their name, so {@link #isGet} only compares references. */
     private static final byte[] GET = {'g', 'e', 't'};
 
     private static final int NO_LENGTH = -1;
@@ -26,14 +26,14 @@ public final class RequestParser {
     /** Stands for the end of a line that has not arrived. An optional would be allocated for each argument. */
     private static final int INCOMPLETE = -1;
 
-    /** Of {@code *2\r\n$3\r\nGET\r\n$}, the name of the command in any case. */
+    /** A GET begins with this many bytes before the length of its key: {@code *2\r\n$3\r\nGET\r\n$}. */
     private static final int GET_HEAD = 14;
 
     private static final long ARRAY_OF_TWO = asLong("*2\r\n$3\r\n");
     private static final long GET_OF_THREE = asLong("\0\0get\r\n$");
     private static final long LOWER_CASE = asLong("\0\0   \0\0\0");
 
-    /** Longer keys go the long way. */
+    /** A GET with a longer key is parsed like any other command. */
     private static final int MAX_SHORT_KEY = 999;
 
     private static final int MIN_GET_LENGTH = GET_HEAD + 6;
@@ -49,7 +49,7 @@ public final class RequestParser {
         this.limits = limits;
     }
 
-    /** For the requests from now on: a connection that logged in may send more. */
+    /** Sets the limits for the following requests, since a connection may send larger ones after its login. */
     public void limit(RequestLimits changed) {
         this.limits = changed;
     }
@@ -81,7 +81,7 @@ public final class RequestParser {
         return request[0] == GET;
     }
 
-    /** The key, if a complete GET comes next as clients write it: the most frequent command, parsed in one step. Else null. */
+    /** Parses a GET in one step, since it is the most frequent command. Returns its key, or null unless a complete GET in the usual form comes next. */
     byte @Nullable [] nextGet(ByteBuf in) {
         int start = in.readerIndex();
         int end = in.writerIndex();
@@ -118,7 +118,7 @@ public final class RequestParser {
         return name;
     }
 
-    /** Memory of arguments whose request is incomplete. */
+    /** Returns the memory that the arguments of the incomplete request take. */
     public long heldBytes() {
         return missingArguments == 0
                 ? 0
@@ -130,7 +130,7 @@ public final class RequestParser {
         return missingArguments > 0;
     }
 
-    /** A request, null for "not complete", empty for "nothing in it". */
+    /** Begins to parse a request. Returns null if more bytes are needed, and an empty array for an empty request. */
     private byte @Nullable [][] begin(ByteBuf in) throws ProtocolException {
         if (in.getByte(in.readerIndex()) != '*') {
             return inline(in);
@@ -227,7 +227,7 @@ public final class RequestParser {
         return ByteBuffer.wrap(text.getBytes(US_ASCII)).getLong();
     }
 
-    /** As strict as Redis: an optional minus, digits, nothing else, and no more of them than can matter. */
+    /** Parses a number as strictly as Redis does: an optional minus and a limited number of digits. */
     private static long number(ByteBuf in, int from, int to, String otherwise) throws ProtocolException {
         boolean negative = from < to && in.getByte(from) == '-';
         int digits = negative ? from + 1 : from;

@@ -110,7 +110,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** Starts as many commands as may be started now; one clock serves all that have arrived together. */
+    /** Starts as many commands as possible. The clock is read once for all that have arrived together. */
     private void work() {
         if (in != null) {
             long nowMillis = services.clock().millis();
@@ -153,7 +153,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
         return true;
     }
 
-    /** Nothing else of this connection is read in the meantime, so pipelined guesses wait one after the other. */
+    /** Delays a command. The connection is not read meanwhile, so a client cannot guess passwords faster by pipelining them. */
     private void startAfter(Duration pause, Slot slot) {
         waiting = slot;
         paused = true;
@@ -300,7 +300,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
         work();
     }
 
-    /** A web page can make a browser send anything after these words, and the sidecar would carry it out. */
+    /** Closes a connection that has sent HTTP. A web page could otherwise make a browser send commands in the body of a request. */
     private void disconnect() {
         HTTP_WARNINGS.warn(
                 "connection of {} closed: it sent HTTP. A web page may be trying to write here through a browser",
@@ -309,7 +309,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
         var unused = channel.close();
     }
 
-    /** The last reply to a client that broke the protocol, after those that are due before. */
+    /** Sends a last reply after those that are still due, and then closes the connection. */
     private void end(Reply reply) {
         start(new Slot(Commands.UNKNOWN, new byte[0][], Plan.Answer.thenClose(reply), session, System.nanoTime()));
     }

@@ -305,7 +305,7 @@ final class PlacementFunction
         if (watermark == Long.MAX_VALUE) {
             return; // the job is being drained: the end of time is no time to plan for
         }
-        // If event time has passed more than one tick unnoticed, all but the latest are left out: a stall is made up.
+        // After a stall, one tick at the watermark replaces all those that were missed.
         boolean behind =
                 watermark - timestamp > settings.placement().tickInterval().toMillis();
         long eventMillis = behind ? watermark : timestamp;

@@ -22,17 +22,17 @@ import org.apache.flink.core.io.SimpleVersionedSerializer;
  * A source that hands over what was fetched in batches, each followed by {@link Incoming#endOfBatch}. Checkpoints and watermarks come between two
  * batches only, so a function behind it can collect a batch without keeping state. An empty batch comes at least each second.
  *
- * @param source whose state this one has, too
+ * @param source the wrapped source, whose splits and checkpoints are used unchanged
  */
 record BatchedSource<T extends SpecificRecord, S extends SourceSplit, E>(Source<Incoming<T>, S, E> source)
         implements Source<Incoming<T>, S, E> {
 
-    /** A batch ends after this time, or as many records, even if more were fetched: a checkpoint waits for so long. Only a backlog lasts for it. */
+    /** A batch ends after this time even if more records were fetched, because a checkpoint has to wait for its end. Only a backlog takes that long. */
     private static final Duration MAX_DURATION = Duration.ofSeconds(1);
 
     static final int MAX_RECORDS = 500_000;
 
-    /** Records between two looks at the clock. */
+    /** The clock is read once per this many records. */
     private static final int CLOCK_INTERVAL = 256;
 
     private static final Duration MAX_SILENCE = Duration.ofSeconds(1);

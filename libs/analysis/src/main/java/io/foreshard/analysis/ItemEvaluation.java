@@ -27,13 +27,10 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/**
- * When an item is looked at, what is published about it, and when to look again. Holds no item's state. Not thread-safe, because of the
- * profiles.
- */
+/** Decides when an item is evaluated and what is published about it. It holds no item's state, but the regions' profiles, so it is not thread-safe. */
 public final class ItemEvaluation {
 
-    /** So exactly it is known when an item was accessed last. */
+    /** The time of an item's last access is kept with a resolution of one window divided by this number. */
     private static final int ACCESS_TIMES_PER_WINDOW = 16;
 
     private static final double MICROS_PER_MILLI = 1000;
@@ -118,7 +115,7 @@ public final class ItemEvaluation {
         return !isLive || segments.stream().allMatch(segment -> isOld(segment, moment));
     }
 
-    /** Whether an item was stored when the configured window was shorter: by the numbers of its windows, all accesses from now on are too old to count. */
+    /** Returns whether an item was stored under a shorter window. Its window numbers are then so high that every new access would look too old to count. */
     public boolean hasShorterWindows(TrackedItem item, Moment moment) {
         long present = windows.indexOf(moment.now());
         return item.state.firstOpenWindow().orElse(present)
@@ -126,8 +123,8 @@ public final class ItemEvaluation {
     }
 
     /**
-     * When an item is due after accesses: when the earliest of their windows ends that is open. The same as before for most accesses of a busy item,
-     * whose customer then needs no write.
+     * Returns when an item is due after these accesses: at the end of the earliest of their windows, but not before the open one ends. Most accesses of a busy
+     * item leave that unchanged, which saves a write of the customer's state.
      *
      * @param before null if the item is new
      */
@@ -203,7 +200,7 @@ public final class ItemEvaluation {
         }
     }
 
-    /** One object for each region: then most comparisons end with the first check. */
+    /** Returns the same object for the same name, so that most comparisons of regions are decided by identity. */
     private Region regionOf(String name) {
         Region known = regions.get(name);
         return known != null ? known : regions.computeIfAbsent(name, Region::new);
@@ -250,19 +247,19 @@ public final class ItemEvaluation {
         return anomaly.kind() + "|" + anomaly.region() + "|" + causeOf(item, anomaly);
     }
 
-    /** What makes an anomaly the only one of its kind, however its accesses were counted together. */
+    /** Returns the window or the run that identifies an anomaly. It does not depend on how the accesses were batched. */
     private static String causeOf(ItemState item, Anomaly anomaly) {
         return anomaly.kind() == AnomalyKind.SPIKE || anomaly.kind() == AnomalyKind.DROP
                 ? AnalyzerRecords.windowCause(anomaly.windowEndMillis())
                 : AnalyzerRecords.runCauseOf(item);
     }
 
-    /** Of the window in which event time is, or the clock before event time is known. */
+    /** Returns the end of the window that the watermark is in. The clock stands in until there is a watermark. */
     public long endOfOpenWindow(Moment moment) {
         return windows.endOf(windows.indexOf(moment.watermarkKnown() ? moment.watermark() + 1 : moment.now()));
     }
 
-    /** Up to where windows are closed when one ends: a backlog's, as far as event time has come, together. */
+    /** Returns the time up to which windows are closed when this one ends. During a backlog, all windows before the watermark are closed together. */
     public long closedUpTo(long windowEndMillis, Moment moment) {
         return settings.isBacklog(windowEndMillis, moment.now())
                 ? Math.max(windowEndMillis, windows.startOf(windows.indexOf(moment.watermark() + 1)))
@@ -276,7 +273,7 @@ public final class ItemEvaluation {
 
     /** Closes the windows before {@code windowEndMillis}, publishes the score if it is news, and returns when the item is due. */
     public Due onWindowEnd(ItemContext item, Due due, long windowEndMillis) {
-        // Accesses behind the window that is open then have to wait.
+        // Accesses after the next window stay pending.
         List<AccessSegment> pending = item.tracked().takePending(windowEndMillis + windows.millis());
         List<Anomaly> anomalies = new ArrayList<>(countInOrder(item, pending));
         anomalies.addAll(closeWindows(item, windows.indexOf(windowEndMillis)));
@@ -358,7 +355,7 @@ public final class ItemEvaluation {
                         windows.startOf(windows.indexOf(time))));
     }
 
-    /** As if accesses and ends of windows had come in the order of time. @return what the windows showed that were closed */
+    /** Counts accesses and closes the windows between them in the order of event time. Returns the anomalies of those windows. */
     private List<Anomaly> countInOrder(ItemContext item, List<AccessSegment> pending) {
         if (pending.isEmpty()) {
             return List.of();
@@ -401,8 +398,8 @@ public final class ItemEvaluation {
     }
 
     /**
-     * The next window end if accesses are known that lie behind this one; when an access is expected; after a while in any
-     * case, unless there is nothing to expect: then when the item is forgotten.
+     * Returns when the item is due next. With accesses after this window, that is the end of the next one. An item without a score or demand is only due to be
+     * forgotten. Any other is due when an access is expected, or when its score has to be refreshed.
      */
     private long nextDue(Due due, Outlook outlook, long windowEndMillis) {
         if (due.lastAccessMillis() >= windowEndMillis) {

@@ -159,7 +159,7 @@ record Effects(
         CompletableFuture<CommandOutcome> answer =
                 store(effect.partition()).executeAsync(effect.item(), effect.command());
         return switch (effect.command().kind()) {
-            // Small both ways: how long they take shows how the store is.
+            // These carry no value, so their duration measures the store's load.
             case ACTIVATE, RELEASE, THAW ->
                 answer.thenApply(outcome -> {
                     limits.answered(effect.partition(), System.nanoTime() - begin);

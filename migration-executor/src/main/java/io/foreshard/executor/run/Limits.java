@@ -128,7 +128,7 @@ public final class Limits {
         if (frozen.getAndUpdate(now -> now < most ? now + 1 : now) < most) {
             return Optional.empty();
         }
-        // All that wait ask at most four times per millisecond together.
+        // The delay grows with the number of migrations, so together they poll at most 4,000 times per second.
         return Optional.of(new Hold(Duration.ofMillis(Math.max(5, migrations() / 4)), Optional.of(Limit.MAX_FROZEN)));
     }
 

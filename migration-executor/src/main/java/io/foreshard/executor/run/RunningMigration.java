@@ -359,7 +359,7 @@ final class RunningMigration {
             }
             reporter.addRoundTrips(Effects.roundTrips(effect, context.settings()));
         }
-        // A copy of rows takes as long as the customer is large: executor.migrationDeadline ends it.
+        // Copying rows takes longer for a larger customer, so only executor.migrationDeadline limits it.
         Callbacks.whenDone(
                 context.limits()
                         .pacedRows(effect, this::note, reporter::addRowBytes)

@@ -109,7 +109,7 @@ public final class ItemAnalyzer {
                         series.total(window),
                         window == series.nextWindow()));
         state.accesses += accesses.count();
-        return new AccessFacts(newItem, false, runs, anomalies);
+        return new AccessFacts(newItem, /* tooLate= */ false, runs, anomalies);
     }
 
     /** Detached models are loaded for a new region, for a closed window, and for one so far ahead that open windows would leave the history. */
@@ -240,7 +240,7 @@ public final class ItemAnalyzer {
         List<RegionForecast> forecasts =
                 outlook.demands().stream().map(this::regionForecast).toList();
         double demand = 0;
-        double most = -1;
+        double most = Double.NEGATIVE_INFINITY;
         String model = "none";
         for (RegionForecast forecast : forecasts) {
             demand += forecast.mean();

@@ -50,7 +50,7 @@ public final class PostgresPartitionStore implements AsyncPartitionStore {
     /** Rows deleted by one statement of a trim. */
     private static final long TRIM_BATCH = 10_000;
 
-    /** Up to so many items they are counted; beyond it a sample is good enough. */
+    /** Up to this many items are counted exactly, and more are estimated from a sample. */
     private static final long COUNT_LIMIT = 100_000;
 
     private static final int SHARED_PASSES = 3;
@@ -139,7 +139,7 @@ public final class PostgresPartitionStore implements AsyncPartitionStore {
             if (e.code() != StoreException.Code.BROKEN) {
                 throw e;
             }
-            // All were taken back because of one, or the store was made by a release without this statement's function.
+            // One write has rolled the batch back, or an older schema lacks the function. Each is now sent alone.
             return AsyncPartitionStore.super.apply(given);
         }
     }
@@ -261,7 +261,7 @@ public final class PostgresPartitionStore implements AsyncPartitionStore {
                 limit));
     }
 
-    /** Rows come last. Their cursors begin with a colon, as no item does. */
+    /** Lists the keys first, and then the table groups. A cursor among those begins with a colon, which no item does. */
     @Override
     public ItemPage listAll(String cursor, int limit) {
         PartitionStore.requirePage(limit);

@@ -173,7 +173,7 @@ public final class RedisPartitionStore implements AsyncPartitionStore {
         return rule.applyAsync(known -> execute(known, item, command, urgent));
     }
 
-    /** In one batch with others if it is small both ways. Empty if the store holds another rule. */
+    /** Executes a command, in a shared pipeline if it and its answer are small. Returns empty if the store holds another rule. */
     private CompletableFuture<Optional<CommandOutcome>> execute(
             DefaultRule known, ItemId item, StoreCommand command, boolean urgent) {
         if (!isSmall(command)) {
@@ -413,7 +413,7 @@ public final class RedisPartitionStore implements AsyncPartitionStore {
                 Long.parseLong(counters.getOrDefault("bytes", "0")));
     }
 
-    /** A write is logged, and a copy that arrives or leaves changes the size. */
+    /** Returns a mark that changes with the data: a write advances the change log, and a copy that arrives or leaves changes the size. */
     @Override
     public String changeMark() {
         return endOfChangeLog() + " " + connections.ask(client -> client.hmget("fs:size", "items", "bytes"));
@@ -444,7 +444,7 @@ public final class RedisPartitionStore implements AsyncPartitionStore {
         return connections.ask(client -> RedisRequirements.check(options, client));
     }
 
-    /** Every answer of the reading script shows it. */
+    /** Reads the store's clock by a read of no items, since every answer of that script carries the time. */
     private void readClock() {
         var unused = read(List.of());
     }
@@ -460,7 +460,7 @@ public final class RedisPartitionStore implements AsyncPartitionStore {
         connections.close();
     }
 
-    /** The items to be read follow. */
+    /** Returns the first arguments of the reading script, to which the caller appends the items. */
     private static Arguments reading(String mode, long operationsAfter, long most) {
         return new Arguments().text(mode).number(operationsAfter).number(most);
     }

@@ -67,7 +67,7 @@ abstract class Component {
         update(tail, next(tail));
     }
 
-    /** Takes zeros, in time that does not grow with them beyond a bound. */
+    /** Advances the model over this many observations of zero. Only a bounded number of them is computed, so a long silence is cheap. */
     abstract void skip(long zeros);
 
     /** The clocks were put forward by so many slots, or back. */
