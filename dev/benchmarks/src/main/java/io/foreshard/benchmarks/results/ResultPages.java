@@ -20,8 +20,8 @@ import java.util.stream.Stream;
  * Fills the templates in {@code docs/results} with the figures of the runs beside them.
  *
  * <p>{@code {{RUN|POINTER|FORMAT}}} is the number at a JSON pointer of that run's result, and a fourth part points to a divisor. The format is the number of
- * decimals, which a percent sign may follow. {@code {{RUN}}} is the run's command, and {@code {{commit}}} and {@code {{machine}}} are those of all runs. A
- * line with the word TRACE is repeated for each real trace.
+ * decimals, followed by % for a share or MB for bytes. {@code {{RUN|POINTER}}} is a value as it is stored. {@code {{RUN}}} is the run's command, and {@code {{commit}}} and
+ * {@code {{machine}}} are those of all runs. A line with the word TRACE is repeated for each real trace.
  *
  * <p>{@code {{median RUN|POINTER|FORMAT}}} is taken over a run and its repetitions, and so are {@code min}, {@code max} and {@code sum}.
  * {@code {{runs by commit}}} gives a table's rows, each with a commit and the runs that it has measured.
@@ -30,6 +30,8 @@ record ResultPages(Path project) {
 
     private static final Pattern PLACEHOLDER = Pattern.compile("\\{\\{(.+?)}}");
     private static final Pattern README_SECTION = Pattern.compile("(?s)(?<=\n## Results\n\n).*?(?=\n## )");
+    private static final Pattern README_DEMO =
+            Pattern.compile("(?s)(?<=demo\\.template\\. -->\n\n```text\n).*?(?=```)");
 
     Path folder() {
         return project.resolve("docs/results");
@@ -37,6 +39,19 @@ record ResultPages(Path project) {
 
     /** Returns the text that each page should have. */
     Map<Path, String> render() throws IOException {
+        Map<String, JsonNode> runs = storedRuns();
+        Path readme = project.resolve("README.md");
+        String withDemo = replaced(Files.readString(readme), README_DEMO, fillFile("demo.template", runs));
+        return Map.of(
+                project.resolve("docs/design/benchmarks.md"),
+                fillFile("page.template", runs),
+                project.resolve("docs/operations/topology.md"),
+                fillFile("topology.template", runs),
+                readme,
+                replaced(withDemo, README_SECTION, fillFile("readme.template", runs)));
+    }
+
+    private Map<String, JsonNode> storedRuns() throws IOException {
         Map<String, JsonNode> runs = new HashMap<>();
         for (PublishedRun run : PublishedRun.all()) {
             Path file = folder().resolve(run.name() + ".json");
@@ -44,19 +59,19 @@ record ResultPages(Path project) {
                 runs.put(run.name(), new ObjectMapper().readTree(Files.readString(file)));
             }
         }
-        Path readme = project.resolve("README.md");
-        Matcher section = README_SECTION.matcher(Files.readString(readme));
-        if (!section.find()) {
-            throw new IllegalStateException(readme + " has no section Results");
+        return runs;
+    }
+
+    private static String replaced(String readme, Pattern part, String text) {
+        Matcher found = part.matcher(readme);
+        if (!found.find()) {
+            throw new IllegalStateException("README.md has no part that matches " + part);
         }
-        return Map.of(
-                project.resolve("docs/design/benchmarks.md"),
-                fill(Files.readString(folder().resolve("page.template")), runs),
-                project.resolve("docs/operations/topology.md"),
-                fill(Files.readString(folder().resolve("topology.template")), runs),
-                readme,
-                section.replaceFirst(
-                        Matcher.quoteReplacement(fill(Files.readString(folder().resolve("readme.template")), runs))));
+        return found.replaceFirst(Matcher.quoteReplacement(text));
+    }
+
+    private String fillFile(String template, Map<String, JsonNode> runs) throws IOException {
+        return fill(Files.readString(folder().resolve(template)), runs);
     }
 
     static String fill(String template, Map<String, JsonNode> runs) {
@@ -73,7 +88,10 @@ record ResultPages(Path project) {
 
     private static String value(List<String> parts, Map<String, JsonNode> runs) {
         String name = parts.get(0);
-        if (parts.size() > 1) {
+        if (parts.size() == 2) {
+            return run(name, runs).requiredAt("/result" + parts.get(1)).asText();
+        }
+        if (parts.size() > 2) {
             return format(name.contains(" ") ? statistic(parts, runs) : figure(run(name, runs), parts), parts.get(2));
         }
         return switch (name) {
@@ -134,9 +152,13 @@ record ResultPages(Path project) {
     }
 
     private static String format(double figure, String format) {
-        boolean isShare = format.endsWith("%");
-        return String.format(
-                Locale.ROOT, "%,." + format.charAt(0) + "f%s", isShare ? 100 * figure : figure, isShare ? " %" : "");
+        String number = "%,." + format.charAt(0) + "f";
+        return switch (format.substring(1)) {
+            case "" -> String.format(Locale.ROOT, number, figure);
+            case "%" -> String.format(Locale.ROOT, number + " %%", 100 * figure);
+            case "MB" -> String.format(Locale.ROOT, number + " MB", figure / 1e6);
+            default -> throw new IllegalArgumentException("format " + format + ": expected one like 1, 1% or 1MB");
+        };
     }
 
     private static double number(JsonNode run, String pointer) {

@@ -64,6 +64,8 @@ class ResultPagesTest {
                 Map.of("run", new ObjectMapper().readTree("{\"result\": {\"late\": 2000, \"all\": 3000}}"));
 
         assertEquals("66.7 % of 3,000\n", ResultPages.fill("{{run|/late|1%|/all}} of {{run|/all|0}}", runs));
+        assertEquals("3000 are 0.003 MB\n", ResultPages.fill("{{run|/all}} are {{run|/all|3MB}}", runs));
         assertThrows(IllegalArgumentException.class, () -> ResultPages.fill("{{run|/lost|0}}", runs));
+        assertThrows(IllegalArgumentException.class, () -> ResultPages.fill("{{run|/lost}}", runs));
     }
 }
