@@ -25,6 +25,7 @@ import picocli.CommandLine.Option;
         description = {
             "Forecasts every series of a file: from the end of its training values (--forecasts), and one step ahead over the test"
                     + " values, each made before its value is known (--rolling).",
+            "Accuracy is that of the first kind: the MASE, scaled by the shortest season, and the share of values in their 95 %% interval.",
             "Costs are CPU time of one thread, after a warm-up on some of the series."
         })
 public final class ForecastBenchmark extends BenchmarkCommand {
@@ -47,13 +48,13 @@ public final class ForecastBenchmark extends BenchmarkCommand {
     @Option(names = "--horizon", required = true, description = "steps to forecast")
     private int horizon = 1;
 
-    @Option(names = "--forecasts", required = true, description = "output: id,step,mean,lo95,hi95")
-    private Path forecasts = Path.of("");
+    @Option(names = "--forecasts", description = "output: id,step,mean,lo95,hi95")
+    private @Nullable Path forecasts;
 
-    @Option(names = "--rolling", required = true, description = "output: the same, each one step ahead")
-    private Path rolling = Path.of("");
+    @Option(names = "--rolling", description = "output: the same, each one step ahead")
+    private @Nullable Path rolling;
 
-    @Option(names = "--timing", required = true, description = "output: models and costs as JSON")
+    @Option(names = "--timing", required = true, description = "output: accuracy, models and costs as JSON")
     private Path timing = Path.of("");
 
     @Option(names = "--ids", description = "only these series, one id per line")
@@ -73,17 +74,26 @@ public final class ForecastBenchmark extends BenchmarkCommand {
         List<String> chosen = chosen(later);
         warmUp(known, chosen, options);
         Timing measured = new Timing();
+        Accuracy accuracy = new Accuracy(seasons[0]);
         long start = threads.getCurrentThreadCpuTime();
-        try (Writer far = Files.newBufferedWriter(forecasts);
-                Writer near = Files.newBufferedWriter(rolling)) {
+        try (Writer far = writer(forecasts);
+                Writer near = writer(rolling)) {
             far.write(HEADER);
             near.write(HEADER);
             for (String id : chosen) {
-                forecast(id, of(known, id, train), of(later, id, test), options, far, near, measured);
+                double[] past = of(known, id, train);
+                double[] future = of(later, id, test);
+                accuracy.add(past, future, forecast(id, past, future, options, far, near, measured));
             }
         }
         double cpuSeconds = (threads.getCurrentThreadCpuTime() - start) / 1e9;
-        Report.writeJson(measured.report(cpuSeconds), timing);
+        Map<String, Object> report = measured.report(cpuSeconds);
+        report.put("accuracy", accuracy.report());
+        Report.writeJson(report, timing);
+    }
+
+    private static Writer writer(@Nullable Path file) throws IOException {
+        return file == null ? Writer.nullWriter() : Files.newBufferedWriter(file);
     }
 
     private List<String> chosen(Map<String, double[]> later) throws IOException {
@@ -117,7 +127,8 @@ public final class ForecastBenchmark extends BenchmarkCommand {
         }
     }
 
-    private void forecast(
+    /** Returns the forecast from the end of the known values. */
+    private SeriesForecast forecast(
             String id, double[] known, double[] later, SeriesOptions options, Writer far, Writer near, Timing measured)
             throws IOException {
         long start = threads.getCurrentThreadCpuTime();
@@ -132,6 +143,7 @@ public final class ForecastBenchmark extends BenchmarkCommand {
             forecaster.update(later[h]);
         }
         measured.ended(forecaster.model(), forecaster.toBytes().length);
+        return ahead;
     }
 
     /** CPU time of all updates together: the clock costs about as much as one. */

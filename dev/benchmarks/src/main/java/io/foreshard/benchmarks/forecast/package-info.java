@@ -1,5 +1,5 @@
 /**
- * Forecasts of files of series, for an external judge.
+ * Forecasts of files of series, with their accuracy and cost.
  *
  * <p>This package is internal and may change in any release.
  */

@@ -47,6 +47,21 @@ class ForecastBenchmarkTest {
         assertTrue(timing.get("state_bytes").get("max").asDouble() > 0);
     }
 
+    /** Series a has one step of 21 in its 21 weekly differences, so its scale is 1. Series b never changes, and has none. */
+    @Test
+    void theErrorIsScaledByThatOfRepeatingTheLastSeason() throws IOException {
+        Files.writeString(folder.resolve("train.csv"), "a,26" + ",5".repeat(27) + "\nb" + ",5".repeat(28));
+        Files.writeString(folder.resolve("test.csv"), "a,1005,3005\nb,5,5\n");
+        assertEquals(0, run("auto"), errors::toString);
+
+        JsonNode accuracy = new ObjectMapper()
+                .readTree(folder.resolve("timing.json").toFile())
+                .required("accuracy");
+        assertEquals(1, accuracy.required("series_with_mase").asInt());
+        assertEquals(2000, accuracy.required("mase").asDouble(), 5);
+        assertEquals(0.5, accuracy.required("coverage").asDouble());
+    }
+
     @Test
     void aValueThatIsNotFiniteIsNamedByItsPlace() throws IOException {
         Files.writeString(folder.resolve("train.csv"), "a,1,2,NaN,4\n");
