@@ -21,7 +21,7 @@ import picocli.CommandLine.Option;
             "Starts a stack with three regions for each number of customers, creates the customers, and plays their "
                     + "sessions in compressed time. A customer has one item, and a session of five accesses every three "
                     + "hours. A tenth of the customers have every second session in another region.",
-            "It reports CPU per access, state per customer, the size of etcd and its load when idle, the memory of "
+            "It reports CPU per access, state per active customer, the size of etcd and its load when idle, the memory of "
                     + "each process, moves per second, and how long explain takes.",
             "A million customers need 12 GB of memory and about 45 minutes."
         },

@@ -94,8 +94,8 @@ final class GrowthRun {
             GrowthResult.Traffic traffic = traffic(moves);
             progress.log("stopping the jobs with savepoints");
             GrowthResult.State state = new GrowthResult.State(
-                    (double) jobs.stop("analyzer", savepoints) / plan.customers(),
-                    (double) jobs.stop("planner", savepoints) / plan.customers());
+                    (double) jobs.stop("analyzer", savepoints) / plan.active(),
+                    (double) jobs.stop("planner", savepoints) / plan.active());
             progress.log("%s, %s", traffic, state);
             readThroughSidecars();
             progress.log("moving customers as fast as the executor can");
