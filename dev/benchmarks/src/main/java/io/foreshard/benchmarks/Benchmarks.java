@@ -7,6 +7,7 @@ import io.foreshard.benchmarks.growth.GrowthBenchmark;
 import io.foreshard.benchmarks.jmh.JmhBenchmark;
 import io.foreshard.benchmarks.migration.MigrationBenchmark;
 import io.foreshard.benchmarks.pipeline.PipelineBenchmark;
+import io.foreshard.benchmarks.pipeline.TaskManagersBenchmark;
 import io.foreshard.benchmarks.placement.PlacementBenchmark;
 import io.foreshard.benchmarks.prefetch.PrefetchBenchmark;
 import io.foreshard.benchmarks.results.ResultsBenchmark;
@@ -50,6 +51,7 @@ import picocli.CommandLine.Spec;
             SidecarSoak.class,
             StrictBenchmark.class,
             TablesBenchmark.class,
+            TaskManagersBenchmark.class,
             BulkBenchmark.class
         })
 public final class Benchmarks implements Runnable {

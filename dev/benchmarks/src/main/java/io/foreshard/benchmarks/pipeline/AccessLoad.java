@@ -13,6 +13,7 @@ import java.util.SplittableRandom;
 final class AccessLoad {
 
     static final List<String> REGIONS = List.of("eu-west", "us-east", "ap-south");
+    static final String ITEM = "profile";
     static final long WINDOW_MILLIS = 3_600_000;
 
     private static final double AWAY = 0.1;
@@ -78,7 +79,7 @@ final class AccessLoad {
     AccessEvent access(int item, long timestamp, String region) {
         Operation operation = random.nextDouble() < WRITES ? Operation.WRITE : Operation.READ;
         // A builder makes more garbage than the rest of the job.
-        return new AccessEvent(customerOf(item), "profile", timestamp, region, operation, 512L, null, null);
+        return new AccessEvent(customerOf(item), ITEM, timestamp, region, operation, 512L, null, null);
     }
 
     /** The region from which an item is used only by probes. */

@@ -17,6 +17,7 @@ import org.apache.flink.connector.base.DeliveryGuarantee;
 import org.apache.flink.core.execution.CheckpointType;
 import org.apache.flink.runtime.checkpoint.CompletedCheckpointStats;
 import org.apache.flink.runtime.minicluster.MiniCluster;
+import org.apache.flink.runtime.minicluster.MiniClusterConfiguration;
 import org.apache.flink.streaming.api.environment.StreamExecutionEnvironment;
 
 /** A Flink cluster in this JVM, with as many slots as a job has parallel instances. */
@@ -38,6 +39,26 @@ final class Cluster implements AutoCloseable {
     }
 
     Cluster(Path folder, StateKind state, int slots) throws Exception {
+        this(EmbeddedFlink.miniCluster(folder, 0, slots, settings(state)));
+    }
+
+    private Cluster(MiniCluster mini) throws Exception {
+        this.mini = mini;
+        mini.start();
+    }
+
+    /** Starts task managers with RocksDB and one slot each. They exchange records over TCP, although they share this JVM. */
+    static Cluster ofTaskManagers(Path folder, int count) throws Exception {
+        Configuration ofOne = EmbeddedFlink.miniCluster(folder, 0, 1, settings(StateKind.ROCKSDB))
+                .getConfiguration();
+        return new Cluster(new MiniCluster(new MiniClusterConfiguration.Builder()
+                .setConfiguration(ofOne)
+                .setNumTaskManagers(count)
+                .setNumSlotsPerTaskManager(1)
+                .build()));
+    }
+
+    private static Map<String, String> settings(StateKind state) {
         Map<String, String> settings = new HashMap<>();
         settings.put("state.backend.type", state == StateKind.HEAP ? "hashmap" : "rocksdb");
         settings.put("execution.checkpointing.incremental", "true");
@@ -45,8 +66,7 @@ final class Cluster implements AutoCloseable {
         settings.put("restart-strategy.type", "none");
         settings.put("metrics.reporters", "bench");
         settings.put("metrics.reporter.bench.factory.class", JobMetrics.class.getName());
-        mini = EmbeddedFlink.miniCluster(folder, 0, slots, settings);
-        mini.start();
+        return settings;
     }
 
     JobID submit(JobDescription job, ForeshardConfiguration configuration) throws Exception {

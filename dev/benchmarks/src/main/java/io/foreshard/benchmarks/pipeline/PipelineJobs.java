@@ -30,6 +30,10 @@ final class PipelineJobs {
 
     private PipelineJobs() {}
 
+    static String partitionOf(String region) {
+        return region + "-1";
+    }
+
     static ForeshardConfiguration configuration(
             String bootstrapServers,
             String topicPrefix,
@@ -44,10 +48,10 @@ final class PipelineJobs {
                     document.set(List.of("roundTrips", from, to), Duration.ofMillis(100));
                 }
             }
-            document.set(List.of("partitions", from + "-1", "region"), from);
-            document.set(List.of("partitions", from + "-1", "kind"), "redis");
-            document.set(List.of("partitions", from + "-1", "host"), "127.0.0.1");
-            document.set(List.of("partitions", from + "-1", "port"), 6379);
+            document.set(List.of("partitions", partitionOf(from), "region"), from);
+            document.set(List.of("partitions", partitionOf(from), "kind"), "redis");
+            document.set(List.of("partitions", partitionOf(from), "host"), "127.0.0.1");
+            document.set(List.of("partitions", partitionOf(from), "port"), 6379);
         }
         document.set("etcd.endpoints", new Endpoint("127.0.0.1", 2379));
         document.set("kafka.bootstrapServers", bootstrapServers);

@@ -5,6 +5,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.core.TimeScale;
 import io.foreshard.schemas.AccessEvent;
+import io.foreshard.schemas.CustomerQuery;
+import io.foreshard.schemas.QueryKind;
+import io.foreshard.schemas.codec.RecordCodec;
 import io.foreshard.schemas.codec.Topic;
 import io.foreshard.schemas.topics.ProducerSettings;
 import java.time.Duration;
@@ -105,6 +108,14 @@ final class Topics implements AutoCloseable {
             var unused =
                     producer.send(new ProducerRecord<>(accessLogs, partition, null, encoding.encode(event)), written);
         }
+    }
+
+    /** Asks the jobs about a customer, whose id is also that of the query. */
+    void sendQuery(String customer) {
+        CustomerQuery query =
+                new CustomerQuery(customer, QueryKind.EXPLAIN, customer, AccessLoad.ITEM, System.currentTimeMillis());
+        byte[] value = RecordCodec.of(CustomerQuery.class).encode(query);
+        var unused = producer.send(new ProducerRecord<>(name(Topic.CUSTOMER_QUERIES), value), written);
     }
 
     /** Waits until Kafka has all that was written. */

@@ -1,0 +1,77 @@
+package io.foreshard.benchmarks.pipeline;
+
+import io.foreshard.core.DefaultRule;
+import io.foreshard.core.PartitionId;
+import io.foreshard.schemas.AccessEvent;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/**
+ * An access log for which the right moves are known. Every customer works in the region of its default partition for three days, which is long enough for
+ * models to be fitted. One in ten spends the last two hours in the next region. Immutable.
+ */
+record Relocations(int customers) {
+
+    /** The date is fixed, so that every run has the same days of the week. */
+    static final Instant END = Instant.parse("2026-01-08T12:00:00Z");
+
+    /** The jobs' clock starts here, when the log's last window is overdue and the next one is far from its end. */
+    static final Instant PRESENT = END.plus(Duration.ofMinutes(6));
+
+    private static final Instant RELOCATION = END.minus(Duration.ofHours(2));
+    private static final int HOURS = 72;
+    private static final int ACCESSES_PER_HOUR = 15;
+    private static final int CUSTOMERS_PER_RELOCATION = 10;
+    private static final long SEED = 1;
+    private static final List<PartitionId> PARTITIONS = AccessLoad.REGIONS.stream()
+            .map(region -> new PartitionId(PipelineJobs.partitionOf(region)))
+            .toList();
+    private static final DefaultRule RULE = new DefaultRule(PARTITIONS, 1);
+
+    long accesses() {
+        return (long) customers * HOURS * ACCESSES_PER_HOUR;
+    }
+
+    /** Writes the log, and then an access of one more customer to each Kafka partition, which ends the last window. */
+    void writeTo(Topics topics) throws Exception {
+        LoadShape shape = new LoadShape(accesses(), customers, HOURS);
+        AccessLoad load = new AccessLoad(shape, END.toEpochMilli() - shape.lastingMillis(), SEED);
+        Set<String> relocating = relocating();
+        while (load.hasNext()) {
+            AccessEvent access = load.next();
+            String customer = access.getCustomerId();
+            boolean away = access.getTimestamp() >= RELOCATION.toEpochMilli() && relocating.contains(customer);
+            String region = AccessLoad.REGIONS.get(away ? targetIndex(customer) : homeIndex(customer));
+            topics.send(AccessEvent.newBuilder(access).setRegion(region).build());
+        }
+        String home = AccessLoad.REGIONS.get(homeIndex(AccessLoad.customerOf(customers)));
+        topics.sendToAll(load.access(customers, PRESENT.toEpochMilli(), home));
+        topics.flush();
+    }
+
+    Set<String> expectedMoves() {
+        return relocating().stream()
+                .map(customer -> JobOutput.move(
+                        customer, PARTITIONS.get(targetIndex(customer)).name()))
+                .collect(Collectors.toSet());
+    }
+
+    private Set<String> relocating() {
+        return IntStream.range(0, customers)
+                .filter(number -> number % CUSTOMERS_PER_RELOCATION == 0)
+                .mapToObj(AccessLoad::customerOf)
+                .collect(Collectors.toSet());
+    }
+
+    private static int homeIndex(String customer) {
+        return PARTITIONS.indexOf(RULE.homeOf(customer).partition());
+    }
+
+    private static int targetIndex(String customer) {
+        return (homeIndex(customer) + 1) % PARTITIONS.size();
+    }
+}
