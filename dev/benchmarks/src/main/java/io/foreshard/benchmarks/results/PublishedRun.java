@@ -3,7 +3,6 @@ package io.foreshard.benchmarks.results;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -25,7 +24,7 @@ record PublishedRun(String name, String command) {
     private static final String TRAINS = "placement --trace TRACES/trains.csv.gz --cost 0.8";
 
     static List<PublishedRun> all() {
-        return Stream.of(ofShop(), ofSystem(), ofReplays())
+        return Stream.of(ofShop(), ofSystem(), ofReplays(), ofForecasts())
                 .flatMap(List::stream)
                 .toList();
     }
@@ -60,6 +59,10 @@ record PublishedRun(String name, String command) {
                 bench("cost", "cost"),
                 bench("pipeline", "pipeline --session-length 30 --live-percent 0"),
                 bench("growth", "growth --customers 10000 --idle-seconds 5"),
+                bench(
+                        "million",
+                        "growth --customers 1000000 --active 50000 --accesses-per-second 2000 --idle-seconds 5"),
+                bench("task-managers", "task-managers"),
                 new PublishedRun("shift", "scripts/bench shift --items 90 --json OUT"));
     }
 
@@ -80,15 +83,35 @@ record PublishedRun(String name, String command) {
         return runs;
     }
 
+    private static List<PublishedRun> ofForecasts() {
+        return Stream.of("auto", "arima")
+                .flatMap(model -> Stream.of(
+                        forecast(model, "m4_hourly", "--season 24,168 --horizon 48"),
+                        forecast(model, "m4_weekly", "--season 1 --horizon 13"),
+                        forecast(model, "nn5_daily", "--season 7 --horizon 56"),
+                        forecast(model, "bus_hourly", "--season 24,168 --horizon 48"),
+                        forecast(model, "azfn_5min", "--season 12 --horizon 48")))
+                .toList();
+    }
+
+    private static PublishedRun forecast(String model, String set, String options) {
+        String files = "TRACES/forecast/" + set + "/" + set;
+        return new PublishedRun(
+                "forecast-" + model + "-" + set,
+                "scripts/bench forecast --model %s --train %s_train.csv --test %s_test.csv %s --timing OUT"
+                        .formatted(model, files, files, options));
+    }
+
     private static PublishedRun bench(String name, String arguments) {
         return new PublishedRun(name, "scripts/bench " + arguments + " --out OUT");
     }
 
-    Optional<Path> trace(Path traces) {
+    /** Returns the files that the run reads from the folder of traces. */
+    List<Path> inputs(Path traces) {
         return Stream.of(command.split(" "))
                 .filter(word -> word.startsWith("TRACES/"))
-                .map(word -> traces.resolve(Path.of(word).getFileName()))
-                .findAny();
+                .map(word -> traces.resolve(word.substring("TRACES/".length())))
+                .toList();
     }
 
     List<String> words(Path out, Path work, Path traces) {

@@ -25,11 +25,11 @@ import picocli.CommandLine.Option;
         name = "results",
         description = {
             "Renews docs/design/benchmarks.md, docs/operations/topology.md and the README's results, and keeps each run's JSON in docs/results.",
-            "It takes about an hour and a half, and needs the machine for itself."
+            "It takes about two hours, and needs the machine for itself."
         })
 public final class ResultsBenchmark extends BenchmarkCommand {
 
-    private static final Duration MAX_RUN = Duration.ofMinutes(30);
+    private static final Duration MAX_RUN = Duration.ofHours(1);
 
     /** These fields hold the data of charts, or a path of this machine. */
     private static final List<String> NOT_KEPT = List.of("timeline", "story", "trace");
@@ -39,7 +39,8 @@ public final class ResultsBenchmark extends BenchmarkCommand {
     @Option(
             names = "--traces",
             paramLabel = "FOLDER",
-            description = "holds the real traces that the results page names, as NAME.csv.gz")
+            description =
+                    "holds the real traces that the results page names, as NAME.csv.gz, and its series in the folder forecast")
     private Path traces = Path.of("traces");
 
     @Option(
@@ -58,7 +59,7 @@ public final class ResultsBenchmark extends BenchmarkCommand {
                     "--only " + only + ": expected the name of a file in docs/results, without .json");
         }
         List<Path> missing = runs.stream()
-                .flatMap(run -> run.trace(traces).stream())
+                .flatMap(run -> run.inputs(traces).stream())
                 .distinct()
                 .filter(Files::notExists)
                 .toList();
