@@ -23,7 +23,7 @@ public @interface NewCustomer {
     /**
      * Whether the method may delete the customer who was found and save a new one, as some applications do with an account that was never activated. A
      * transaction serves one customer, so the new one gets the same id, and with it whatever else is still stored under that id. If the
-     * annotations find several customers, the save fails.
+     * annotations find several customers, the save fails, and the method runs again for the next one until it refuses the duplicate itself.
      */
     boolean replacesFound() default false;
 }

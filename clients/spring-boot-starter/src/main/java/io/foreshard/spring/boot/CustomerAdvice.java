@@ -8,6 +8,7 @@ import java.lang.reflect.Method;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLTransientException;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -18,11 +19,13 @@ import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.aop.ProxyMethodInvocation;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.aop.support.StaticMethodMatcherPointcut;
 import org.springframework.dao.InvalidDataAccessResourceUsageException;
 import org.springframework.dao.TransientDataAccessResourceException;
 import org.springframework.expression.EvaluationContext;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /** Opens the customer's scope around the methods that have {@link FindCustomer} or {@link NewCustomer}. Thread-safe. */
 @SuppressWarnings("try") // a scope has an effect, though nothing refers to it
@@ -57,9 +60,48 @@ final class CustomerAdvice extends StaticMethodMatcherPointcut implements Method
         if (creation == null) {
             return found.isPresent() ? proceedFor(found.get(), call) : call.proceed();
         }
-        String customer = found.orElseGet(() -> signUp(draw(creation)));
-        try (var id = ReservedId.open(found.isEmpty() || mayReplace(method, customer, arguments) ? customer : null)) {
+        if (found.isEmpty()) {
+            return create(signUp(draw(creation)), call);
+        }
+        if (!creation.replacesFound()) {
+            return refuse(found.get(), List.of(), call);
+        }
+        List<String> others = findOthers(method, found.get(), arguments);
+        return others.isEmpty() ? create(found.get(), call) : refuse(found.get(), others, call);
+    }
+
+    private @Nullable Object create(String customer, MethodInvocation call) throws Throwable {
+        try (var id = ReservedId.open(customer)) {
             return proceedFor(customer, call);
+        }
+    }
+
+    /**
+     * Lets the method refuse a duplicate with its own answer. It sees one partition, so it may have no objection and try to save. That fails and rolls
+     * its transaction back, and it runs again for the next customer, unless the transaction is its caller's.
+     */
+    private @Nullable Object refuse(String customer, List<String> others, MethodInvocation call) throws Throwable {
+        ReservedId id = ReservedId.open(null);
+        try (id) {
+            return proceedFor(customer, ((ProxyMethodInvocation) call).invocableClone());
+        } catch (Exception e) {
+            if (!id.hasRefusedSave()
+                    || others.isEmpty()
+                    || TransactionSynchronizationManager.isActualTransactionActive()) {
+                throw e;
+            }
+        }
+        return refuseInNewSession(others, call);
+    }
+
+    /** With {@code spring.jpa.open-in-view}, the request's session keeps the first customer's connection. */
+    private @Nullable Object refuseInNewSession(List<String> customers, MethodInvocation call) throws Throwable {
+        Map<Object, Object> sessions = Map.copyOf(TransactionSynchronizationManager.getResourceMap());
+        sessions.keySet().forEach(TransactionSynchronizationManager::unbindResourceIfPossible);
+        try {
+            return refuse(customers.get(0), customers.subList(1, customers.size()), call);
+        } finally {
+            sessions.forEach(TransactionSynchronizationManager::bindResource);
         }
     }
 
@@ -77,9 +119,9 @@ final class CustomerAdvice extends StaticMethodMatcherPointcut implements Method
         }
     }
 
-    private boolean mayReplace(CustomerMethod method, String found, EvaluationContext arguments) {
+    private List<String> findOthers(CustomerMethod method, String found, EvaluationContext arguments) {
         try {
-            return method.mayReplace(found, source.get(), arguments);
+            return method.findOthers(found, source.get(), arguments);
         } catch (SQLException e) {
             throw translated("duplicates of a new customer could not be looked up", e);
         }

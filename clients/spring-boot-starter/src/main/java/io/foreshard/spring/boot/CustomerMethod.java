@@ -6,9 +6,11 @@ import io.foreshard.spring.NewCustomer;
 import java.lang.reflect.Method;
 import java.sql.SQLException;
 import java.sql.SQLTransientException;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.springframework.context.expression.MethodBasedEvaluationContext;
@@ -88,18 +90,15 @@ record CustomerMethod(
 
     /**
      * The method's own check for duplicates sees one partition. After deleting the customer who has its name, it would therefore take the address of
-     * another one who lives elsewhere. So every clue must be answered, and none may lead to another customer.
+     * another one who lives elsewhere. So every clue must be answered before a replacement.
      */
-    boolean mayReplace(String found, ForeshardDataSource source, EvaluationContext context) throws SQLException {
-        if (creation == null || !creation.replacesFound()) {
-            return false;
-        }
+    List<String> findOthers(String found, ForeshardDataSource source, EvaluationContext context) throws SQLException {
+        Set<String> others = new LinkedHashSet<>();
         for (Clue clue : clues) {
-            if (!follow(clue, context, source).orElse(found).equals(found)) {
-                return false;
-            }
+            follow(clue, context, source).ifPresent(others::add);
         }
-        return true;
+        others.remove(found);
+        return List.copyOf(others);
     }
 
     EvaluationContext contextOf(Object target, Object[] arguments) {

@@ -11,6 +11,7 @@ final class ReservedId implements AutoCloseable {
 
     private final @Nullable ReservedId outer = CURRENT.get();
     private final @Nullable String customer;
+    private boolean hasRefusedSave;
 
     private ReservedId(@Nullable String customer) {
         this.customer = customer;
@@ -27,11 +28,16 @@ final class ReservedId implements AutoCloseable {
     static Optional<String> current() {
         ReservedId reserved = CURRENT.get();
         if (reserved != null && reserved.customer == null) {
+            reserved.hasRefusedSave = true;
             throw new IllegalStateException("a new customer is saved although @FindCustomer has found an existing one:"
                     + " refuse the duplicate, or set replacesFound in @NewCustomer if the method deletes it."
                     + " If the values belong to several customers, none can be replaced.");
         }
         return Optional.ofNullable(reserved).map(one -> one.customer);
+    }
+
+    boolean hasRefusedSave() {
+        return hasRefusedSave;
     }
 
     @Override

@@ -47,9 +47,19 @@ class HolderService implements UserDetailsService {
     @FindCustomer(column = "bank.holders.email", value = "#form.email")
     @NewCustomer(value = Holder.class, replacesFound = true)
     public String replace(Form form) {
-        holders.findByLoginOrEmailIgnoreCase(form.login(), "").ifPresent(holders::delete);
-        holders.flush();
+        holders.findByLoginOrEmailIgnoreCase(form.login(), "")
+                .ifPresent(found -> deleteInactive(found, HttpStatus.CONFLICT));
+        holders.findByLoginOrEmailIgnoreCase("", form.email())
+                .ifPresent(found -> deleteInactive(found, HttpStatus.BAD_REQUEST));
         return save(form);
+    }
+
+    private void deleteInactive(Holder holder, HttpStatus refusal) {
+        if (holder.login.startsWith("active-")) {
+            throw new ResponseStatusException(refusal);
+        }
+        holders.delete(holder);
+        holders.flush();
     }
 
     @FindCustomer(column = "bank.holders.login", value = "#form.login")

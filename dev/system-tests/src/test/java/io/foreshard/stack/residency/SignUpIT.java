@@ -206,6 +206,24 @@ class SignUpIT {
                 deployment.sql("us-1", "SELECT email FROM bank.holders WHERE login = 'eve'"));
     }
 
+    /** The bank answers 409 for the name of an active holder, and otherwise 400 for the address of one. */
+    @Test
+    void the_application_itself_refuses_a_replacement_with_a_value_from_another_region() throws Exception {
+        europeanBank.create(200, "register", "ida", "ida@example.org");
+        europeanBank.create(200, "register", "active-jo", "jo@example.org");
+        americanBank.create(200, "register", "active-max", "max@example.org");
+
+        for (BankInstance bank : List.of(europeanBank, americanBank)) {
+            bank.create(400, "replace", "ida", "max@example.org");
+            bank.create(409, "replace", "active-max", "ida@example.org");
+            bank.create(409, "replace", "active-jo", "max@example.org");
+        }
+
+        String addresses = "SELECT email FROM bank.holders WHERE login IN ('ida', 'active-max')";
+        assertEquals(List.of("ida@example.org"), deployment.sql("eu-1", addresses));
+        assertEquals(List.of("max@example.org"), deployment.sql("us-1", addresses));
+    }
+
     @Test
     void a_replacement_cannot_take_the_address_of_a_customer_in_another_region() throws Exception {
         europeanBank.create(200, "register", "kim", "kim@example.org");
@@ -216,6 +234,9 @@ class SignUpIT {
         assertEquals(
                 List.of("kim@example.org"),
                 deployment.sql("eu-1", "SELECT email FROM bank.holders WHERE login = 'kim'"));
+        assertEquals(
+                List.of("lee"),
+                deployment.sql("us-1", "SELECT login FROM bank.holders WHERE email = 'lee@example.org'"));
     }
 
     @Test
