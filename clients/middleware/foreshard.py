@@ -2,9 +2,11 @@
 
 from __future__ import annotations
 
+import asyncio
 import contextlib
 import contextvars
 import copy
+import functools
 import io
 import json
 import logging
@@ -14,9 +16,11 @@ import time
 from typing import Any, Callable, Iterable, Iterator
 from urllib.parse import quote, unquote
 
+from asgiref.sync import sync_to_async
 from django.apps import apps
 from django.conf import settings
 from django.core.exceptions import ImproperlyConfigured, PermissionDenied, SuspiciousOperation
+from django.core.handlers.asgi import ASGIHandler
 from django.db import Error, close_old_connections, connection, transaction
 from django.db.models import Model
 from django.db.models.signals import pre_save
@@ -35,6 +39,7 @@ NOT_INSTALLED = ("3F000", "42883")
 
 logger = logging.getLogger("foreshard")
 new_customer: contextvars.ContextVar[str | None] = contextvars.ContextVar("foreshard_new_customer", default=None)
+asgi_holds: contextvars.ContextVar[list[Hold]] = contextvars.ContextVar("foreshard_asgi_holds")
 
 
 class Middleware:
@@ -47,6 +52,7 @@ class Middleware:
         function = self.options.get("customer", lambda request: None)
         self.find_customer: Callable[[HttpRequest], object] = import_string(function) if isinstance(function, str) else function
         pre_save.connect(give_drawn_id, sender=self.model)
+        wrap_asgi_handler()
 
     def __call__(self, request: HttpRequest) -> HttpResponse:
         signs_up = request.method == "POST" and re.search(self.options.get("sign_up", "(?!)"), request.path)
@@ -139,6 +145,7 @@ class Hold:
         self.group = group
         self.customer = customer
         self.id = select("foreshard_tables.hold(%s, %s, %s)", group, customer, seconds)
+        asgi_holds.get([]).append(self)
 
     def release_after(self, request: HttpRequest, response: HttpResponse) -> None:
         """A streamed body and the callbacks of a response belong to the request. An event stream has no end to wait for."""
@@ -155,7 +162,7 @@ class Hold:
         elif response.streaming or response._resource_closers:
             response._resource_closers.append(self.release)
         else:
-            self.release()  # Under ASGI, nothing closes the response of a client that has hung up.
+            self.release()
 
     def while_at_home(self, events: Iterable[bytes]) -> Iterator[bytes]:
         """Ends an event stream whose customer has left, so that the client connects again and reaches the new home."""
@@ -176,6 +183,34 @@ class Hold:
             select("foreshard_tables.release_hold(%s)", hold_id)
         except Error as error:
             logger.warning("Foreshard could not release a hold: %s", error)
+
+
+@functools.lru_cache(maxsize=None)
+def wrap_asgi_handler() -> None:
+    """Ends a request's holds with its handler. If the server cancels that or a stream fails, Django closes no response and sends no signal."""
+    name = "handle" if hasattr(ASGIHandler, "handle") else "__call__"  # Django 3 has only the latter.
+    handle = getattr(ASGIHandler, name)
+
+    @functools.wraps(handle)
+    async def handle_and_release(*arguments: object, **keywords: object) -> None:
+        holds: list[Hold] = []
+        context = contextvars.copy_context()  # A cancelled call leaves its own executor in the present context.
+        token = asgi_holds.set(holds)
+        try:
+            await handle(*arguments, **keywords)
+        finally:
+            asgi_holds.reset(token)
+            # This runs in the request's thread, and so after a view that is still working there.
+            await asyncio.shield(context.run(asyncio.create_task, sync_to_async(release_remaining)(holds)))
+
+    setattr(ASGIHandler, name, handle_and_release)
+
+
+def release_remaining(holds: list[Hold]) -> None:
+    for hold in holds:
+        if hold.id is not None:
+            hold.release()
+            close_old_connections()
 
 
 def in_order(*steps: Callable[[], object]) -> Callable[[], None]:

@@ -124,6 +124,24 @@ class MiddlewareIT {
         }
     }
 
+    /** Servers report a hang-up by a message, by cancelling the request's task, or by an error. No single one does all three. */
+    @Test
+    void aHangUpUnderAsgiLeavesNoHold() throws Exception {
+        Files.writeString(folder.resolve("hang_ups.py"), Scripts.resource("middleware/hang_ups.py"));
+        String python = Programs.require(Framework.DJANGO.interpreter, Framework.DJANGO.debianPackage)
+                .toString();
+        String port = Integer.toString(regions.server(TwoRegions.A).port());
+        Path log = folder.resolve("hang-ups.log");
+        ChildProcess.run(
+                ChildProcess.Spec.of("hang-ups", List.of(python, "-B", "hang_ups.py", port), folder.path(), log)
+                        .withEnvironment(loadingFrom(MIDDLEWARE)),
+                PATIENCE);
+
+        String output = Files.readString(log);
+        assertEquals(
+                7, output.lines().filter(line -> line.endsWith(": 1, then 0")).count(), output);
+    }
+
     @Test
     void aHoldThatNobodyReleasesExpires() throws Exception {
         regions.run(TwoRegions.A, "INSERT INTO users (id) VALUES (7); SELECT foreshard_tables.hold('g', '007', 300)");
