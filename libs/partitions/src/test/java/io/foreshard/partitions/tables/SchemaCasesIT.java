@@ -9,6 +9,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.DynamicNode;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.TestInstance;
 
@@ -47,6 +49,28 @@ class SchemaCasesIT {
                         "upgraded",
                         "database")
                 .map(topic -> dynamicContainer(topic, cases(topic)));
+    }
+
+    /** The row grows after the move, so that the test need not copy it. 54000 is PostgreSQL's code for an exceeded limit. */
+    @Test
+    @Tag("release")
+    void aRowThatCouldNotBeReadAgainIsNotSetAside() throws SQLException {
+        new SchemaCase(regions).run("""
+                a row above 256 MiB
+                --! group owner_id notes
+                --! both
+                CREATE TABLE notes (owner_id int PRIMARY KEY, body text);
+                --! a
+                INSERT INTO notes VALUES (1, repeat('x', 1000));
+                --! install
+                --! commit b
+                --! a
+                ALTER TABLE notes ALTER body TYPE text USING repeat(body, 270000);
+                --! refused a 54000
+                SELECT foreshard_tables.set_aside('g', '1', 0);
+                --! expect a (270000000,0)
+                SELECT (octet_length(body), (SELECT count(*) FROM foreshard_tables.old_batch)) FROM notes;
+                """);
     }
 
     private Stream<DynamicNode> cases(String topic) {
