@@ -155,6 +155,15 @@ class AccessRecordsTest {
     }
 
     @Test
+    void theShippingExampleLeavesOutRefusedRequests() throws IOException {
+        AccessRecords records = records(Files.readString(Path.of("../../examples/shipping/mapping.yaml")));
+        assertEquals(ACCESS, read(records, "nginx-eu-west", LINE.getBytes(UTF_8)));
+        assertEquals(
+                "",
+                read(records, "nginx-eu-west", LINE.replace(" 200 ", " 401 ").getBytes(UTF_8)));
+    }
+
+    @Test
     void aTopicStandsForItsRegion() throws IOException {
         AccessRecords records = records(NGINX + "  topics: {us-east: [web-virginia]}");
         assertEquals(ACCESS.replace("eu-west", "us-east"), read(records, "web-virginia", LINE.getBytes(UTF_8)));
