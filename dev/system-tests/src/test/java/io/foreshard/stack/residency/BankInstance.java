@@ -29,25 +29,25 @@ final class BankInstance implements AutoCloseable {
 
     BankInstance(ShopDeployment deployment, String region, String... arguments) {
         PostgresServer postgres = deployment.postgresOf(region + "-1");
-        deployment.sql(region + "-1", "CREATE SCHEMA bank");
+        deployment.sql(region + "-1", "CREATE SCHEMA IF NOT EXISTS bank");
         List<String> command = SpringPrograms.command("bank.BankApplication", arguments);
-        process = ChildProcess.start(
-                ChildProcess.Spec.of("bank", command, deployment.path("."), deployment.path("bank-" + region + ".log"))
-                        .withEnvironment(Map.of(
-                                "SERVER_PORT",
-                                Integer.toString(port.port()),
-                                "SIDECAR",
-                                "redis://127.0.0.1:" + deployment.port(region),
-                                "FORESHARD_MAXIMUMWAIT",
-                                "2m",
-                                "LIQUIBASE_ANALYTICS_ENABLED",
-                                "false",
-                                "DATABASE_URL",
-                                "jdbc:postgresql://" + postgres.endpoint() + "/" + region + "_1?currentSchema=bank",
-                                "DATABASE_USER",
-                                postgres.user(),
-                                "DATABASE_PASSWORD",
-                                postgres.password())));
+        process = ChildProcess.start(ChildProcess.Spec.of(
+                        "bank", command, deployment.path("."), deployment.path("bank-" + port.port() + ".log"))
+                .withEnvironment(Map.of(
+                        "SERVER_PORT",
+                        Integer.toString(port.port()),
+                        "SIDECAR",
+                        "redis://127.0.0.1:" + deployment.port(region),
+                        "FORESHARD_MAXIMUMWAIT",
+                        "2m",
+                        "LIQUIBASE_ANALYTICS_ENABLED",
+                        "false",
+                        "DATABASE_URL",
+                        "jdbc:postgresql://" + postgres.endpoint() + "/" + region + "_1?currentSchema=bank",
+                        "DATABASE_USER",
+                        postgres.user(),
+                        "DATABASE_PASSWORD",
+                        postgres.password())));
     }
 
     String log() throws IOException {

@@ -52,7 +52,10 @@ class SignUpIT {
         deployment.set("tables.bank.tables", List.of("bank.holders(id)", "bank.deposits"));
         deployment.set(
                 "tables.bank.lookUps", List.of("bank.holders.id", "bank.holders.login", "lower(bank.holders.email)"));
+        deployment.set("tables.club.key", "member_id");
+        deployment.set("tables.club.tables", List.of("club.members(id)"));
         deployment.run("tables", "set-up", "bank", "--partition", "us-1");
+        deployment.run("tables", "set-up", "club", "--partition", "us-1");
         deployment.restart("eu", "us");
         awaitLookUps("eu");
         awaitLookUps("us");
@@ -237,6 +240,32 @@ class SignUpIT {
         assertEquals(
                 List.of("lee"),
                 deployment.sql("us-1", "SELECT login FROM bank.holders WHERE email = 'lee@example.org'"));
+    }
+
+    @Test
+    void flyway_migrates_the_database_of_each_region() {
+        for (String partition : List.of("us-1", "eu-1")) {
+            assertEquals(
+                    List.of("V1__members.sql"),
+                    deployment.sql(
+                            partition,
+                            "SELECT script FROM club.flyway_schema_history WHERE success AND version = '1'"));
+        }
+    }
+
+    @Test
+    @Tag("release")
+    void a_customer_with_a_uuid_starts_in_its_region_and_is_found_after_a_move() throws Exception {
+        try (BankInstance club = new BankInstance(deployment, "eu", "--foreshard.group=club")) {
+            deployment.await("the club", club::hasStarted);
+            String id = club.get(200, "/club/join?name=una");
+            assertEquals(List.of(id), deployment.sql("eu-1", "SELECT id FROM club.members"));
+
+            deployment.run("migrate", id + ":club", "--to", "us-1", "--wait");
+            deployment.sql("us-1", "UPDATE club.members SET name = 'moved'");
+
+            assertEquals("moved", club.get(200, "/club/name?id=" + id));
+        }
     }
 
     @Test

@@ -1,0 +1,1 @@
+CREATE TABLE members (id uuid PRIMARY KEY, name text NOT NULL);
