@@ -192,12 +192,12 @@ def wrap_asgi_handler() -> None:
     handle = getattr(ASGIHandler, name)
 
     @functools.wraps(handle)
-    async def handle_and_release(*arguments: object, **keywords: object) -> None:
+    async def handle_and_release(self: ASGIHandler, scope: object, receive: object, send: object) -> None:
         holds: list[Hold] = []
         context = contextvars.copy_context()  # A cancelled call leaves its own executor in the present context.
         token = asgi_holds.set(holds)
         try:
-            await handle(*arguments, **keywords)
+            await handle(self, scope, receive, send)
         finally:
             asgi_holds.reset(token)
             # This runs in the request's thread, and so after a view that is still working there.
