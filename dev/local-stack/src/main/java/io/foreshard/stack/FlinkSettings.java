@@ -42,11 +42,14 @@ final class FlinkSettings {
         settings.put("rest.bind-port", Integer.toString(port));
         settings.put("io.tmp.dirs", state.resolve("tmp").toString());
         settings.put("execution.checkpointing.storage", "filesystem");
-        settings.put(
-                "execution.checkpointing.dir",
-                state.resolve("checkpoints").toUri().toString());
+        settings.put("execution.checkpointing.dir", flinkPath(state.resolve("checkpoints")));
         settings.put("taskmanager.memory.network.max", "64mb");
         return settings;
+    }
+
+    /** Flink does not decode a URI, so it would write to a folder with {@code %20} in place of each space. */
+    private static String flinkPath(Path folder) {
+        return "file://" + folder.toAbsolutePath();
     }
 
     private static Map<String, String> standalone(StackPlan plan, Path state) {
@@ -57,9 +60,7 @@ final class FlinkSettings {
         settings.putAll(MEMORY);
         settings.putAll(RECOVERY);
         settings.putAll(PATIENCE);
-        settings.put(
-                "execution.checkpointing.savepoint-dir",
-                state.resolve("savepoints").toUri().toString());
+        settings.put("execution.checkpointing.savepoint-dir", flinkPath(state.resolve("savepoints")));
         settings.put("metrics.reporters", "prometheus");
         settings.put(
                 "metrics.reporter.prometheus.factory.class",

@@ -1,6 +1,7 @@
 package io.foreshard.servers;
 
 import io.foreshard.servers.ServerException.Reason;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -9,6 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Properties;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -146,9 +148,7 @@ public final class KafkaServer extends Server {
 
     private void format() {
         requireClassPath();
-        List<String> lines = new ArrayList<>();
-        properties().forEach((key, value) -> lines.add(key + "=" + value));
-        Disk.write(configuration(), lines);
+        writeConfiguration();
         Disk.copyResource(KafkaServer.class, "kafka-log4j2.xml", logConfiguration());
         if (Files.exists(data().resolve("meta.properties"))) {
             return;
@@ -157,6 +157,18 @@ public final class KafkaServer extends Server {
         List<String> command = java("128m", false, "kafka.tools.StorageTool", arguments);
         Path formatLog = folder().resolve("format.log");
         ChildProcess.run(ChildProcess.Spec.of("kafka format", command, folder(), formatLog), FORMAT_TIMEOUT);
+    }
+
+    /** Kafka reads the file as Latin-1, so other letters in the name of a folder need escapes. */
+    private void writeConfiguration() {
+        Properties file = new Properties();
+        properties().forEach(file::setProperty);
+        Disk.attempt("write " + configuration(), () -> {
+            try (OutputStream out = Files.newOutputStream(configuration())) {
+                file.store(out, null);
+                return configuration();
+            }
+        });
     }
 
     private record Listener(String name, String protocol, int port, int advertisedPort) {}

@@ -159,11 +159,14 @@ class ServersIT {
     @Test
     void kafkaComesBackOnItsPortAndAdvertisesItsViews() throws Exception {
         long pid;
+        // A backslash needs an escape in Kafka's configuration as an accent does, and is a valid name in every locale.
+        Path home = folder.resolve("my\\kafka");
         try (PortLease view = PortLease.take();
                 KafkaServer kafka = KafkaServer.start(
-                        folder.resolve("kafka"),
+                        home,
                         KafkaOptions.single().withView("eu-west", new KafkaOptions.View(view.port(), view.port())))) {
             assertTrue(HealthChecks.kafka(view.port()).answers());
+            assertTrue(Files.exists(home.resolve("data/meta.properties")));
             kafka.kill();
             kafka.restart();
             assertTrue(HealthChecks.kafka(kafka.port()).answers());
