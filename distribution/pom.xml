@@ -53,24 +53,7 @@
           </execution>
         </executions>
       </plugin>
-      <plugin>
-        <!-- Names, licences and addresses of all libraries -->
-        <groupId>org.codehaus.mojo</groupId>
-        <artifactId>license-maven-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>third-party</id>
-            <phase>prepare-package</phase>
-            <goals><goal>add-third-party</goal></goals>
-            <configuration>
-              <excludedGroups>io\.foreshard</excludedGroups>
-              <excludedScopes>test,provided,system</excludedScopes>
-              <outputDirectory>${project.build.directory}/third-party</outputDirectory>
-              <thirdPartyFilename>THIRD-PARTY.txt</thirdPartyFilename>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
+      <plugin><groupId>org.codehaus.mojo</groupId><artifactId>license-maven-plugin</artifactId></plugin>
       <plugin>
         <!-- The licences and notices that the libraries bring; src/main/licenses has those that they only name -->
         <groupId>org.apache.maven.plugins</groupId>

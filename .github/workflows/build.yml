@@ -35,6 +35,8 @@ jobs:
       - run: scripts/package
       - uses: actions/upload-artifact@v6
         with: {name: archive, path: target/dist/*.tar.gz}
+      - uses: actions/upload-artifact@v6
+        with: {name: sandbox, path: target/dist/sandbox/*.tar.gz}
       - run: docker compose build
       - run: docker compose up --detach
       - name: Wait until the planner has moved a customer

@@ -30,4 +30,17 @@
     </plugins>
   </build>
 
+  <profiles>
+    <profile>
+      <!-- The sandbox archive lists the licences of this module's libraries -->
+      <id>sandbox</id>
+      <properties><license.thirdPartyFilename>THIRD-PARTY-stack.txt</license.thirdPartyFilename></properties>
+      <build>
+        <plugins>
+          <plugin><groupId>org.codehaus.mojo</groupId><artifactId>license-maven-plugin</artifactId></plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
+
 </project>

@@ -12,3 +12,5 @@ lib=$(dirname "${BASH_SOURCE[0]}")
 . "$lib/programs.sh"
 # shellcheck source=build.sh
 . "$lib/build.sh"
+# shellcheck source=sandbox.sh
+. "$lib/sandbox.sh"

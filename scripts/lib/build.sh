@@ -69,18 +69,19 @@ build() {
     fi
 }
 
-# package [MODULE...]: builds these modules with those that they need, or all; without tests and static analysis, one build at a time.
+# package [MODULE...]: builds these modules with those that they need, or all and the sandbox; without tests and static analysis, one build at a time.
 package() {
-    local selection=()
+    local selection=(-Psandbox)
     [ $# -eq 0 ] || selection=(-pl "$(IFS=,; echo "$*")" -am)
     mkdir -p "$project/target"
     (
         ! has_program flock || flock 9
         say "Building Foreshard (the first time takes a few minutes) ..."
-        maven -B -T 1C -Dquick -Dmaven.test.skip -Dstyle.color=never ${selection[@]+"${selection[@]}"} package 2>&1 9>&- \
+        maven -B -T 1C -Dquick -Dmaven.test.skip -Dstyle.color=never "${selection[@]}" package 2>&1 9>&- \
             | tee "$project/target/build.log" | show_progress \
             || fail "the build failed; its whole output is in $project/target/build.log"
         mark_built "$@"
+        [ $# -gt 0 ] || pack_sandbox
     ) 9>"$project/target/build.lock"
 }
 

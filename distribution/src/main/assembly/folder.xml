@@ -15,6 +15,7 @@
     </dependencySet>
   </dependencySets>
   <fileSets>
+    <fileSet><directory>src/main</directory><outputDirectory/><includes><include>README.md</include></includes><fileMode>0644</fileMode></fileSet>
     <fileSet><directory>src/main/bin</directory><outputDirectory>bin</outputDirectory><fileMode>0755</fileMode></fileSet>
     <fileSet><directory>src/main/lib</directory><outputDirectory>lib</outputDirectory><fileMode>0644</fileMode></fileSet>
     <fileSet><directory>../docker/extra</directory><outputDirectory>extra</outputDirectory><includes><include>README.txt</include></includes><fileMode>0644</fileMode></fileSet>

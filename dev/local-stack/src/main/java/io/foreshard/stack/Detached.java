@@ -43,7 +43,7 @@ final class Detached {
             Runtime.getRuntime().removeShutdownHook(forward);
             return code;
         } catch (IOException e) {
-            throw new StackException("cannot start the supervisor: " + e.getMessage(), e);
+            throw new StackException("cannot start the supervisor with the log " + log + ": " + e, e);
         }
     }
 
@@ -70,7 +70,7 @@ final class Detached {
                     .isPresent()) {
                 show(log, shown);
                 System.out.println(StatusText.table(state.get()));
-                System.out.println("Running. Stop it with: scripts/stack down");
+                System.out.println("Running. Stop it with: " + Launcher.command("down", runFolder));
                 return 0;
             }
         }

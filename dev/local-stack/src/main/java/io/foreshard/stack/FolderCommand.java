@@ -11,8 +11,8 @@ abstract class FolderCommand implements Callable<Integer> {
     @Option(
             names = "--run-folder",
             paramLabel = "FOLDER",
-            description = "Where the stack keeps everything it writes (default: run/stack in the project).")
-    private Path folder = Path.of(System.getProperty("foreshard.runFolder", "run/stack"));
+            description = "Where the stack keeps everything it writes (default: ${DEFAULT-VALUE}).")
+    private Path folder = Launcher.defaultRunFolder();
 
     final Path folder() {
         return RunFolder.reachable(folder);

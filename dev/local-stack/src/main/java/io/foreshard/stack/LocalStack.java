@@ -58,6 +58,7 @@ public final class LocalStack implements AutoCloseable {
      * @throws RuntimeException whose message names the component and quotes its log
      */
     public static LocalStack start(StackOptions options, Progress progress) throws InterruptedException {
+        Prerequisites.check(options.store);
         Path runFolder = RunFolder.reachable(options.runFolder);
         Map<String, String> passwords = options.keepData ? earlierPasswords(runFolder) : Map.of();
         RunFolder.prepare(runFolder, options.keepData);

@@ -15,23 +15,27 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The programs of one release: a checkout with what its build left there. Immutable.
+ * The programs of one release: a checkout with what its build left there, or the unpacked sandbox archive. Immutable.
  *
  * @param command the main class of {@code foreshard}
  */
 public record Release(Path project, String command) {
 
     /** The one that this process belongs to. */
-    public static final Release CURRENT = new Release(location(), "io.foreshard.cli.Foreshard");
+    public static final Release CURRENT =
+            new Release(Launcher.sandbox().orElseGet(Release::location), "io.foreshard.cli.Foreshard");
 
     /** On a machine that is busy with starting all the rest, a server may not answer in time. */
     private static final int INIT_ATTEMPTS = 5;
 
-    private static final String BUILD = "build it with: scripts/package";
+    private static final String BUILD =
+            Launcher.sandbox().isPresent() ? "unpack the archive again" : "build it with: scripts/package";
+
     private static final String JOBS_JAR = "foreshard-flink-jobs-*-all.jar";
 
     /** Returns an earlier release that was built in this folder. All of them have the main class of the first. */
@@ -50,7 +54,8 @@ public record Release(Path project, String command) {
      * @throws StackException if it is not built
      */
     static String flinkClassPath() {
-        return read(CURRENT.project.resolve(Path.of("dev", "flink-runtime", "target", "classpath.txt")));
+        return sandboxClassPath("flink-runtime")
+                .orElseGet(() -> read(CURRENT.project.resolve("dev/flink-runtime/target/classpath.txt")));
     }
 
     /**
@@ -59,12 +64,12 @@ public record Release(Path project, String command) {
      * @throws StackException if it is not built
      */
     public static String exampleClassPath(String name) {
-        return classPathOf(CURRENT.project.resolve(Path.of("examples", name)));
+        return sandboxClassPath(name).orElseGet(() -> classPathOf(CURRENT.project.resolve(Path.of("examples", name))));
     }
 
     /** A file of such an application, for those who operate it. */
     public static String exampleResource(String name, String file) {
-        return read(CURRENT.project.resolve(Path.of("examples", name, "target", "classes", file)));
+        return read(CURRENT.project.resolve(Path.of("examples", name, "src/main/resources", file)));
     }
 
     /**
@@ -118,6 +123,15 @@ public record Release(Path project, String command) {
         return new Programs.Result(code, out.toString());
     }
 
+    /** The sandbox lists the jars of each module relative to its own folder, since it may be unpacked anywhere. */
+    private static Optional<String> sandboxClassPath(String module) {
+        return Launcher.sandbox()
+                .map(home -> read(home.resolve("sandbox/" + module + ".classpath"))
+                        .lines()
+                        .map(jar -> home.resolve(jar).toString())
+                        .collect(Collectors.joining(File.pathSeparator)));
+    }
+
     private static String classPathOf(Path module) {
         return module.resolve("target/classes") + File.pathSeparator + read(module.resolve("target/classpath.txt"));
     }
@@ -128,7 +142,7 @@ public record Release(Path project, String command) {
      * @throws StackException if it is not built
      */
     Path jobsJar() {
-        Path folder = project.resolve(Path.of("flink-jobs", "target"));
+        Path folder = project.resolve(Launcher.sandbox().isPresent() ? "flink" : "flink-jobs/target");
         return Disk.list(folder, JOBS_JAR).stream()
                 .max(Comparator.comparing(jar -> jar.toFile().lastModified()))
                 .orElseThrow(() -> new StackException(

@@ -24,14 +24,14 @@ final class RestartCommand extends FolderCommand {
     @Parameters(
             paramLabel = "COMPONENT",
             arity = "1..*",
-            description = "Names as scripts/stack status shows them, e.g. kafka, executor-1, 'sidecar eu-west'.")
+            description = "Names as the command status shows them, e.g. kafka, executor-1, 'sidecar eu-west'.")
     private List<String> components = List.of();
 
     @Override
     public Integer call() throws InterruptedException {
         StackState state = state().filter(StackState::isSupervised)
-                .orElseThrow(() ->
-                        new StackException("no stack runs in " + folder() + "; start one with: scripts/stack up"));
+                .orElseThrow(() -> new StackException(
+                        "no stack runs in " + folder() + "; start one with: " + Launcher.command("up", folder())));
         for (String component : components) {
             restart(state.control(), component);
             System.out.println(component + " runs again");

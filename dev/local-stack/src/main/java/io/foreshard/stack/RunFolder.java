@@ -41,7 +41,7 @@ final class RunFolder {
         Optional<StackState> earlier = new StackStateFile(folder).read();
         earlier.filter(StackState::isSupervised).ifPresent(running -> {
             throw new StackException("a stack runs already in " + folder + " (process "
-                    + running.supervisor().pid() + "); stop it with: scripts/stack down --run-folder " + folder);
+                    + running.supervisor().pid() + "); stop it with: " + Launcher.command("down", folder));
         });
         earlier.ifPresent(dead -> StackCleanup.killLeftOvers(dead));
         if (earlier.isEmpty() && holdsSomething(folder) && !Files.exists(folder.resolve(OWNED))) {

@@ -20,11 +20,14 @@ public final class StackCommand {
     }
 
     static int run(String... arguments) {
-        return CommandLines.of(new StackCommand(), FAILED)
-                .setParameterExceptionHandler((e, given) -> {
-                    e.getCommandLine().getErr().println(e.getMessage() + " (--help shows the options)");
-                    return CommandLine.ExitCode.USAGE;
-                })
-                .execute(arguments);
+        return commandLine().execute(arguments);
+    }
+
+    /** Returns these commands, to which the sandbox adds the demo. */
+    public static CommandLine commandLine() {
+        return CommandLines.of(new StackCommand(), FAILED).setParameterExceptionHandler((e, given) -> {
+            e.getCommandLine().getErr().println(e.getMessage() + " (--help shows the options)");
+            return CommandLine.ExitCode.USAGE;
+        });
     }
 }

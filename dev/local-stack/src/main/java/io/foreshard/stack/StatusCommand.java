@@ -26,8 +26,7 @@ final class StatusCommand extends FolderCommand {
         @Option(
                 names = "--shell",
                 description =
-                        "Shell variables KAFKA, ETCD, CONFIG, FLINK, SIDECAR_REGION, FORWARDING_REGION, ...: set them with eval "
-                                + "\"$$(scripts/stack status --shell)\".")
+                        "Shell variables KAFKA, ETCD, CONFIG, FLINK, SIDECAR_REGION, FORWARDING_REGION, ...: pass the output to eval.")
         private boolean shell;
     }
 
@@ -39,7 +38,7 @@ final class StatusCommand extends FolderCommand {
             // On standard error: standard output is for a shell to evaluate.
             String what = state.map(StatusText::phase).orElse("there is none");
             System.err.println("No stack runs in " + folder() + " (" + what
-                    + "); wait if it is starting, or start one with: scripts/stack up");
+                    + "); wait if it is starting, or start one with: " + Launcher.command("up", folder()));
         } else {
             System.out.println(state.map(this::text).orElse(form.json ? NO_STACK : "No stack in " + folder()));
         }

@@ -1,5 +1,6 @@
 package io.foreshard.stack;
 
+import java.nio.file.Path;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
@@ -35,7 +36,7 @@ final class StatusText {
                 && state.phase() != StackState.Phase.STOPPED
                 && state.phase() != StackState.Phase.FAILED;
         return lost
-                ? "has no supervisor any more; clean up with: scripts/stack down"
+                ? "has no supervisor any more; clean up with: " + Launcher.command("down", Path.of(state.runFolder()))
                 : state.phase().name().toLowerCase(Locale.ROOT);
     }
 
@@ -52,7 +53,7 @@ final class StatusText {
                         "FORWARDING_" + variable(sidecar.region()),
                         sidecar.host() + ":" + sidecar.ports().get("forwarding")));
         return variables.entrySet().stream()
-                .map(variable -> variable.getKey() + "=" + quoted(variable.getValue()))
+                .map(variable -> variable.getKey() + "=" + Launcher.quoted(variable.getValue()))
                 .collect(Collectors.joining("\n"));
     }
 
@@ -78,9 +79,5 @@ final class StatusText {
         String scheme = component.kind().equals("postgres") ? "postgresql" : "redis";
         return scheme + "://" + component.user() + ":" + component.password() + "@" + component.host() + ":"
                 + component.port() + "/" + component.database();
-    }
-
-    private static String quoted(String value) {
-        return "'" + value.replace("'", "'\\''") + "'";
     }
 }

@@ -99,7 +99,8 @@ final class UpCommand extends FolderCommand {
         try (LocalStack stack = LocalStack.start(options(), progress)) {
             if (!detached) {
                 System.out.println(StatusText.table(stack.state()));
-                System.out.println("Running. Stop it with Ctrl-C, or from elsewhere with: scripts/stack down");
+                System.out.println(
+                        "Running. Stop it with Ctrl-C, or from elsewhere with: " + Launcher.command("down", folder()));
             }
             new CountDownLatch(1).await();
         }

@@ -80,28 +80,43 @@ public final class Programs {
     }
 
     /**
-     * A program in the folder that {@code FORESHARD_POSTGRES_BIN} names, or of the newest PostgreSQL installed; Debian keeps them off the PATH.
+     * Returns the program that {@link #findPostgres} finds.
      *
      * @throws ServerException naming the package if PostgreSQL is not installed
      */
     public static Path requirePostgres(String program) {
-        requireAdmitted(program, "postgresql");
-        String chosen = System.getenv("FORESHARD_POSTGRES_BIN");
-        if (chosen != null && !chosen.isEmpty()) {
-            return Optional.of(Path.of(chosen, program))
-                    .filter(Files::isExecutable)
-                    .orElseThrow(() -> new ServerException(
-                            Reason.MISSING_BINARY,
-                            "FORESHARD_POSTGRES_BIN: there is no program '" + program + "' in " + chosen));
+        return findPostgres(program).orElseGet(() -> require(program, "postgresql"));
+    }
+
+    /**
+     * Looks in the folder that {@code FORESHARD_POSTGRES_BIN} names. Without it, Debian's newest PostgreSQL, which is not on the PATH, goes before the PATH.
+     *
+     * @throws ServerException if that variable names a folder without the program
+     */
+    public static Optional<Path> findPostgres(String program) {
+        if (!isAdmitted(program)) {
+            return Optional.empty();
         }
+        String chosen = System.getenv().getOrDefault("FORESHARD_POSTGRES_BIN", "");
+        if (chosen.isEmpty()) {
+            return findInNewestPostgres(program).or(() -> find(program));
+        }
+        if (!Files.isExecutable(Path.of(chosen, program))) {
+            throw new ServerException(
+                    Reason.MISSING_BINARY,
+                    "FORESHARD_POSTGRES_BIN: there is no program '" + program + "' in " + chosen);
+        }
+        return Optional.of(Path.of(chosen, program));
+    }
+
+    private static Optional<Path> findInNewestPostgres(String program) {
         return Disk.list(POSTGRES_VERSIONS, "*").stream()
                 .map(folder -> folder.getFileName().toString())
                 .filter(version -> version.matches("[0-9]+"))
                 .sorted(Comparator.<String>comparingInt(Integer::parseInt).reversed())
                 .map(version -> POSTGRES_VERSIONS.resolve(Path.of(version, "bin", program)))
                 .filter(Files::isExecutable)
-                .findFirst()
-                .orElseGet(() -> require(program, "postgresql"));
+                .findFirst();
     }
 
     private static boolean isAdmitted(String program) {

@@ -28,8 +28,8 @@ import picocli.CommandLine.TypeConversionException;
         mixinStandardHelpOptions = true,
         sortOptions = false,
         description = {
-            "Starts the whole system on this machine, replays a workload through the sidecars with a real Redis client, or with",
-            "--tables through a shop that uses SQL, compressed in time, and compares customers that Foreshard manages with a control group.",
+            "Starts the whole system on this machine, replays a workload through the sidecars with a real Redis client, or with "
+                    + "--tables through a shop that uses SQL, compressed in time, and compares customers that Foreshard manages with a control group.",
             "Exit code 0 if no acknowledged write was lost and no item had two owners, 1 if so, 2 for a mistake in the options."
         })
 public final class Demo implements Callable<Integer> {
@@ -43,9 +43,12 @@ public final class Demo implements Callable<Integer> {
     private final PrintStream out = System.out;
 
     public static void main(String[] arguments) {
-        System.exit(CommandLines.of(new Demo(), CommandLine.ExitCode.USAGE)
-                .registerConverter(Duration.class, Demo::duration)
-                .execute(arguments));
+        System.exit(commandLine().execute(arguments));
+    }
+
+    static CommandLine commandLine() {
+        return CommandLines.of(new Demo(), CommandLine.ExitCode.USAGE)
+                .registerConverter(Duration.class, Demo::duration);
     }
 
     @Override

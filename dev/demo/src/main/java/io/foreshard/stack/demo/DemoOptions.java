@@ -44,7 +44,7 @@ final class DemoOptions {
             names = "--trace",
             paramLabel = "FILE",
             description = "Replay these accesses instead of the generated workload. The log may have any format that "
-                    + "'scripts/foreshard whatif' reads without options, such as a CSV with the columns "
+                    + "'foreshard whatif' reads without options, such as a CSV with the columns "
                     + "timestamp_ms,customer_id,region,data_item and optionally operation.")
     Optional<Path> trace = Optional.empty();
 
@@ -103,7 +103,7 @@ final class DemoOptions {
             names = "--run-folder",
             paramLabel = "DIR",
             description = "Logs, data and report go here (default: ${DEFAULT-VALUE}).")
-    Path runFolder = Path.of("run/demo");
+    Path runFolder = Path.of(System.getProperty("foreshard.demoFolder", "run/demo"));
 
     @Option(
             names = "--set",

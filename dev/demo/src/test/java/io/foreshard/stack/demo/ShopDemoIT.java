@@ -5,14 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.foreshard.stack.report.CommandLines;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import picocli.CommandLine;
 
 /** The shop of examples/shop in three regions, while its customers' rows follow them. */
 @Tag("stack")
@@ -25,8 +22,7 @@ class ShopDemoIT {
     @Test
     void customers_move_while_they_buy_and_every_purchase_is_found() throws IOException {
         Path json = folder.resolve("demo.json");
-        int code = CommandLines.of(new Demo(), CommandLine.ExitCode.USAGE)
-                .registerConverter(Duration.class, Demo::duration)
+        int code = Demo.commandLine()
                 .execute(
                         "--tables",
                         "--no-wait",
