@@ -72,6 +72,7 @@ class SandboxIT {
         assertFalse(output.contains("scripts/"), output);
         assertTrue(Files.exists(work.resolve("foreshard/demo/report.html")), output);
         assertTrue(Files.exists(work.resolve("foreshard/demo/flink/checkpoints")));
+        assertTrue(Files.exists(work.resolve("foreshard/demo/flink/tmp/flink-web-upload")));
     }
 
     @Test

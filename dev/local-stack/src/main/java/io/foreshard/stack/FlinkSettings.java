@@ -41,6 +41,8 @@ final class FlinkSettings {
         settings.put("rest.port", Integer.toString(port));
         settings.put("rest.bind-port", Integer.toString(port));
         settings.put("io.tmp.dirs", state.resolve("tmp").toString());
+        // By default all embedded clusters upload to /tmp/flink-web-upload, which only the user of the first one may write.
+        settings.put("web.tmpdir", state.resolve("tmp").toString());
         settings.put("execution.checkpointing.storage", "filesystem");
         settings.put("execution.checkpointing.dir", flinkPath(state.resolve("checkpoints")));
         settings.put("taskmanager.memory.network.max", "64mb");
