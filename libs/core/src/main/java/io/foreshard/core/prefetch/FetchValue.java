@@ -7,8 +7,8 @@ package io.foreshard.core.prefetch;
  * <pre>p · roundTrip − (1 − p) · wasted · roundTrip − bytes / bytesPerMilli</pre>
  *
  * <p>A copy that is used saves its reader the round trip; one that is not has cost the home and the link about what a request costs
- * them, counted as a share of one; and bytes cost in any case. More probable, nearer to nothing in bytes, or, for what is worth
- * fetching, farther away is never worth less. Immutable.
+ * them, counted as a share of one; and bytes cost in any case. So the value rises with the probability, and falls with the size. A
+ * positive value also rises with the distance. Immutable.
  *
  * @param wasted what a fetch in vain costs, as a share of its round trip, at least 0
  * @param bytesPerMilli bytes that cost as much as a millisecond of waiting, above 0
