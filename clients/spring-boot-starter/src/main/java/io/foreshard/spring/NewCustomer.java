@@ -24,6 +24,8 @@ public @interface NewCustomer {
      * Whether the method may delete the customer who was found and save a new one, as some applications do with an account that was never activated. A
      * transaction serves one customer, so the new one gets the same id, and with it whatever else is still stored under that id. If the
      * annotations find several customers, the save fails, and the method runs again for the next one until it refuses the duplicate itself.
+     *
+     * <p>The method must delete and save in one transaction, or its deletions stay when the save fails.
      */
     boolean replacesFound() default false;
 }

@@ -87,7 +87,7 @@ final class CustomerAdvice extends StaticMethodMatcherPointcut implements Method
         } catch (Exception e) {
             if (!id.hasRefusedSave()
                     || others.isEmpty()
-                    || TransactionSynchronizationManager.isActualTransactionActive()) {
+                    || TransactionSynchronizationManager.isSynchronizationActive()) {
                 throw e;
             }
         }
