@@ -1,6 +1,6 @@
 package io.foreshard.sidecar;
 
-import io.foreshard.configuration.ForeshardConfiguration;
+import io.foreshard.configuration.ConfigurationLoader;
 import io.foreshard.configuration.NeededSecrets;
 import io.foreshard.core.Region;
 import io.foreshard.runtime.Service;
@@ -55,7 +55,7 @@ public final class CacheSidecar implements Callable<Integer> {
     public Integer call() throws InterruptedException {
         return Service.run(() -> {
             Region own = new Region(region);
-            return new SidecarProcess(ForeshardConfiguration.loadFor(NeededSecrets.ofSidecar(own), config), own, clock);
+            return new SidecarProcess(ConfigurationLoader.loadFor(NeededSecrets.ofSidecar(own), config), own, clock);
         });
     }
 }

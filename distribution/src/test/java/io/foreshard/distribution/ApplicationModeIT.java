@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
-import io.foreshard.configuration.ForeshardConfiguration;
+import io.foreshard.configuration.ConfigurationLoader;
 import io.foreshard.configuration.NeededSecrets;
 import io.foreshard.runtime.Resources;
 import io.foreshard.schemas.AccessRun;
@@ -209,7 +209,7 @@ class ApplicationModeIT {
     @SuppressWarnings("try") // the tail only has to run
     private void assertReadsAccesses(FlinkApplication flink, KafkaServer kafka) {
         Set<String> customers = ConcurrentHashMap.newKeySet();
-        var configuration = ForeshardConfiguration.loadFor(NeededSecrets.JOB, folder.resolve("foreshard.yaml"));
+        var configuration = ConfigurationLoader.loadFor(NeededSecrets.JOB, folder.resolve("foreshard.yaml"));
         try (var tail = new TopicTail<>(
                         configuration, Topic.ACCESS_RUNS, AccessRun.class, run -> customers.add(run.getCustomerId()));
                 var producer = new KafkaProducer<>(

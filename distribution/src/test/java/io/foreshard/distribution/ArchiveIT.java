@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.foreshard.configuration.ConfigurationLoader;
 import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.core.Region;
 import io.foreshard.servers.Await;
@@ -270,7 +271,7 @@ class ArchiveIT {
     void the_example_configuration_is_valid() {
         assertEquals(
                 2,
-                ForeshardConfiguration.load(home.resolve("conf/foreshard.yaml"))
+                ConfigurationLoader.load(home.resolve("conf/foreshard.yaml"))
                         .regions()
                         .size());
     }

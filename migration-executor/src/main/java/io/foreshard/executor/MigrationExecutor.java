@@ -1,5 +1,6 @@
 package io.foreshard.executor;
 
+import io.foreshard.configuration.ConfigurationLoader;
 import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.configuration.NeededSecrets;
 import io.foreshard.core.Region;
@@ -48,7 +49,7 @@ public final class MigrationExecutor implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         return Service.run(() -> {
-            ForeshardConfiguration configuration = ForeshardConfiguration.loadFor(NeededSecrets.EXECUTOR, config);
+            ForeshardConfiguration configuration = ConfigurationLoader.loadFor(NeededSecrets.EXECUTOR, config);
             return ExecutorProcess.start(configuration, id, region(configuration));
         });
     }

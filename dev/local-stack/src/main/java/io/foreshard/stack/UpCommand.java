@@ -1,6 +1,6 @@
 package io.foreshard.stack;
 
-import io.foreshard.configuration.PolicyConfiguration;
+import io.foreshard.configuration.ConfigurationLoader;
 import io.foreshard.core.Region;
 import io.foreshard.core.TimeScale;
 import java.nio.file.Path;
@@ -120,7 +120,7 @@ final class UpCommand extends FolderCommand {
             stack.sidecars = !withoutSidecars;
             stack.timeScale = scale();
             if (logMapping != null) {
-                stack.accessLogs = PolicyConfiguration.load(logMapping).accessLogs();
+                stack.accessLogs = ConfigurationLoader.loadPolicy(logMapping).accessLogs();
             }
             stack.settings.putAll(settings);
             stack.keepData = keepData;

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.foreshard.configuration.ConfigurationException;
+import io.foreshard.configuration.ConfigurationLoader;
 import io.foreshard.configuration.Endpoint;
 import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.configuration.PartitionConfiguration;
@@ -47,7 +48,7 @@ class StackConfigurationIT {
                 stack.settings.putAll(inEventTime(factor));
             });
             ForeshardConfiguration written = write(options);
-            assertEquals(written, ForeshardConfiguration.load(file(), Map.of()));
+            assertEquals(written, ConfigurationLoader.load(file(), Map.of()));
             assertEquals(scale, written.timeScale());
         }
     }

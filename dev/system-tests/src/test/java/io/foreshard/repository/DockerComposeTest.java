@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.foreshard.configuration.ConfigurationLoader;
 import io.foreshard.configuration.Endpoint;
 import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.configuration.PartitionConfiguration;
@@ -37,7 +38,7 @@ class DockerComposeTest {
     static void read() throws IOException {
         compose = ComposeFile.read(PROJECT.resolve("docker-compose.yml"));
         // By our own reader, which names every violation.
-        configuration = ForeshardConfiguration.load(PROJECT.resolve("docker/foreshard.yaml"), Map.of());
+        configuration = ConfigurationLoader.load(PROJECT.resolve("docker/foreshard.yaml"), Map.of());
     }
 
     @Test

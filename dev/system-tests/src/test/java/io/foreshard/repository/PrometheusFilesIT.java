@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
+import io.foreshard.configuration.ConfigurationLoader;
 import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.core.Region;
 import io.foreshard.servers.Programs;
@@ -62,7 +63,7 @@ class PrometheusFilesIT {
         promtool("check", "config", settings.toString());
 
         ForeshardConfiguration configuration =
-                ForeshardConfiguration.load(Repository.ROOT.resolve("docker/foreshard.yaml"), Map.of());
+                ConfigurationLoader.load(Repository.ROOT.resolve("docker/foreshard.yaml"), Map.of());
         Set<String> expected = new TreeSet<>();
         ComposeFile.read(Repository.ROOT.resolve("docker-compose.yml"))
                 .services()

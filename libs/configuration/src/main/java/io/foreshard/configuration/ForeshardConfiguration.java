@@ -1,6 +1,5 @@
 package io.foreshard.configuration;
 
-import io.foreshard.configuration.document.ConfigurationDocument;
 import io.foreshard.configuration.document.Option;
 import io.foreshard.configuration.document.SettingRecords;
 import io.foreshard.core.ControlGroup;
@@ -10,7 +9,6 @@ import io.foreshard.core.Setting;
 import io.foreshard.core.TimeScale;
 import io.foreshard.core.Topology;
 import java.io.Serializable;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.ZoneId;
 import java.util.Collections;
@@ -75,29 +73,6 @@ public record ForeshardConfiguration(
         tables = Collections.unmodifiableSortedMap(new TreeMap<>(tables));
         caches = Collections.unmodifiableMap(new TreeMap<>(caches));
         sidecars = Collections.unmodifiableMap(new TreeMap<>(sidecars));
-    }
-
-    /**
-     * Reads a file, overridden by this process's environment.
-     *
-     * @throws ConfigurationException naming everything that is wrong
-     */
-    public static ForeshardConfiguration load(Path file) {
-        return load(file, System.getenv());
-    }
-
-    /**
-     * Reads a file, overridden by the given environment.
-     *
-     * @throws ConfigurationException naming everything that is wrong
-     */
-    public static ForeshardConfiguration load(Path file, Map<String, String> environment) {
-        return ConfigurationDocument.read(file).toConfiguration(environment);
-    }
-
-    /** Reads a file as {@link #load(Path)} does, but only the secret files that one program needs. */
-    public static ForeshardConfiguration loadFor(NeededSecrets program, Path file) {
-        return ConfigurationDocument.read(file).toConfiguration(System.getenv(), program);
     }
 
     /** Returns whether Kafka is the only server, so that there is no shard map. Only programs that ask for {@link NeededServers#KAFKA} get such a configuration. */

@@ -1,9 +1,7 @@
 package io.foreshard.configuration;
 
-import io.foreshard.configuration.document.ConfigurationDocument;
 import io.foreshard.core.Region;
 import io.foreshard.core.Setting;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.ZoneId;
 import java.util.List;
@@ -33,19 +31,5 @@ public record PolicyConfiguration(
     /** Empty if none are named. */
     public List<Region> regions() {
         return regionsOrNull == null ? List.of() : regionsOrNull;
-    }
-
-    /** The shipped defaults, overridden by this process's environment. */
-    public static PolicyConfiguration defaults() {
-        return ConfigurationDocument.empty(Path.of("")).toPolicyConfiguration(System.getenv());
-    }
-
-    /**
-     * Reads a file, overridden by this process's environment.
-     *
-     * @throws ConfigurationException naming everything that is wrong
-     */
-    public static PolicyConfiguration load(Path file) {
-        return ConfigurationDocument.read(file).toPolicyConfiguration(System.getenv());
     }
 }

@@ -59,7 +59,7 @@ class AnalyzerAloneTest {
         kafkaAndRegions().write(file);
 
         ConfigurationException refusal = assertThrows(
-                ConfigurationException.class, () -> ForeshardConfiguration.loadFor(NeededSecrets.EXECUTOR, file));
+                ConfigurationException.class, () -> ConfigurationLoader.loadFor(NeededSecrets.EXECUTOR, file));
 
         assertTrue(Documents.pathsOf(refusal).containsAll(List.of("etcd.endpoints", "partitions")));
         assertTrue(refusal.getMessage().contains("enough for the analyzer job"), refusal::getMessage);

@@ -35,7 +35,7 @@ class ConfigurationFileTest {
     private ForeshardConfiguration load(String yaml, Map<String, String> environment) throws IOException {
         Path file = folder.resolve("foreshard.yaml");
         Files.writeString(file, yaml);
-        return ForeshardConfiguration.load(file, environment);
+        return ConfigurationLoader.load(file, environment);
     }
 
     private PartitionConfiguration partition(String options) throws IOException {
@@ -129,10 +129,10 @@ class ConfigurationFileTest {
         Path file = folder.resolve("latin.yaml");
         Files.write(file, "# für alle\n".getBytes(StandardCharsets.ISO_8859_1));
         ConfigurationException encoding =
-                assertThrows(ConfigurationException.class, () -> ForeshardConfiguration.load(file, Map.of()));
+                assertThrows(ConfigurationException.class, () -> ConfigurationLoader.load(file, Map.of()));
         assertTrue(encoding.getMessage().contains("Save it as UTF-8"), encoding.getMessage());
         ConfigurationException noFile =
-                assertThrows(ConfigurationException.class, () -> ForeshardConfiguration.load(folder, Map.of()));
+                assertThrows(ConfigurationException.class, () -> ConfigurationLoader.load(folder, Map.of()));
         assertTrue(noFile.getMessage().contains("Give the path of a file"), noFile.getMessage());
     }
 

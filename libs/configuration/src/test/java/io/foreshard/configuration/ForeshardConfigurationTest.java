@@ -55,7 +55,7 @@ class ForeshardConfigurationTest {
             environment.put("FORESHARD_" + secret, "secret-" + secret);
         }
         ForeshardConfiguration configuration =
-                ForeshardConfiguration.load(Path.of("../../docs/foreshard.example.yaml"), environment);
+                ConfigurationLoader.load(Path.of("../../docs/foreshard.example.yaml"), environment);
         assertEquals(3, configuration.toTopology().regions().size());
         assertEquals(Duration.ofMillis(210), configuration.toTopology().maxRoundTrip());
         assertEquals(32, configuration.kafka().settings(Topic.ACCESS_LOGS).partitions());
@@ -88,7 +88,7 @@ class ForeshardConfigurationTest {
                 .set("timeScale.clockOrigin", Instant.parse("2026-07-01T00:00:00.123Z"))
                 .set("partitions.eu-1.password", new Secret("123: \"#x"))
                 .write(file);
-        ForeshardConfiguration configuration = ForeshardConfiguration.load(file, Map.of());
+        ForeshardConfiguration configuration = ConfigurationLoader.load(file, Map.of());
         assertEquals(2880, configuration.timeScale().factor());
         assertEquals(
                 Optional.of(new Secret("123: \"#x")),
@@ -174,16 +174,16 @@ class ForeshardConfigurationTest {
     void a_missing_or_broken_file_gives_one_clear_message() throws IOException {
         Path file = folder.resolve("foreshard.yaml");
         ConfigurationException missing =
-                assertThrows(ConfigurationException.class, () -> ForeshardConfiguration.load(file, Map.of()));
+                assertThrows(ConfigurationException.class, () -> ConfigurationLoader.load(file, Map.of()));
         assertTrue(missing.getMessage().contains("expected an existing file"), missing.getMessage());
         Files.writeString(file, "regions: [a\nx: :");
         ConfigurationException broken =
-                assertThrows(ConfigurationException.class, () -> ForeshardConfiguration.load(file, Map.of()));
+                assertThrows(ConfigurationException.class, () -> ConfigurationLoader.load(file, Map.of()));
         assertTrue(broken.getMessage().contains("line "), broken.getMessage());
         Files.writeString(file, "regions: [a]\nregions: [b]\n");
-        assertThrows(ConfigurationException.class, () -> ForeshardConfiguration.load(file, Map.of()));
+        assertThrows(ConfigurationException.class, () -> ConfigurationLoader.load(file, Map.of()));
         Files.writeString(file, "");
-        assertThrows(ConfigurationException.class, () -> ForeshardConfiguration.load(file, Map.of()));
+        assertThrows(ConfigurationException.class, () -> ConfigurationLoader.load(file, Map.of()));
     }
 
     @Test

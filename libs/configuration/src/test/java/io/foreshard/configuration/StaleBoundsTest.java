@@ -34,7 +34,7 @@ class StaleBoundsTest {
 
     private ForeshardConfiguration load(String rules) throws IOException {
         Path file = Files.writeString(folder.resolve("foreshard.yaml"), REST + "sidecar: {keyRules: " + rules + "}");
-        return ForeshardConfiguration.load(file, Map.of());
+        return ConfigurationLoader.load(file, Map.of());
     }
 
     private static Optional<Duration> boundOf(StaleBounds bounds, String key) {

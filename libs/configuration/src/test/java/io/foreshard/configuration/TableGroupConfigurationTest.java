@@ -47,7 +47,7 @@ class TableGroupConfigurationTest {
 
     private static List<GroupedTable> shop(Path file, Map<String, String> environment) {
         return Objects.requireNonNull(
-                        ForeshardConfiguration.load(file, environment).tables().get("shop"))
+                        ConfigurationLoader.load(file, environment).tables().get("shop"))
                 .tables();
     }
 

@@ -1,6 +1,7 @@
 package io.foreshard.whatif;
 
 import io.foreshard.configuration.ConfigurationException;
+import io.foreshard.configuration.ConfigurationLoader;
 import io.foreshard.configuration.PolicyConfiguration;
 import io.foreshard.configuration.document.ConfigurationDocument;
 import io.foreshard.core.Region;
@@ -235,8 +236,8 @@ public final class WhatIf implements Callable<Integer> {
                     policies.size() + " policies; at most " + MAXIMUM_POLICIES + " can be compared");
         }
         return policies.isEmpty()
-                ? List.of(PolicyConfiguration.defaults())
-                : policies.stream().map(PolicyConfiguration::load).toList();
+                ? List.of(ConfigurationLoader.defaultPolicy())
+                : policies.stream().map(ConfigurationLoader::loadPolicy).toList();
     }
 
     /** Replays all policies, and returns the moves of the first. */

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.foreshard.configuration.ConfigurationLoader;
 import io.foreshard.configuration.PolicyConfiguration;
 import io.foreshard.logs.AccessRecords;
 import io.foreshard.schemas.AccessEvent;
@@ -55,7 +56,7 @@ class RecipesTest {
         assertEquals(0, exitCode, printed::toString);
         assertTrue(printed.toString().lines().anyMatch(expected::equals), printed::toString);
 
-        PolicyConfiguration configuration = PolicyConfiguration.load(yaml);
+        PolicyConfiguration configuration = ConfigurationLoader.loadPolicy(yaml);
         List<String> live = new ArrayList<>();
         new AccessRecords(
                         configuration.accessLogs(), configuration.regions(), new AccessEventDecoder(SchemaSource.NONE))

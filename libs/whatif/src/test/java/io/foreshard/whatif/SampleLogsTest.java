@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.foreshard.configuration.AccessLogConfiguration;
-import io.foreshard.configuration.PolicyConfiguration;
+import io.foreshard.configuration.ConfigurationLoader;
 import io.foreshard.logs.AccessRecords;
 import io.foreshard.logs.Places;
 import io.foreshard.schemas.codec.AccessEventDecoder;
@@ -131,7 +131,7 @@ class SampleLogsTest {
         Path pasted = Files.writeString(
                 folder.resolve("foreshard.yaml"), mappings.get(0).toYaml());
         AccessRecords analyzer = new AccessRecords(
-                PolicyConfiguration.load(pasted).accessLogs(),
+                ConfigurationLoader.loadPolicy(pasted).accessLogs(),
                 Places.areas(),
                 new AccessEventDecoder(SchemaSource.NONE));
         StringBuilder live = new StringBuilder();

@@ -3,7 +3,7 @@ package io.foreshard.cli.tables;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.foreshard.configuration.ForeshardConfiguration;
+import io.foreshard.configuration.ConfigurationLoader;
 import io.foreshard.configuration.GroupedTable;
 import io.foreshard.configuration.TableGroupConfiguration;
 import io.foreshard.partitions.tables.GroupSuggestion;
@@ -44,7 +44,7 @@ class SuggestionTextTest {
         Path file = Files.writeString(folder.resolve("foreshard.yaml"), DEPLOYMENT + text);
         assertEquals(
                 new TableGroupConfiguration("shop", "teamId", List.of(root, child), List.of("audit"), List.of("off")),
-                ForeshardConfiguration.load(file, Map.of()).tables().get("shop"));
+                ConfigurationLoader.load(file, Map.of()).tables().get("shop"));
         assertTrue(text.contains("Rename it."), text);
     }
 }

@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.foreshard.configuration.PolicyConfiguration;
+import io.foreshard.configuration.ConfigurationLoader;
 import io.foreshard.controlplane.shardmap.ShardMap;
 import io.foreshard.core.ControlGroup;
 import io.foreshard.core.ItemId;
@@ -101,8 +101,8 @@ class RealTrafficIT {
         folder = TemporaryFolder.create("real-traffic-it");
         Path mapping = ShippingRegion.EXAMPLE.resolve("mapping.yaml");
         StackOptions options = StackOptions.defaults(folder.resolve("run"))
-                .with(changed ->
-                        changed.accessLogs = PolicyConfiguration.load(mapping).accessLogs());
+                .with(changed -> changed.accessLogs =
+                        ConfigurationLoader.loadPolicy(mapping).accessLogs());
         stack = LocalStack.start(options, Progress.SILENT);
         stores = DirectStores.open(stack.configuration());
         producer = new KafkaProducer<>(

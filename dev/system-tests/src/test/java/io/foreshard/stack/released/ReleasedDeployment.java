@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.TextNode;
+import io.foreshard.configuration.ConfigurationLoader;
 import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.schemas.codec.Topic;
 import io.foreshard.servers.Await;
@@ -270,7 +271,7 @@ final class ReleasedDeployment implements AutoCloseable {
     }
 
     ForeshardConfiguration configuration() {
-        return ForeshardConfiguration.load(configuration);
+        return ConfigurationLoader.load(configuration);
     }
 
     int port(Port port) {

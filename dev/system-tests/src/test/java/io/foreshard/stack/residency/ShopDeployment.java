@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.foreshard.cli.Foreshard;
+import io.foreshard.configuration.ConfigurationLoader;
 import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.configuration.document.ConfigurationDocument;
 import io.foreshard.core.ItemId;
@@ -165,7 +166,7 @@ public final class ShopDeployment implements AutoCloseable {
     }
 
     ForeshardConfiguration configuration() {
-        return ForeshardConfiguration.load(file);
+        return ConfigurationLoader.load(file);
     }
 
     RawSearch search() throws IOException, InterruptedException {
@@ -303,7 +304,7 @@ public final class ShopDeployment implements AutoCloseable {
     /** The partitions that would accept a write of each item, by their own records. */
     Map<ItemId, List<String>> owners(Collection<ItemId> items) {
         Map<ItemId, List<String>> owners = new TreeMap<>();
-        try (DirectStores stores = DirectStores.open(ForeshardConfiguration.load(file))) {
+        try (DirectStores stores = DirectStores.open(ConfigurationLoader.load(file))) {
             for (ItemId item : items) {
                 owners.put(
                         item,

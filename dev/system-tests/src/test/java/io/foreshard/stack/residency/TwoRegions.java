@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.foreshard.cli.Foreshard;
+import io.foreshard.configuration.ConfigurationLoader;
 import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.configuration.document.ConfigurationDocument;
 import io.foreshard.controlplane.client.ConfiguredEtcd;
@@ -187,7 +188,7 @@ final class TwoRegions implements AutoCloseable {
     }
 
     private ForeshardConfiguration configuration() {
-        return ForeshardConfiguration.load(folder.resolve("init.yaml"));
+        return ConfigurationLoader.load(folder.resolve("init.yaml"));
     }
 
     EtcdClient etcd() {

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.foreshard.configuration.ConfigurationException;
+import io.foreshard.configuration.ConfigurationLoader;
 import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.core.Region;
 import java.io.IOException;
@@ -34,7 +35,7 @@ class KafkaPropertiesTest {
                 kafka:
                   bootstrapServers: ["127.0.0.1:9092"]
                 """ + kafka.indent(2));
-        return ForeshardConfiguration.load(file, environment);
+        return ConfigurationLoader.load(file, environment);
     }
 
     private String refusal(String kafka) {

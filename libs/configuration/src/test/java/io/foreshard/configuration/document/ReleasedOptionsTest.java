@@ -2,6 +2,7 @@ package io.foreshard.configuration.document;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.foreshard.configuration.ConfigurationLoader;
 import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.Region;
@@ -61,7 +62,7 @@ class ReleasedOptionsTest {
     private void requireLoads(String text, Map<String, String> environment) throws IOException {
         Path file = folder.resolve("foreshard.yaml");
         Files.writeString(file, text);
-        ForeshardConfiguration configuration = ForeshardConfiguration.load(file, environment);
+        ForeshardConfiguration configuration = ConfigurationLoader.load(file, environment);
         assertEquals(
                 Set.of(new PartitionId("us-east-1"), new PartitionId("eu-west-1")),
                 configuration.partitions().keySet());

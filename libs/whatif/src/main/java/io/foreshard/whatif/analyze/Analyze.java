@@ -3,6 +3,7 @@ package io.foreshard.whatif.analyze;
 import io.foreshard.analysis.AnalyzerSettings;
 import io.foreshard.configuration.AnalyzerConfiguration;
 import io.foreshard.configuration.ConfigurationException;
+import io.foreshard.configuration.ConfigurationLoader;
 import io.foreshard.configuration.DurationText;
 import io.foreshard.configuration.ForecastModel;
 import io.foreshard.configuration.LiveParameters;
@@ -167,8 +168,8 @@ public final class Analyze implements Callable<Integer> {
 
     private AnalysisReport analyze() throws IOException {
         PolicyConfiguration configuration = configurationFile == null
-                ? PolicyConfiguration.defaults()
-                : PolicyConfiguration.load(configurationFile);
+                ? ConfigurationLoader.defaultPolicy()
+                : ConfigurationLoader.loadPolicy(configurationFile);
         AnalyzerConfiguration options = analyzerOptions(configuration);
         LogInput input = new LogInput(spec.commandLine(), mapping, List.of(configuration), roundTrips);
         AccessLog log = input.read(logs.stream().map(LogFile::parse).toList());
