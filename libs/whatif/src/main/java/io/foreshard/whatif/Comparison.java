@@ -77,11 +77,6 @@ public final class Comparison {
         return moves;
     }
 
-    /** Adds a replay of these settings under {@code planner.policy: threshold}, and returns its moves. */
-    public List<Move> planThreshold(PlacementSettings settings) {
-        return plan(WhatIfResult.THRESHOLD, settings.withRules(PlacementSettings.Rules.THRESHOLD));
-    }
-
     /** Adds the moves of a replay to the result. */
     void add(String name, List<Move> moves) {
         Timeline timeline = new Timeline(name, log, prices, assumptions);
@@ -153,23 +148,6 @@ public final class Comparison {
                 prices.meanRoundTripMillis(),
                 optimum,
                 placements);
-    }
-
-    /** Counts those of the moves that {@link #plan} has returned which were ahead of demand: the next access came from their target, and the one before did not. */
-    public long countAhead(List<Move> moves) {
-        Map<ItemId, Region> latest = new HashMap<>();
-        Map<ItemId, Region> movedTo = new HashMap<>();
-        long ahead = 0;
-        int made = 0;
-        for (Access access : log.accesses()) {
-            for (; made < moves.size() && moves.get(made).timeMillis() < access.timestampMillis(); made++) {
-                movedTo.put(moves.get(made).item(), moves.get(made).target());
-            }
-            boolean awaited = access.region().equals(movedTo.remove(access.item()));
-            boolean changed = !access.region().equals(latest.put(access.item(), access.region()));
-            ahead += awaited && changed ? 1 : 0;
-        }
-        return ahead;
     }
 
     Breakdown breakdown(Caching caching) {

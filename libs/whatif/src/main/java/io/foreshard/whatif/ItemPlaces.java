@@ -46,7 +46,7 @@ public abstract class ItemPlaces {
      *
      * @param moves in the order of their times
      */
-    void replay(List<Access> accesses, List<Comparison.Move> moves) {
+    public void replay(List<Access> accesses, List<Comparison.Move> moves) {
         int made = 0;
         for (Access access : accesses) {
             for (; made < moves.size() && moves.get(made).timeMillis() < access.timestampMillis(); made++) {

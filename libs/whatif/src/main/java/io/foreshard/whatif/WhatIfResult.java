@@ -30,7 +30,7 @@ public record WhatIfResult(
         List<Placement> placements) {
 
     static final String FORESHARD = "Foreshard";
-    static final String THRESHOLD = "Foreshard with the policy threshold";
+    public static final String THRESHOLD = "Foreshard with the policy threshold";
 
     private static final String OPTIMUM = "optimum (knows the future)";
 

@@ -55,7 +55,10 @@ class ThresholdPropertyTest {
 
         List<Move> moves() {
             return new Comparison(AccessLog.of(accesses), RoundTrips.alike(List.of(HOME, FAR)), 3, line -> {})
-                    .planThreshold(SettingRecords.defaults(PlacementSettings.class));
+                    .plan(
+                            WhatIfResult.THRESHOLD,
+                            SettingRecords.defaults(PlacementSettings.class)
+                                    .withRules(PlacementSettings.Rules.THRESHOLD));
         }
 
         List<Region> targets() {

@@ -14,10 +14,7 @@ import io.foreshard.stack.report.ProgressLog;
 import io.foreshard.whatif.AccessLog;
 import io.foreshard.whatif.Assumptions;
 import io.foreshard.whatif.Comparison;
-import io.foreshard.whatif.DailyHabit;
 import io.foreshard.whatif.RoundTrips;
-import io.foreshard.whatif.ServedArrivals;
-import io.foreshard.whatif.Tides;
 import io.foreshard.whatif.WhatIfResult;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -133,7 +130,7 @@ public final class PlacementBenchmark extends BenchmarkCommand {
 
     private void compare(AccessLog log, Comparison comparison) throws IOException {
         PlacementSettings shipped = DEFAULTS.withMoveCost(cost);
-        TimedReplay replay = planTimed(comparison, shipped);
+        TimedReplay replay = planTimed(log, comparison, shipped);
         List<Comparison.Move> unhindered =
                 comparison.plan("Foreshard without threshold, cooldown and lead time", settings(cost));
         if (decisions != null) {
@@ -144,7 +141,7 @@ public final class PlacementBenchmark extends BenchmarkCommand {
         served.put(MEANS, ServedArrivals.of(log, comparison.plan(MEANS, shipped, PlacementBenchmark::mean)));
         String name = trace == null ? "generated, seed " + seed : trace.toString();
         WhatIfResult result = comparison.result(name, true);
-        comparison.planThreshold(shipped);
+        comparison.plan(WhatIfResult.THRESHOLD, shipped.withRules(PlacementSettings.Rules.THRESHOLD));
         WhatIfResult all = comparison.result(name, true);
         report(all, replay, new PlacementFigures(result, PlacementFigures.named(THRESHOLD, all), served));
     }
@@ -167,12 +164,12 @@ public final class PlacementBenchmark extends BenchmarkCommand {
 
     private record TimedReplay(List<Comparison.Move> moves, long ahead, double cpuSeconds) {}
 
-    private static TimedReplay planTimed(Comparison comparison, PlacementSettings settings) {
+    private static TimedReplay planTimed(AccessLog log, Comparison comparison, PlacementSettings settings) {
         ThreadMXBean threads = ManagementFactory.getThreadMXBean();
         long startNanos = threads.getCurrentThreadCpuTime();
         List<Comparison.Move> moves = comparison.plan(SHIPPED, settings);
         double cpuSeconds = (threads.getCurrentThreadCpuTime() - startNanos) / 1e9;
-        return new TimedReplay(moves, comparison.countAhead(moves), cpuSeconds);
+        return new TimedReplay(moves, MovesAhead.count(log, moves), cpuSeconds);
     }
 
     /** The planner's defaults, but only costs hold a move back. */

@@ -2,7 +2,6 @@ package io.foreshard.benchmarks.placement;
 
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.foreshard.runtime.TextTable;
-import io.foreshard.whatif.ServedArrivals;
 import io.foreshard.whatif.WhatIfResult;
 import java.io.PrintWriter;
 import java.util.Locale;

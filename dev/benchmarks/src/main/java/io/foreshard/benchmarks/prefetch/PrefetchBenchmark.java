@@ -2,6 +2,7 @@ package io.foreshard.benchmarks.prefetch;
 
 import com.google.common.collect.Maps;
 import io.foreshard.benchmarks.measure.BenchmarkCommand;
+import io.foreshard.benchmarks.placement.Tides;
 import io.foreshard.benchmarks.prefetch.PrefetchReplay.Strategy;
 import io.foreshard.configuration.SidecarSettings;
 import io.foreshard.configuration.document.SettingRecords;
@@ -13,7 +14,6 @@ import io.foreshard.stack.report.ProgressLog;
 import io.foreshard.whatif.Access;
 import io.foreshard.whatif.AccessLog;
 import io.foreshard.whatif.RoundTrips;
-import io.foreshard.whatif.Tides;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,8 +1,12 @@
-package io.foreshard.whatif;
+package io.foreshard.benchmarks.placement;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.Region;
+import io.foreshard.whatif.Access;
+import io.foreshard.whatif.AccessLog;
+import io.foreshard.whatif.Comparison;
+import io.foreshard.whatif.ItemPlaces;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -1,4 +1,4 @@
-package io.foreshard.whatif;
+package io.foreshard.benchmarks.placement;
 
 import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -9,6 +9,12 @@ import io.foreshard.core.ItemId;
 import io.foreshard.core.Region;
 import io.foreshard.core.forecast.series.SeriesFamily;
 import io.foreshard.core.placement.PlacementSettings;
+import io.foreshard.whatif.Access;
+import io.foreshard.whatif.AccessLog;
+import io.foreshard.whatif.Assumptions;
+import io.foreshard.whatif.Comparison;
+import io.foreshard.whatif.RoundTrips;
+import io.foreshard.whatif.WhatIfResult;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -32,11 +38,12 @@ class LateLogsSimulationTest {
     @ParameterizedTest
     @EnumSource
     void customersWithADailyHabitMoveAheadOfDemand(DailyHabit habit) throws IOException {
-        Comparison comparison = comparison(habit.generate(7, 21, 8));
+        AccessLog log = habit.generate(7, 21, 8);
+        Comparison comparison = comparison(log);
 
         List<Comparison.Move> moves = comparison.plan("Foreshard", SHIPPED);
 
-        long ahead = comparison.countAhead(moves);
+        long ahead = MovesAhead.count(log, moves);
         double overBestRule =
                 requireNonNull(comparison.result("", false).placements().get(0).overBestRule());
         assertTrue(ahead > moves.size() / 5, ahead + " of " + moves.size());
@@ -50,11 +57,12 @@ class LateLogsSimulationTest {
                 .mapToObj(i ->
                         new Access(i * 1_500_000L, new ItemId("ann", "doc"), new Region(i < 2 ? "eu" : "us"), false))
                 .toList();
-        Comparison comparison = comparison(AccessLog.of(accesses));
+        AccessLog log = AccessLog.of(accesses);
+        Comparison comparison = comparison(log);
 
         List<Comparison.Move> moves = comparison.plan("Foreshard", SHIPPED);
 
-        assertEquals(0, comparison.countAhead(moves));
+        assertEquals(0, MovesAhead.count(log, moves));
         assertEquals(
                 List.of(3L, 3L),
                 comparison.result("", true).placements().stream()

@@ -1,13 +1,18 @@
-package io.foreshard.whatif;
+package io.foreshard.benchmarks.placement;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.foreshard.benchmarks.placement.ServedArrivals.AheadCount;
 import io.foreshard.configuration.document.SettingRecords;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.Region;
 import io.foreshard.core.placement.PlacementSettings;
-import io.foreshard.whatif.ServedArrivals.AheadCount;
+import io.foreshard.whatif.Access;
+import io.foreshard.whatif.AccessLog;
+import io.foreshard.whatif.Assumptions;
+import io.foreshard.whatif.Comparison;
+import io.foreshard.whatif.RoundTrips;
 import java.time.Duration;
 import java.time.LocalDate;
 import java.time.ZoneId;

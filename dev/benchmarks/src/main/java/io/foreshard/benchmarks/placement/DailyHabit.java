@@ -1,7 +1,9 @@
-package io.foreshard.whatif;
+package io.foreshard.benchmarks.placement;
 
 import io.foreshard.core.ItemId;
 import io.foreshard.core.Region;
+import io.foreshard.whatif.Access;
+import io.foreshard.whatif.AccessLog;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
