@@ -3,12 +3,12 @@ package io.foreshard.sidecar;
 import io.foreshard.configuration.SidecarSettings;
 import io.foreshard.core.access.Floors;
 import io.foreshard.core.access.Staleness;
-import io.foreshard.sidecar.items.Homes;
+import io.foreshard.sidecar.items.HomeRouter;
 import io.foreshard.sidecar.items.Key;
 import io.foreshard.sidecar.items.LocalCache;
+import io.foreshard.sidecar.items.LocalShadows;
 import io.foreshard.sidecar.items.ReadPath;
 import io.foreshard.sidecar.items.RegionalCache;
-import io.foreshard.sidecar.items.Shadows;
 import io.foreshard.sidecar.items.Updates;
 import io.foreshard.sidecar.items.WritePath;
 import io.foreshard.sidecar.memory.HeapShare;
@@ -32,7 +32,7 @@ final class DataPlane implements AutoCloseable {
     /** When what was on its way during a purge is purged. */
     private static final long PURGE_AGAIN_MILLIS = 700;
 
-    private final Homes homes;
+    private final HomeRouter homes;
     private final RegionalCache regional;
     private final Predicate<Key> cacheable;
     private final ScheduledExecutorService timer;
@@ -47,9 +47,9 @@ final class DataPlane implements AutoCloseable {
      */
     DataPlane(
             SidecarSettings settings,
-            Homes homes,
+            HomeRouter homes,
             RegionalCache regional,
-            Shadows shadows,
+            LocalShadows shadows,
             Predicate<Key> cacheable,
             ScheduledExecutorService timer,
             InstantSource clock) {
@@ -68,7 +68,7 @@ final class DataPlane implements AutoCloseable {
         this.updates = new Updates(reads, writes, settings.requestTimeout());
     }
 
-    Homes homes() {
+    HomeRouter homes() {
         return homes;
     }
 

@@ -2,10 +2,10 @@ package io.foreshard.sidecar;
 
 import io.foreshard.configuration.SidecarConfiguration;
 import io.foreshard.configuration.SidecarSettings;
-import io.foreshard.sidecar.command.Commands;
+import io.foreshard.sidecar.command.CommandPlanner;
+import io.foreshard.sidecar.command.ForwardingRoutes;
 import io.foreshard.sidecar.command.HomeCommands;
 import io.foreshard.sidecar.command.KeySpace;
-import io.foreshard.sidecar.command.Routes;
 import io.foreshard.sidecar.command.SlowLog;
 import io.foreshard.sidecar.command.Users;
 import io.foreshard.sidecar.items.Listings;
@@ -44,15 +44,15 @@ final class Listeners implements AutoCloseable {
         SlowLog slowLog = new SlowLog(settings.slowLog(), clock);
         Users users = Users.of(settings);
         this.listings = new Listings(plane.homes().stores(), plane.homes(), keys.tableGroups());
-        Commands commands = new Commands(
-                new Commands.Services(info, keys, listings, directory, slowLog, clock, settings.multiAsBatch()));
+        CommandPlanner commands = new CommandPlanner(
+                new CommandPlanner.Services(info, keys, listings, directory, slowLog, clock, settings.multiAsBatch()));
         CommandRunner runner = plane.newRunner(log, settings.limits());
         this.server = new RespServer(
                 own,
                 settings.limits(),
                 loops,
                 new RespServer.Services(commands, runner, plane.reads(), log, slowLog, users, clock));
-        Routes routes = new Routes(directory, users, keys.tableGroups());
+        ForwardingRoutes routes = new ForwardingRoutes(directory, users, keys.tableGroups());
         this.routeServer = own.forwardingPort() == 0
                 ? Optional.empty()
                 : Optional.of(new RouteServer(own, settings.limits(), loops, routes, log));

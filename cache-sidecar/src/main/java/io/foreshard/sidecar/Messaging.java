@@ -24,10 +24,10 @@ import io.foreshard.schemas.topics.ProducerSettings;
 import io.foreshard.schemas.topics.ReliableProducer;
 import io.foreshard.schemas.topics.TopicFollower;
 import io.foreshard.schemas.topics.TopicHandler;
-import io.foreshard.sidecar.changes.CacheKeeper;
+import io.foreshard.sidecar.changes.CacheInvalidator;
 import io.foreshard.sidecar.changes.ChangeFollower;
 import io.foreshard.sidecar.changes.ChangePublisher;
-import io.foreshard.sidecar.log.AccessLog;
+import io.foreshard.sidecar.log.AccessLogProducer;
 import io.foreshard.sidecar.regional.StandingIndex;
 import io.foreshard.workflows.residency.MoveRequests;
 import java.time.Duration;
@@ -95,9 +95,9 @@ final class Messaging {
     }
 
     /** Sends in the background, until the resources are closed. */
-    AccessLog openAccessLog() {
+    AccessLogProducer openAccessLog() {
         int perSecond = configuration.sidecar().accessLogPerSecond();
-        return resources.add(new AccessLog(
+        return resources.add(new AccessLogProducer(
                 producer, name(Topic.ACCESS_LOGS), region, configuration.timeScale(), perSecond, supervisor));
     }
 
@@ -135,10 +135,10 @@ final class Messaging {
         return follower;
     }
 
-    CacheKeeper cacheKeeper(StandingIndex index, Set<PartitionId> nearby) {
+    CacheInvalidator cacheKeeper(StandingIndex index, Set<PartitionId> nearby) {
         Duration clockSkew = Staleness.clockSkew(configuration.sidecar().stalenessBound());
         return resources.add(
-                new CacheKeeper(client, name(Topic.ITEM_CHANGES), index, nearby, clockSkew, schemas, clock));
+                new CacheInvalidator(client, name(Topic.ITEM_CHANGES), index, nearby, clockSkew, schemas, clock));
     }
 
     /** Passes the records of the topic to the handler, in the background. */

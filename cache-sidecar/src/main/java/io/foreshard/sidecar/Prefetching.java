@@ -16,12 +16,12 @@ import io.foreshard.runtime.Task;
 import io.foreshard.schemas.AccessRun;
 import io.foreshard.schemas.PrefetchHint;
 import io.foreshard.schemas.codec.Topic;
-import io.foreshard.sidecar.changes.CacheKeeper;
+import io.foreshard.sidecar.changes.CacheInvalidator;
+import io.foreshard.sidecar.items.ChangeLogWatermarks;
 import io.foreshard.sidecar.items.HomeMap;
 import io.foreshard.sidecar.items.Key;
+import io.foreshard.sidecar.items.LocalShadows;
 import io.foreshard.sidecar.items.ReadPath;
-import io.foreshard.sidecar.items.Shadows;
-import io.foreshard.sidecar.items.Watermarks;
 import io.foreshard.sidecar.memory.HeapShare;
 import io.foreshard.sidecar.policy.RegionPolicies;
 import io.foreshard.sidecar.prefetch.CopyTraffic;
@@ -74,7 +74,7 @@ final class Prefetching {
             RegionPolicies policies,
             DataPlane plane,
             HomeMap map,
-            Shadows shadows,
+            LocalShadows shadows,
             SidecarMetrics metrics,
             InstantSource clock) {
         this.configuration = configuration;
@@ -131,9 +131,10 @@ final class Prefetching {
     }
 
     /** Turns standing copies on, and returns the task that keeps them current. It needs an election. */
-    Task keeping(RedisRegionalCache cache, Messaging messaging, Set<PartitionId> nearby, Watermarks watermarks) {
+    Task keeping(
+            RedisRegionalCache cache, Messaging messaging, Set<PartitionId> nearby, ChangeLogWatermarks watermarks) {
         StandingIndex index = cache.keepStanding(settings.standingCopies(), this::allows);
-        CacheKeeper keeper = messaging.cacheKeeper(index, nearby);
+        CacheInvalidator keeper = messaging.cacheKeeper(index, nearby);
         Refresher refresher = new Refresher(index, cache, homes, onRequest, metrics.registry(), clock);
         traffic.count(refresher::fetchedBytes);
         return Task.every(keeperName(), KEEPER_PAUSE, () -> keep(keeper, refresher))
@@ -146,7 +147,7 @@ final class Prefetching {
                 .failureMeans("standing copies are not refreshed at present");
     }
 
-    private static void keep(CacheKeeper keeper, Refresher refresher) {
+    private static void keep(CacheInvalidator keeper, Refresher refresher) {
         try {
             keeper.follow(refresher.isBusy() ? KEEPER_PAUSE.dividedBy(2) : IDLE_KEEPER_WAIT);
             refresher.run();

@@ -4,14 +4,14 @@ import io.foreshard.controlplane.client.SessionLease;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.Region;
 import io.foreshard.partitions.ClockWatch;
-import io.foreshard.sidecar.items.Homes;
+import io.foreshard.sidecar.items.HomeRouter;
 import io.foreshard.sidecar.items.ItemCopy;
 import io.foreshard.sidecar.items.Key;
 import io.foreshard.sidecar.items.ReadPath;
-import io.foreshard.sidecar.items.Served;
+import io.foreshard.sidecar.items.ReadResult;
 import io.foreshard.sidecar.items.Tier;
-import io.foreshard.sidecar.items.Written;
-import io.foreshard.sidecar.log.AccessLog;
+import io.foreshard.sidecar.items.WriteResult;
+import io.foreshard.sidecar.log.AccessLogProducer;
 import io.foreshard.sidecar.server.RequestLog;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.FunctionCounter;
@@ -44,26 +44,26 @@ final class SidecarMetrics implements RequestLog {
     private final Counter errors = Counter.builder("foreshard.sidecar.errors")
             .description("Commands answered with an error")
             .register(registry);
-    private final Refusals refusals = new Refusals(registry);
-    private final AccessLog log;
+    private final RefusalLog refusals = new RefusalLog(registry);
+    private final AccessLogProducer log;
     private volatile BiConsumer<ItemCopy, Tier> accesses = (copy, tier) -> {};
     private volatile LongSupplier staleReads = () -> 0;
     private final InstantSource clock;
 
-    SidecarMetrics(AccessLog log, InstantSource clock) {
+    SidecarMetrics(AccessLogProducer log, InstantSource clock) {
         this.log = log;
         this.clock = clock;
         new JvmMemoryMetrics().bindTo(registry);
         new JvmThreadMetrics().bindTo(registry);
         new ProcessorMetrics().bindTo(registry);
         registry.getPrometheusRegistry().register(commands);
-        Gauge.builder("foreshard.sidecar.access.log.depth", log, AccessLog::depth)
+        Gauge.builder("foreshard.sidecar.access.log.depth", log, AccessLogProducer::depth)
                 .description("Access events that wait to be sent to Kafka")
                 .register(registry);
-        FunctionCounter.builder("foreshard.sidecar.access.log.dropped", log, AccessLog::dropped)
+        FunctionCounter.builder("foreshard.sidecar.access.log.dropped", log, AccessLogProducer::dropped)
                 .description("Access events not sent: above sidecar.accessLogPerSecond, or Kafka did not accept them")
                 .register(registry);
-        FunctionCounter.builder("foreshard.sidecar.access.log.sent", log, AccessLog::sent)
+        FunctionCounter.builder("foreshard.sidecar.access.log.sent", log, AccessLogProducer::sent)
                 .description("Access events sent to Kafka")
                 .register(registry);
     }
@@ -95,7 +95,7 @@ final class SidecarMetrics implements RequestLog {
     }
 
     /** Reports whether a home answers, and what waits for it. */
-    void watch(PartitionId partition, Homes homes) {
+    void watch(PartitionId partition, HomeRouter homes) {
         gauge("foreshard.home.up", "1 while a partition answers", partition, () -> homes.isDown(partition) ? 0 : 1);
         gauge("foreshard.home.queue", "Operations that wait for a partition", partition, () -> homes.depth(partition));
     }
@@ -119,12 +119,12 @@ final class SidecarMetrics implements RequestLog {
     }
 
     @Override
-    public void read(Served served, long nanos) {
+    public void read(ReadResult served, long nanos) {
         ItemCopy copy = served.copy();
         Tier tier = served.tier();
         counter(reads, tier).increment();
         accesses.accept(copy, tier);
-        note(new AccessLog.Access(
+        note(new AccessLogProducer.Access(
                 copy.key(), false, tier, copy.size(), nanos / 1000, copy.endMillis(), served.header()));
     }
 
@@ -139,13 +139,14 @@ final class SidecarMetrics implements RequestLog {
             listener.accept(copy, tier);
             if (i < logged) {
                 log.add(
-                        new AccessLog.Access(copy.key(), false, tier, copy.size(), nanos / 1000, copy.endMillis()),
+                        new AccessLogProducer.Access(
+                                copy.key(), false, tier, copy.size(), nanos / 1000, copy.endMillis()),
                         nowMillis);
             }
         }
     }
 
-    private void note(AccessLog.Access access) {
+    private void note(AccessLogProducer.Access access) {
         long now = clock.millis();
         if (log.admit(1, now) == 1) {
             log.add(access, now);
@@ -153,9 +154,9 @@ final class SidecarMetrics implements RequestLog {
     }
 
     @Override
-    public void written(Written written, Tier tier, long bytes, long nanos) {
+    public void written(WriteResult written, Tier tier, long bytes, long nanos) {
         counter(writes, tier).increment();
-        note(new AccessLog.Access(written.key(), true, tier, bytes, nanos / 1000, written.endMillis()));
+        note(new AccessLogProducer.Access(written.key(), true, tier, bytes, nanos / 1000, written.endMillis()));
     }
 
     @Override
@@ -165,7 +166,7 @@ final class SidecarMetrics implements RequestLog {
 
     /** The end of a key is logged all the same, because the jobs learn of it from nothing else. */
     @Override
-    public void writtenWithoutDemand(Written written, Tier tier, long nanos) {
+    public void writtenWithoutDemand(WriteResult written, Tier tier, long nanos) {
         if (written.endMillis() <= clock.millis() + SHORT_LIFE_MILLIS) {
             written(written, tier, 0, nanos);
         } else {
@@ -175,7 +176,7 @@ final class SidecarMetrics implements RequestLog {
 
     @Override
     public void reported(Key key, boolean write, Tier tier, long micros) {
-        note(new AccessLog.Access(key, write, tier, 0, micros, ItemCopy.NEVER));
+        note(new AccessLogProducer.Access(key, write, tier, 0, micros, ItemCopy.NEVER));
     }
 
     @Override

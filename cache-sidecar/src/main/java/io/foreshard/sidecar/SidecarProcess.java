@@ -48,13 +48,13 @@ import io.foreshard.sidecar.changes.PublishingPace;
 import io.foreshard.sidecar.changes.StreamWatch;
 import io.foreshard.sidecar.command.HomeCommands;
 import io.foreshard.sidecar.command.KeySpace;
+import io.foreshard.sidecar.items.ChangeLogWatermarks;
+import io.foreshard.sidecar.items.ChangePartitioner;
+import io.foreshard.sidecar.items.HomeAssigner;
 import io.foreshard.sidecar.items.HomeMap;
-import io.foreshard.sidecar.items.Homes;
-import io.foreshard.sidecar.items.NewCustomers;
+import io.foreshard.sidecar.items.HomeRouter;
+import io.foreshard.sidecar.items.LocalShadows;
 import io.foreshard.sidecar.items.RegionalCache;
-import io.foreshard.sidecar.items.Shadows;
-import io.foreshard.sidecar.items.Streams;
-import io.foreshard.sidecar.items.Watermarks;
 import io.foreshard.sidecar.policy.FirstHomes;
 import io.foreshard.sidecar.policy.LocalCustomers;
 import io.foreshard.sidecar.policy.NearestHome;
@@ -188,16 +188,18 @@ final class SidecarProcess implements Service {
                 map.rule().orElseThrow(),
                 snapshots);
         agreeOnKeyRules(lease, etcdAnswers);
-        Watermarks watermarks = new Watermarks(
+        ChangeLogWatermarks watermarks = new ChangeLogWatermarks(
                 stores.keySet(),
-                new Streams(configuration.kafka().settings(Topic.ITEM_CHANGES).partitions()));
+                new ChangePartitioner(
+                        configuration.kafka().settings(Topic.ITEM_CHANGES).partitions()));
         compareClocks(watermarks);
         HomeMap homes = partitions.homeMap(map);
         RegionPolicies policies = new RegionPolicies(
                 region, configuration.controlGroup(), etcdAnswers ? registeredPolicies() : Optional.empty());
         loops = resources.add(new EventLoops(Math.max(1, Runtime.getRuntime().availableProcessors())));
         RegionalCache regional = regional(watermarks);
-        Shadows shadows = resources.add(new Shadows(partitions.local(), homes, policies::allows, metrics.registry()));
+        LocalShadows shadows =
+                resources.add(new LocalShadows(partitions.local(), homes, policies::allows, metrics.registry()));
         plane = dataPlane(watermarks, homes, regional, shadows, policies);
         directory = directory(homes, policies);
         Prefetching prefetching =
@@ -289,7 +291,7 @@ final class SidecarProcess implements Service {
                 : ItemId.parse(key);
     }
 
-    private RegionalCache regional(Watermarks watermarks) {
+    private RegionalCache regional(ChangeLogWatermarks watermarks) {
         return configuration
                 .cache(region)
                 .<RegionalCache>map(
@@ -299,16 +301,20 @@ final class SidecarProcess implements Service {
     }
 
     private DataPlane dataPlane(
-            Watermarks watermarks, HomeMap homes, RegionalCache regional, Shadows shadows, RegionPolicies policies) {
+            ChangeLogWatermarks watermarks,
+            HomeMap homes,
+            RegionalCache regional,
+            LocalShadows shadows,
+            RegionPolicies policies) {
         SidecarSettings settings = configuration.sidecar();
-        var asking = Homes.Settings.of(
+        var asking = HomeRouter.Settings.of(
                         settings,
                         partitions.local().keySet(),
                         connectionsPerHome(),
                         publishers.after(firstHomes().restrictedBy(policies)),
                         newCustomers(policies))
                 .withReachability(partitions::reachability);
-        Homes all = new Homes(stores, homes, asking, watermarks, timer, clock);
+        HomeRouter all = new HomeRouter(stores, homes, asking, watermarks, timer, clock);
         return resources.add(new DataPlane(settings, all, regional, shadows, policies::allows, timer, clock));
     }
 
@@ -343,9 +349,9 @@ final class SidecarProcess implements Service {
         return firstHomes;
     }
 
-    private NewCustomers newCustomers(RegionPolicies policies) {
+    private HomeAssigner newCustomers(RegionPolicies policies) {
         if (configuration.shardMap().firstHome() == ShardMapConfiguration.FirstHome.HASH) {
-            return NewCustomers.BY_RULE;
+            return HomeAssigner.BY_RULE;
         }
         var nearest = new NearestHome(
                 region,
@@ -407,7 +413,7 @@ final class SidecarProcess implements Service {
         });
     }
 
-    private void compareClocks(Watermarks watermarks) {
+    private void compareClocks(ChangeLogWatermarks watermarks) {
         Duration limit = Staleness.clockSkew(configuration.sidecar().stalenessBound());
         ClockWatch watch = new ClockWatch(stores.values(), limit, clock, watermarks::compareClocks);
         watch.run();
@@ -415,7 +421,7 @@ final class SidecarProcess implements Service {
         supervisor.start(Task.every("clock-watch", WATCH_EVERY, watch::run));
     }
 
-    private StreamWatch watch(Watermarks watermarks) {
+    private StreamWatch watch(ChangeLogWatermarks watermarks) {
         Duration bound = configuration.sidecar().stalenessBound();
         StreamWatch watch = new StreamWatch(watermarks, stores.keySet(), bound, metrics.registry(), clock);
         supervisor.start(Task.every("stream-watch", WATCH_EVERY, watch::run));

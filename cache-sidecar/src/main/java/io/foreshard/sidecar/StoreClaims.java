@@ -18,7 +18,7 @@ import io.foreshard.partitions.AsyncPartitionStore;
 import io.foreshard.partitions.OwnerRecords;
 import io.foreshard.runtime.DaemonThreads;
 import io.foreshard.runtime.LimitedLog;
-import io.foreshard.sidecar.items.Lane;
+import io.foreshard.sidecar.items.BatchWorkerPool;
 import io.foreshard.workflows.recovery.StoreGuard;
 import java.time.Duration;
 import java.util.HashMap;
@@ -54,10 +54,10 @@ final class StoreClaims implements AutoCloseable {
     private final StoreGuard guard;
     private final Set<String> tableGroups;
     private final LongSupplier ruleEpoch;
-    private final Lane<Question> keys;
+    private final BatchWorkerPool<Question> keys;
 
     /** A lock on an application's table can hold these up, so they have their own thread. */
-    private final Lane<Question> rows;
+    private final BatchWorkerPool<Question> rows;
 
     private final ExecutorService signUps;
     private final LimitedLog failures = LimitedLog.oncePer(Duration.ofSeconds(10), LOG);
@@ -83,8 +83,10 @@ final class StoreClaims implements AutoCloseable {
         this.tableGroups = Set.copyOf(tableGroups);
         this.ruleEpoch = ruleEpoch;
         PartitionId id = guard.options().id();
-        this.keys = new Lane<>("key-claims-" + id, 1, MAX_QUEUED, MAX_BATCH, batch -> answer(batch, this::readKeys));
-        this.rows = new Lane<>("row-claims-" + id, 1, MAX_QUEUED, MAX_BATCH, batch -> answer(batch, this::readRows));
+        this.keys = new BatchWorkerPool<>(
+                "key-claims-" + id, 1, MAX_QUEUED, MAX_BATCH, batch -> answer(batch, this::readKeys));
+        this.rows = new BatchWorkerPool<>(
+                "row-claims-" + id, 1, MAX_QUEUED, MAX_BATCH, batch -> answer(batch, this::readRows));
         this.signUps = DaemonThreads.boundedPool("signed-up-" + id, 1, MAX_BATCH);
     }
 

@@ -12,13 +12,13 @@ import io.foreshard.core.keys.KeyRules;
 import io.foreshard.core.store.PartitionStore;
 import io.foreshard.sidecar.command.HomeCommands;
 import io.foreshard.sidecar.command.KeySpace;
+import io.foreshard.sidecar.items.ChangeLogWatermarks;
+import io.foreshard.sidecar.items.HomeAssigner;
 import io.foreshard.sidecar.items.HomeMap;
-import io.foreshard.sidecar.items.Homes;
-import io.foreshard.sidecar.items.NewCustomers;
+import io.foreshard.sidecar.items.HomeRouter;
+import io.foreshard.sidecar.items.LocalShadows;
 import io.foreshard.sidecar.items.RegionalCache;
-import io.foreshard.sidecar.items.Shadows;
 import io.foreshard.sidecar.items.StoreWrites;
-import io.foreshard.sidecar.items.Watermarks;
 import io.foreshard.sidecar.server.RequestLog;
 import io.foreshard.sidecar.transport.EventLoops;
 import io.foreshard.simulation.ModelPartitionStore;
@@ -122,9 +122,10 @@ final class ModelSidecar implements AutoCloseable {
             }
         };
         SidecarSettings settings = configuration.sidecar();
-        var asking = Homes.Settings.of(settings, Set.of(EU_1), 8, StoreWrites::direct, NewCustomers.BY_RULE);
-        Homes homes = new Homes(distant(distanceMillis), map, asking, Watermarks.none(), timer, clock);
-        Shadows shadows = new Shadows(Map.of(), map, key -> true, new SimpleMeterRegistry());
+        var asking = HomeRouter.Settings.of(settings, Set.of(EU_1), 8, StoreWrites::direct, HomeAssigner.BY_RULE);
+        HomeRouter homes =
+                new HomeRouter(distant(distanceMillis), map, asking, ChangeLogWatermarks.none(), timer, clock);
+        LocalShadows shadows = new LocalShadows(Map.of(), map, key -> true, new SimpleMeterRegistry());
         plane = new DataPlane(settings, homes, RegionalCache.NONE, shadows, key -> true, timer, clock);
         KeySpace keys = new KeySpace(new KeyRules(settings.keyRules()), Set.of(), acceptsKeys::get);
         HomeCommands directory = new HomeCommands(

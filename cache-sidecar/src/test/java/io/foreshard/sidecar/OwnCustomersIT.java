@@ -31,7 +31,7 @@ import io.foreshard.partitions.PartitionStores;
 import io.foreshard.partitions.tables.TableGroupInstallation;
 import io.foreshard.runtime.Resources;
 import io.foreshard.servers.RedisServer;
-import io.foreshard.sidecar.items.Homes;
+import io.foreshard.sidecar.items.HomeRouter;
 import io.foreshard.workflows.homes.CustomerAssignments;
 import java.io.IOException;
 import java.sql.Connection;
@@ -303,7 +303,7 @@ class OwnCustomersIT {
     @Test
     @Order(9)
     void only_the_first_request_for_a_lost_home_visits_the_default_partition() throws Exception {
-        Homes homes = sidecar.plane().homes();
+        HomeRouter homes = sidecar.plane().homes();
         world.usStore.resume();
         euRedis.stop();
         SidecarWorld.await("that only eu-2 is down", SOON, () -> homes.isDown(EU_2) && !homes.isDown(US_1));

@@ -13,7 +13,7 @@ import io.foreshard.core.ControlGroup;
 import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.TimeScale;
-import io.foreshard.core.access.Stamp;
+import io.foreshard.core.access.ItemVersion;
 import io.foreshard.core.prefetch.PrefetchSchedule;
 import io.foreshard.core.prefetch.RequestPrefetch;
 import io.foreshard.core.store.Mutation;
@@ -26,11 +26,11 @@ import io.foreshard.servers.Await;
 import io.foreshard.sidecar.items.HomeMap;
 import io.foreshard.sidecar.items.ItemCopy;
 import io.foreshard.sidecar.items.Key;
+import io.foreshard.sidecar.items.LocalShadows;
 import io.foreshard.sidecar.items.Lookup;
 import io.foreshard.sidecar.items.ReadPath;
+import io.foreshard.sidecar.items.ReadResult;
 import io.foreshard.sidecar.items.RegionalCache;
-import io.foreshard.sidecar.items.Served;
-import io.foreshard.sidecar.items.Shadows;
 import io.foreshard.sidecar.items.Tier;
 import io.foreshard.sidecar.prefetch.HintIntake;
 import io.foreshard.sidecar.prefetch.PrefetchHomes;
@@ -95,7 +95,7 @@ class PrefetchingTest {
                         sidecar.topology,
                         map,
                         sidecar.plane.homes(),
-                        new Shadows(Map.of(), sidecar.map, key -> true, new SimpleMeterRegistry()),
+                        new LocalShadows(Map.of(), sidecar.map, key -> true, new SimpleMeterRegistry()),
                         allowed),
                 sidecar.plane.reads(),
                 registry,
@@ -126,7 +126,7 @@ class PrefetchingTest {
 
     /** A read as a connection does it. */
     private Tier read(String text) {
-        Served served =
+        ReadResult served =
                 sidecar.plane.reads().read(List.of(key(text)), false).get(0).join();
         prefetcher.accessed(served.copy(), served.tier());
         return served.tier();
@@ -190,7 +190,7 @@ class PrefetchingTest {
         });
         var timer = Executors.newSingleThreadScheduledExecutor();
         running.add(timer::shutdownNow);
-        var shadows = new Shadows(Map.of(), sidecar.map, key -> true, new SimpleMeterRegistry());
+        var shadows = new LocalShadows(Map.of(), sidecar.map, key -> true, new SimpleMeterRegistry());
         DataPlane plane = running.add(new DataPlane(
                 SettingRecords.defaults(SidecarSettings.class),
                 sidecar.plane.homes(),
@@ -297,7 +297,7 @@ class PrefetchingTest {
     void a_copy_that_was_written_over_before_the_access_was_wasted() {
         intake.accept(hint("h", "c", Duration.ZERO, Duration.ofMinutes(1), "x"));
         await("the fetch", () -> count("fetched.items") == 1);
-        sidecar.plane.local().written(key("c:x"), new Stamp(1, 9), clock.millis());
+        sidecar.plane.local().written(key("c:x"), new ItemVersion(1, 9), clock.millis());
         sidecar.plane.local().purge(key -> true);
         assertEquals(Tier.REMOTE_HOME, read("c:x"));
         await("the account", () -> count("wasted.items") == 1);
@@ -386,11 +386,11 @@ class PrefetchingTest {
     void a_copy_that_is_dropped_before_anybody_asks_was_wasted_at_once() {
         intake.accept(hint("h", "c", Duration.ZERO, Duration.ofMinutes(1), "x", "y"));
         await("the fetch", () -> count("fetched.items") == 2);
-        sidecar.plane.local().written(key("c:x"), new Stamp(1, 9), clock.millis());
+        sidecar.plane.local().written(key("c:x"), new ItemVersion(1, 9), clock.millis());
         await("the account", () -> count("wasted.items") == 1);
         assertEquals(Tier.LOCAL_CACHE, read("c:y"));
         await("the other one", () -> count("useful.items") == 1);
-        sidecar.plane.local().written(key("c:y"), new Stamp(1, 9), clock.millis());
+        sidecar.plane.local().written(key("c:y"), new ItemVersion(1, 9), clock.millis());
         pause(150);
         assertEquals(1, count("wasted.items"));
     }
@@ -399,7 +399,7 @@ class PrefetchingTest {
     void a_strict_read_makes_no_use_of_a_fetched_copy_and_is_not_called_late() {
         intake.accept(hint("h", "c", Duration.ZERO, Duration.ofMinutes(1), "x"));
         await("the fetch", () -> count("fetched.items") == 1);
-        Served strict =
+        ReadResult strict =
                 sidecar.plane.reads().read(List.of(key("c:x")), true).get(0).join();
         prefetcher.accessed(strict.copy(), strict.tier());
         await("the account", () -> count("wasted.items") == 1);
@@ -411,7 +411,7 @@ class PrefetchingTest {
 
     @Test
     void who_asks_for_what_is_under_way_makes_it_late_and_later_hits_are_nothing_new() {
-        CompletableFuture<Served> asked;
+        CompletableFuture<ReadResult> asked;
         synchronized (Objects.requireNonNull(sidecar.stores.get(ModelSidecar.US_1))) { // it answers nobody meanwhile
             intake.accept(hint("h", "c", Duration.ZERO, Duration.ofMinutes(1), "x"));
             await("the fetch is under way", () -> sidecar.storeReads.get() == 1);

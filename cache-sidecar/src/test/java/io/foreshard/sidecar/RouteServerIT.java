@@ -14,9 +14,9 @@ import io.foreshard.core.access.Routing;
 import io.foreshard.core.keys.KeyRules;
 import io.foreshard.runtime.FailedLogins;
 import io.foreshard.servers.SelfSigned;
+import io.foreshard.sidecar.command.ForwardingRoutes;
 import io.foreshard.sidecar.command.HomeCommands;
 import io.foreshard.sidecar.command.KeySpace;
-import io.foreshard.sidecar.command.Routes;
 import io.foreshard.sidecar.command.Users;
 import io.foreshard.sidecar.items.HomeException;
 import io.foreshard.sidecar.items.HomeMap;
@@ -143,7 +143,7 @@ class RouteServerIT implements HomeMap {
                 configuration.sidecar(ModelSidecar.EU).orElseThrow(),
                 configuration.sidecar().limits(),
                 loops,
-                new Routes(homes, Users.of(configuration.sidecar()), Set.of("shop")),
+                new ForwardingRoutes(homes, Users.of(configuration.sidecar()), Set.of("shop")),
                 RequestLog.NONE);
         opened.add(server);
         return server;

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.foreshard.configuration.document.ConfigurationDocument;
 import io.foreshard.core.ItemId;
-import io.foreshard.core.access.Stamp;
+import io.foreshard.core.access.ItemVersion;
 import io.foreshard.core.store.Fence;
 import io.foreshard.core.store.ItemSnapshot;
 import io.foreshard.core.store.PartitionStore;
@@ -16,9 +16,9 @@ import io.foreshard.partitions.redis.CachedCopies;
 import io.foreshard.partitions.redis.StaleReadCounts;
 import io.foreshard.schemas.codec.CopyHeader;
 import io.foreshard.schemas.codec.Topic;
+import io.foreshard.sidecar.items.ChangePartitioner;
 import io.foreshard.sidecar.items.Key;
 import io.foreshard.sidecar.items.ReadPath;
-import io.foreshard.sidecar.items.Streams;
 import io.foreshard.sidecar.items.Tier;
 import java.io.IOException;
 import java.time.Duration;
@@ -179,7 +179,7 @@ class StandingCopiesIT {
         call(eu, "SET", "dora:cart", "new");
         Thread.sleep(BEYOND_BOUND_MILLIS);
         Map<String, Object> client = Map.copyOf(world.configuration().kafka().clientProperties(SidecarWorld.EU));
-        int stream = new Streams(world.configuration()
+        int stream = new ChangePartitioner(world.configuration()
                         .kafka()
                         .settings(Topic.ITEM_CHANGES)
                         .partitions())
@@ -269,7 +269,8 @@ class StandingCopiesIT {
         for (int i = 0; i < 2_000_000; i++) {
             us.plane()
                     .local()
-                    .written(Key.of(new ItemId("other" + i, "cart")), new Stamp(1, 1), System.currentTimeMillis());
+                    .written(
+                            Key.of(new ItemId("other" + i, "cart")), new ItemVersion(1, 1), System.currentTimeMillis());
         }
         Thread.sleep(BEYOND_BOUND_MILLIS);
 

@@ -14,10 +14,10 @@ import io.foreshard.core.store.ItemValue;
 import io.foreshard.servers.RedisOptions;
 import io.foreshard.servers.RedisServer;
 import io.foreshard.servers.SelfSigned;
+import io.foreshard.sidecar.items.ChangeLogWatermarks;
 import io.foreshard.sidecar.items.ItemCopy;
 import io.foreshard.sidecar.items.Key;
 import io.foreshard.sidecar.items.RegionalCache;
-import io.foreshard.sidecar.items.Watermarks;
 import io.foreshard.sidecar.regional.RedisRegionalCache;
 import io.foreshard.sidecar.transport.EventLoops;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -262,7 +262,7 @@ class TlsIT {
                     authorities));
             cache = new RedisRegionalCache(
                     configuration.cache(SidecarWorld.EU).orElseThrow(),
-                    Watermarks.none(),
+                    ChangeLogWatermarks.none(),
                     new SimpleMeterRegistry(),
                     loops,
                     timer,

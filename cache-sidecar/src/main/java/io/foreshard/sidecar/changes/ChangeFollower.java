@@ -9,11 +9,11 @@ import io.foreshard.runtime.Ticker;
 import io.foreshard.schemas.codec.SchemaSource;
 import io.foreshard.schemas.topics.ConsumerLoop;
 import io.foreshard.schemas.topics.TopicFollower;
+import io.foreshard.sidecar.items.ChangeLogWatermarks;
+import io.foreshard.sidecar.items.ChangePartitioner;
 import io.foreshard.sidecar.items.Key;
 import io.foreshard.sidecar.items.LocalCache;
 import io.foreshard.sidecar.items.RegionalCache;
-import io.foreshard.sidecar.items.Streams;
-import io.foreshard.sidecar.items.Watermarks;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.HashMap;
@@ -60,7 +60,7 @@ public final class ChangeFollower implements Runnable, ChangeReader.Follower {
      * @param holdsLease whether this process has a lease in etcd; otherwise it must assume that the region has no elected sidecar
      */
     public record Targets(
-            Watermarks watermarks,
+            ChangeLogWatermarks watermarks,
             LocalCache local,
             RegionalCache regional,
             Consumer<Key> written,
@@ -102,7 +102,7 @@ public final class ChangeFollower implements Runnable, ChangeReader.Follower {
     private void follow(ConsumerLoop own, KafkaConsumer<byte[], byte[]> consumer) {
         List<TopicPartition> partitions = TopicFollower.partitions(consumer, topic);
         streams = partitions.size();
-        targets.watermarks().spreadOver(new Streams(streams));
+        targets.watermarks().spreadOver(new ChangePartitioner(streams));
         senders.clear();
         hasTopicGrown = false;
         consumer.assign(partitions);

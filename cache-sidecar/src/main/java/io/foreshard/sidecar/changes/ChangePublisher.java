@@ -9,7 +9,7 @@ import io.foreshard.schemas.ItemChange;
 import io.foreshard.schemas.codec.RecordCodec;
 import io.foreshard.schemas.codec.RecordKeys;
 import io.foreshard.schemas.topics.ReliableProducer;
-import io.foreshard.sidecar.items.Streams;
+import io.foreshard.sidecar.items.ChangePartitioner;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayDeque;
@@ -58,7 +58,7 @@ public final class ChangePublisher {
 
     private final PartitionStore store;
     private final ReliableProducer producer;
-    private Streams streams = new Streams(1);
+    private ChangePartitioner streams = new ChangePartitioner(1);
     private final String topic;
     private final InstantSource clock;
     private final RecordCodec<ItemChange> codec = RecordCodec.of(ItemChange.class);
@@ -109,7 +109,7 @@ public final class ChangePublisher {
     }
 
     private void publishPages(PublishingPace pace) throws InterruptedException, ExecutionException, TimeoutException {
-        streams = new Streams(producer.partitions(topic));
+        streams = new ChangePartitioner(producer.partitions(topic));
         for (int i = 0; i < MAX_PAGES; i++) {
             ChangeLogPage page = store.changesSince(position, PAGE);
             if (!page.server().equals(server)) {

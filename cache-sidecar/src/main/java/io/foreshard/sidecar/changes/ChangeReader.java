@@ -2,7 +2,7 @@ package io.foreshard.sidecar.changes;
 
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
-import io.foreshard.core.access.Stamp;
+import io.foreshard.core.access.ItemVersion;
 import io.foreshard.schemas.ChangeKind;
 import io.foreshard.schemas.ItemChange;
 import io.foreshard.schemas.codec.Decoded;
@@ -101,7 +101,7 @@ final class ChangeReader {
                     new PartitionId(change.getPartition()),
                     new RegionalCache.Logged(
                             Key.of(new ItemId(customer, item)),
-                            new Stamp(change.getEpoch(), change.getVersion()),
+                            new ItemVersion(change.getEpoch(), change.getVersion()),
                             change.getKind() == ChangeKind.FREEZE));
         }
     }

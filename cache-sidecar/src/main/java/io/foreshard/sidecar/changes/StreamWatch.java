@@ -1,7 +1,7 @@
 package io.foreshard.sidecar.changes;
 
 import io.foreshard.core.PartitionId;
-import io.foreshard.sidecar.items.Watermarks;
+import io.foreshard.sidecar.items.ChangeLogWatermarks;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Duration;
@@ -19,14 +19,14 @@ public final class StreamWatch implements Runnable {
 
     private static final Logger LOG = LoggerFactory.getLogger(StreamWatch.class);
 
-    private final Watermarks watermarks;
+    private final ChangeLogWatermarks watermarks;
     private final Set<PartitionId> partitions;
     private final Duration bound;
     private final InstantSource clock;
     private final Set<PartitionId> silent = new HashSet<>();
 
     public StreamWatch(
-            Watermarks watermarks,
+            ChangeLogWatermarks watermarks,
             Set<PartitionId> partitions,
             Duration bound,
             MeterRegistry registry,

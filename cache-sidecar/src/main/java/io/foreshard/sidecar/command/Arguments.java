@@ -21,10 +21,10 @@ final class Arguments {
     private static final int OVERHEAD_BYTES = 100;
 
     private final byte[][] all;
-    private final Session session;
+    private final ClientSession session;
     private final KeySpace keys;
 
-    Arguments(byte[][] all, Session session, KeySpace keys) {
+    Arguments(byte[][] all, ClientSession session, KeySpace keys) {
         this.keys = keys;
         this.all = all;
         this.session = session;
@@ -53,7 +53,7 @@ final class Arguments {
     }
 
     /** Of the connection that sent them. */
-    Session session() {
+    ClientSession session() {
         return session;
     }
 

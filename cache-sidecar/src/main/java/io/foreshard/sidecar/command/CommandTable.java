@@ -21,7 +21,7 @@ final class CommandTable {
     private final Map<String, Command> commands = new LinkedHashMap<>();
     private String group = "string";
 
-    CommandTable(Commands.Services services) {
+    CommandTable(CommandPlanner.Services services) {
         addStrings();
         group = "hash";
         addHashes();
@@ -35,7 +35,7 @@ final class CommandTable {
         group = "transactions";
         addTransactions(services.multiAsBatch());
         group = "scripting";
-        addScripts(new Scripts(commands::get));
+        addScripts(new ScriptCommands(commands::get));
         group = "connection";
         addConnection();
         group = "server";
@@ -114,14 +114,20 @@ final class CommandTable {
     }
 
     private void addTransactions(boolean asBatch) {
-        answer("multi", 1, CONNECTION, "Starts a transaction", (a, s) -> Transactions.multi(s, asBatch));
-        add("exec", 1, CONNECTION, 0, "Executes a transaction, atomically per key", Transactions::exec);
-        answer("discard", 1, CONNECTION, "Discards a transaction", Transactions::discard);
-        add("watch", -2, READ, -1, "Makes the next transaction depend on one key being unchanged", Transactions::watch);
-        answer("unwatch", 1, CONNECTION, "Forgets the watched key", Transactions::unwatch);
+        answer("multi", 1, CONNECTION, "Starts a transaction", (a, s) -> TransactionCommands.multi(s, asBatch));
+        add("exec", 1, CONNECTION, 0, "Executes a transaction, atomically per key", TransactionCommands::exec);
+        answer("discard", 1, CONNECTION, "Discards a transaction", TransactionCommands::discard);
+        add(
+                "watch",
+                -2,
+                READ,
+                -1,
+                "Makes the next transaction depend on one key being unchanged",
+                TransactionCommands::watch);
+        answer("unwatch", 1, CONNECTION, "Forgets the watched key", TransactionCommands::unwatch);
     }
 
-    private void addScripts(Scripts scripts) {
+    private void addScripts(ScriptCommands scripts) {
         add("eval", -3, SCRIPT, 0, "Runs a Lua script on one key, atomically", scripts::eval);
         add("evalsha", -3, SCRIPT, 0, "Runs a cached Lua script on one key, atomically", scripts::eval);
         add("script", -2, SCRIPT, 0, "Loads, looks up or forgets cached scripts", scripts::script);
@@ -142,7 +148,7 @@ final class CommandTable {
         answer("readwrite", 1, CONNECTION, "Strict reads", (a, s) -> s.readWrite(true));
     }
 
-    private void addServer(Commands.Services services) {
+    private void addServer(CommandPlanner.Services services) {
         Answerer command = (a, s) -> CommandDocs.describe(a, commands);
         Answerer info = (a, s) -> new Reply.Verbatim(services.info().apply(a.wordsFrom(1)));
         answer("command", -1, CONNECTION, "Returns information about commands", command);
@@ -158,7 +164,7 @@ final class CommandTable {
 
     /** Answers without reading any item. */
     private interface Answerer {
-        Reply answer(Arguments arguments, Session session) throws CommandException;
+        Reply answer(Arguments arguments, ClientSession session) throws CommandException;
     }
 
     private void answer(String name, int arity, List<String> flags, String summary, Answerer answerer) {

@@ -25,14 +25,14 @@ final class ConnectionCommands {
 
     private ConnectionCommands() {}
 
-    static Reply ping(Arguments arguments, Session session) throws CommandException {
+    static Reply ping(Arguments arguments, ClientSession session) throws CommandException {
         if (arguments.count() > 2) {
             throw CommandException.wrongArity("ping");
         }
         return arguments.count() == 1 ? new Reply.Simple("PONG") : new Reply.Bulk(arguments.bytes(1));
     }
 
-    static Reply select(Arguments arguments, Session session) throws CommandException {
+    static Reply select(Arguments arguments, ClientSession session) throws CommandException {
         long database = arguments.integer(1);
         return database >= 0 && database < ClientKey.DATABASES
                 ? session.select((int) database)
@@ -44,7 +44,7 @@ final class ConnectionCommands {
                 List.of(now.getEpochSecond(), now.getNano() / 1000L), part -> Reply.Bulk.of(part.toString()));
     }
 
-    static Reply auth(Arguments arguments, Session session) throws CommandException {
+    static Reply auth(Arguments arguments, ClientSession session) throws CommandException {
         if (arguments.count() > 3) {
             throw new CommandException(Arguments.SYNTAX);
         }
@@ -54,7 +54,7 @@ final class ConnectionCommands {
     }
 
     /** HELLO [version [AUTH user password] [SETNAME name]]: all of it, or nothing. */
-    static Reply hello(Arguments arguments, Session session) throws CommandException {
+    static Reply hello(Arguments arguments, ClientSession session) throws CommandException {
         int protocol = arguments.count() > 1 ? protocol(arguments) : session.protocol();
         int auth = 0;
         String name = session.name();
@@ -64,7 +64,7 @@ final class ConnectionCommands {
                 auth = index;
                 index += 3;
             } else if (option.equals("setname") && index + 1 < arguments.count()) {
-                name = Session.checkedName(arguments.text(index + 1));
+                name = ClientSession.checkedName(arguments.text(index + 1));
                 index += 2;
             } else {
                 throw new CommandException("ERR Syntax error in HELLO option '" + arguments.text(index) + "'");
@@ -94,7 +94,7 @@ final class ConnectionCommands {
         return (int) wanted;
     }
 
-    static Reply client(Arguments arguments, Session session) throws CommandException {
+    static Reply client(Arguments arguments, ClientSession session) throws CommandException {
         String word = arguments.word(1);
         int expected = switch (word) {
             case "id", "getname", "info", "list" -> 2;
@@ -108,7 +108,7 @@ final class ConnectionCommands {
         return switch (word) {
             case "id" -> new Reply.Amount(session.id());
             case "getname" -> session.name().isEmpty() ? Reply.NULL : Reply.Bulk.of(session.name());
-            case "setname" -> session.name(Session.checkedName(arguments.text(2)));
+            case "setname" -> session.name(ClientSession.checkedName(arguments.text(2)));
             case "info", "list" -> new Reply.Verbatim(session.describe() + "\n");
             case "no-touch" -> session.noTouch(arguments.word(2));
             default -> Reply.OK;
@@ -116,7 +116,7 @@ final class ConnectionCommands {
     }
 
     /** Users are made in the configuration; WHOAMI is what a connection may ask. */
-    static Reply acl(Arguments arguments, Session session) throws CommandException {
+    static Reply acl(Arguments arguments, ClientSession session) throws CommandException {
         if (!arguments.word(1).equals("whoami")) {
             throw arguments.unknownSubcommand();
         }
@@ -124,7 +124,7 @@ final class ConnectionCommands {
     }
 
     /** What redis-benchmark and some clients ask; nothing can be set. */
-    static Reply config(Arguments arguments, Session session) throws CommandException {
+    static Reply config(Arguments arguments, ClientSession session) throws CommandException {
         if (!arguments.word(1).equals("get")) {
             throw arguments.unknownSubcommand();
         }

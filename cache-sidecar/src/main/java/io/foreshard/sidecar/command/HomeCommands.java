@@ -133,7 +133,7 @@ public final class HomeCommands {
     }
 
     /** As {@link #locate} or {@link #signUp}, for a request that a proxy is about to forward. Its first attempt is logged, without a latency. */
-    CompletableFuture<Map<String, Object>> route(ItemId item, Routes.Question question) {
+    CompletableFuture<Map<String, Object>> route(ItemId item, ForwardingRoutes.Question question) {
         return spelling.of(item)
                 .thenCompose(spelled -> (question.signUp() ? firstHome(spelled) : homeOf(spelled, 0))
                         .thenApply(home -> {

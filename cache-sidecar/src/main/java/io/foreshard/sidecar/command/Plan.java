@@ -5,7 +5,7 @@ import io.foreshard.sidecar.items.Draft;
 import io.foreshard.sidecar.items.ItemCopy;
 import io.foreshard.sidecar.items.Key;
 import io.foreshard.sidecar.items.WritePath;
-import io.foreshard.sidecar.items.Written;
+import io.foreshard.sidecar.items.WriteResult;
 import io.foreshard.sidecar.resp.Reply;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -93,7 +93,7 @@ public sealed interface Plan {
         /** Reads strictly. */
         CompletableFuture<ItemCopy> read(Key key);
 
-        CompletableFuture<Written> write(Key key, Mutation mutation);
+        CompletableFuture<WriteResult> write(Key key, Mutation mutation);
 
         CompletableFuture<Reply> update(Key key, Function<Draft, Reply> work);
     }

@@ -4,7 +4,7 @@ import io.foreshard.core.store.Mutation;
 import io.foreshard.core.store.Mutation.Expiry;
 import io.foreshard.sidecar.items.ItemCopy;
 import io.foreshard.sidecar.items.Key;
-import io.foreshard.sidecar.items.Written;
+import io.foreshard.sidecar.items.WriteResult;
 import io.foreshard.sidecar.resp.Reply;
 import java.util.List;
 import java.util.Objects;
@@ -37,7 +37,7 @@ record Rename(Key from, Key to, Plan.Items items) {
         });
     }
 
-    private CompletableFuture<Reply> delete(ItemCopy source, Written copy, int copies) {
+    private CompletableFuture<Reply> delete(ItemCopy source, WriteResult copy, int copies) {
         if (!(copy.reply() instanceof Mutation.Reply.Done) || copies > MAX_COPIES) {
             return CompletableFuture.completedFuture(UNFINISHED);
         }
@@ -48,7 +48,7 @@ record Rename(Key from, Key to, Plan.Items items) {
     }
 
     /** If the old key is gone meanwhile, the new one stays: another RENAME of the same keys may have deleted it. */
-    private CompletableFuture<Reply> copyAgain(Written earlier, int copies) {
+    private CompletableFuture<Reply> copyAgain(WriteResult earlier, int copies) {
         return items.read(from)
                 .thenCompose(source -> source.value() == null
                         ? CompletableFuture.completedFuture(Reply.OK)

@@ -66,7 +66,7 @@ final class Scans {
     Plan scan(Arguments arguments) throws CommandException {
         long after = cursor(arguments.text(1));
         Options options = options(arguments, 2);
-        Session session = arguments.session();
+        ClientSession session = arguments.session();
         Supplier<CompletableFuture<List<ItemId>>> listing = listing(options.pattern(), session);
         Place place = new Place(
                 session.id(),
@@ -106,7 +106,7 @@ final class Scans {
     }
 
     /** Lists the items whose keys match and may be seen by the user, in the order of their positions. */
-    private Supplier<CompletableFuture<List<ItemId>>> listing(KeyPattern pattern, Session session)
+    private Supplier<CompletableFuture<List<ItemId>>> listing(KeyPattern pattern, ClientSession session)
             throws CommandException {
         User user = session.user().orElseThrow();
         int database = session.database();

@@ -45,13 +45,13 @@ public final class SlowLog {
     }
 
     /** A slow command was answered. */
-    public void note(String command, byte[][] request, long nanos, Session session) {
+    public void note(String command, byte[][] request, long nanos, ClientSession session) {
         if (length > 0 && !SECRET.contains(command)) {
             add(request, nanos, session);
         }
     }
 
-    private synchronized void add(byte[][] request, long nanos, Session session) {
+    private synchronized void add(byte[][] request, long nanos, ClientSession session) {
         if (entries.size() == length) {
             entries.removeLast();
         }
@@ -88,7 +88,7 @@ public final class SlowLog {
     }
 
     /** SLOWLOG GET, LEN and RESET, for users that may access every key. */
-    synchronized Reply command(Arguments arguments, Session session) throws CommandException {
+    synchronized Reply command(Arguments arguments, ClientSession session) throws CommandException {
         if (!session.mayTouchEverything()) {
             throw new CommandException(
                     "NOPERM SLOWLOG shows the keys of all users, and this user may not access all keys");

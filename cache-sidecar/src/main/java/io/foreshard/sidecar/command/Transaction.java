@@ -36,7 +36,8 @@ final class Transaction {
         this.asBatch = asBatch;
         watch.ifPresent(watched -> keys.add(watched.key()));
         if (watch.filter(Watch::isBroken).isPresent()) {
-            abort(CommandException.unsupported(Transactions.ONE_WATCHED_KEY).reply());
+            abort(CommandException.unsupported(TransactionCommands.ONE_WATCHED_KEY)
+                    .reply());
         }
     }
 
@@ -85,7 +86,7 @@ final class Transaction {
 
     private void requireBatch() throws CommandException {
         if (watch.isPresent()) {
-            throw CommandException.unsupported(Transactions.ONE_WATCHED_KEY);
+            throw CommandException.unsupported(TransactionCommands.ONE_WATCHED_KEY);
         }
         if (!fitsBatch && !onlyReads) {
             throw CommandException.unsupported(

@@ -42,7 +42,7 @@ public final class CrowdedCustomers {
     }
 
     /** Counts a write if it is the first one of its item. */
-    public void note(Written written) {
+    public void note(WriteResult written) {
         if (written.version() != 1 || written.reply() instanceof Mutation.Reply.NotPerformed) {
             return;
         }

@@ -43,11 +43,11 @@ final class HomeConnection implements AutoCloseable {
     private static final long PIPELINE_BATCH_BYTES = WriteSequence.MAX_BATCH_BYTES;
 
     private final PartitionStore store;
-    private final Homes homes;
-    private final Homes.Settings settings;
-    private final Lane<List<HomeRequest.Read>> reads;
-    private final Lane<HomeRequest.Write> prompt;
-    private final Lane<HomeRequest.Write> pipelined;
+    private final HomeRouter homes;
+    private final HomeRouter.Settings settings;
+    private final BatchWorkerPool<List<HomeRequest.Read>> reads;
+    private final BatchWorkerPool<HomeRequest.Write> prompt;
+    private final BatchWorkerPool<HomeRequest.Write> pipelined;
     private final Reachability reachability;
 
     /** The batch that each thread of the lanes is working on. */
@@ -56,13 +56,13 @@ final class HomeConnection implements AutoCloseable {
     /** A store's errors go to the log, because clients get no details of them. */
     private final LimitedLog warnings = LimitedLog.oncePer(Duration.ofSeconds(10), LOG);
 
-    HomeConnection(PartitionStore store, Homes.Settings settings, Homes homes) {
+    HomeConnection(PartitionStore store, HomeRouter.Settings settings, HomeRouter homes) {
         this.store = store;
         this.homes = homes;
         this.settings = settings;
         String name = store.id().name();
         this.reachability = settings.reachability().apply(store.id());
-        this.reads = new Lane<>(
+        this.reads = new BatchWorkerPool<>(
                 "read-" + name, settings.readers(), settings.maxQueued(), GROUPS_PER_BATCH, this::readGroups);
         int forPipelines = Math.max(1, settings.writers() / 3);
         this.prompt = writes("write-" + name, Math.max(1, settings.writers() - forPipelines), PROMPT_BATCH_BYTES);
@@ -70,9 +70,9 @@ final class HomeConnection implements AutoCloseable {
         reachability.onDown(this::abandonAll);
     }
 
-    private Lane<HomeRequest.Write> writes(String name, int threads, long maxBatch) {
+    private BatchWorkerPool<HomeRequest.Write> writes(String name, int threads, long maxBatch) {
         ToLongFunction<HomeRequest.Write> size = write -> write.goesAlone() ? maxBatch : write.size();
-        return new Lane<>(name, threads, settings.maxQueued(), maxBatch, size, this::writeBatch);
+        return new BatchWorkerPool<>(name, threads, settings.maxQueued(), maxBatch, size, this::writeBatch);
     }
 
     /** Fails the requests now, so that their clients need not wait until the calls time out. A write that is in flight may still take effect. */

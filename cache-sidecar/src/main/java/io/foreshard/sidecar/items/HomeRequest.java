@@ -116,7 +116,7 @@ abstract class HomeRequest<R> {
         void accepted(WriteOutcome.Accepted accepted) {
             int index = done;
             Step step = steps.get(index);
-            Written written = Written.of(key(), step.mutation(), home(), accepted);
+            WriteResult written = WriteResult.of(key(), step.mutation(), home(), accepted);
             synchronized (this) {
                 if (isHandedOver()) {
                     return;
@@ -139,7 +139,7 @@ abstract class HomeRequest<R> {
      *
      * @param size bytes that it brings along, and something for its work
      */
-    record Step(Mutation mutation, OperationId operation, long size, CompletableFuture<Written> written) {
+    record Step(Mutation mutation, OperationId operation, long size, CompletableFuture<WriteResult> written) {
 
         static Step of(Mutation mutation) {
             return new Step(

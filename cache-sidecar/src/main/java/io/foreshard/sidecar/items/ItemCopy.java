@@ -1,7 +1,7 @@
 package io.foreshard.sidecar.items;
 
 import io.foreshard.core.Home;
-import io.foreshard.core.access.Stamp;
+import io.foreshard.core.access.ItemVersion;
 import io.foreshard.core.access.Watermark;
 import io.foreshard.core.store.Bytes;
 import io.foreshard.core.store.ItemValue;
@@ -68,7 +68,7 @@ public record ItemCopy(
     }
 
     /** Returns what a write at the same home has made of this copy. It is kept no longer, so only reads keep an item in a cache. */
-    ItemCopy after(Written written, ItemValue next, long askedAtMillis) {
+    ItemCopy after(WriteResult written, ItemValue next, long askedAtMillis) {
         return new ItemCopy(key, next, home, written.version(), written.endMillis(), askedAtMillis, watermark)
                 .keptUntil(keptUntilMillis);
     }
@@ -97,8 +97,8 @@ public record ItemCopy(
         return valueAt(nowMillis) instanceof ItemValue.StringValue string ? string.bytes() : null;
     }
 
-    public Stamp stamp() {
-        return new Stamp(home.epoch(), version);
+    public ItemVersion stamp() {
+        return new ItemVersion(home.epoch(), version);
     }
 
     /** Whether it was prefetched. */

@@ -58,7 +58,7 @@ public final class Listings implements AutoCloseable {
     private static final Set<Role> COPIES = Set.of(Role.SHADOW, Role.RELEASED);
 
     private final Map<PartitionId, ? extends PartitionStore> stores;
-    private final Homes homes;
+    private final HomeRouter homes;
     private final Set<String> tableGroups;
     private final ExecutorService threads = DaemonThreads.boundedPool("listing", THREADS, QUEUED);
 
@@ -69,7 +69,7 @@ public final class Listings implements AutoCloseable {
     private final String unwrittenItem = UUID.randomUUID().toString();
 
     /** @param tableGroups whose rows are items too, but no keys */
-    public Listings(Map<PartitionId, ? extends PartitionStore> stores, Homes homes, Set<String> tableGroups) {
+    public Listings(Map<PartitionId, ? extends PartitionStore> stores, HomeRouter homes, Set<String> tableGroups) {
         this.stores = stores;
         this.homes = homes;
         this.tableGroups = Set.copyOf(tableGroups);

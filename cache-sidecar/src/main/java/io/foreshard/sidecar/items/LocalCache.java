@@ -3,7 +3,7 @@ package io.foreshard.sidecar.items;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.foreshard.core.access.Floors;
-import io.foreshard.core.access.Stamp;
+import io.foreshard.core.access.ItemVersion;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -115,7 +115,7 @@ public final class LocalCache {
     }
 
     /** Records the item's present state, so that no older one is served any more. */
-    public void written(Key key, Stamp stamp, long nowMillis) {
+    public void written(Key key, ItemVersion stamp, long nowMillis) {
         floors.raise(key.hash(), stamp, nowMillis);
         dropIf(key, held -> held.stamp().isBelow(stamp));
     }
@@ -125,13 +125,13 @@ public final class LocalCache {
      *
      * @param token was taken before the home was asked
      */
-    void wrote(Key key, Stamp stamp, long token, long nowMillis) {
+    void wrote(Key key, ItemVersion stamp, long token, long nowMillis) {
         floors.confirm(key.hash(), stamp, nowMillis, token);
         dropIf(key, held -> held.stamp().isBelow(stamp));
     }
 
     /** Records that the home of this epoch is about to change, so its change log no longer keeps copies up to date. */
-    public void closing(Key key, Stamp stamp, long nowMillis) {
+    public void closing(Key key, ItemVersion stamp, long nowMillis) {
         floors.close(key.hash(), stamp, nowMillis);
         dropIf(key, held -> held.home().epoch() <= stamp.epoch());
     }
@@ -183,7 +183,7 @@ public final class LocalCache {
     }
 
     /** Returns whether a copy that was read elsewhere at {@code asOfMillis}, and is not cached here, may be served. */
-    boolean admitsCopy(Key key, Stamp stamp, long asOfMillis) {
+    boolean admitsCopy(Key key, ItemVersion stamp, long asOfMillis) {
         return floors.admitsCopy(key.hash(), stamp, asOfMillis);
     }
 

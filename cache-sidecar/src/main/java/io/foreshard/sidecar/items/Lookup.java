@@ -5,7 +5,7 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** One key on its way along the {@link ReadPath}: completes with the copy that answered. Its fields belong to one thread at a time. */
-public final class Lookup extends CompletableFuture<Served> {
+public final class Lookup extends CompletableFuture<ReadResult> {
 
     final Key key;
 

@@ -42,8 +42,8 @@ public final class ReadPath {
     private final Duration timeToLive;
     private final LocalCache local;
     private final RegionalCache regional;
-    private final Shadows shadows;
-    private final Homes homes;
+    private final LocalShadows shadows;
+    private final HomeRouter homes;
     private final StaleReads stale;
     private final StaleCopyGuard guard;
     private final RegionalLookups regionalLookups;
@@ -81,8 +81,8 @@ public final class ReadPath {
             Staleness staleness,
             Duration timeToLive,
             Caches caches,
-            Shadows shadows,
-            Homes homes,
+            LocalShadows shadows,
+            HomeRouter homes,
             InstantSource clock) {
         this.staleness = staleness;
         this.timeToLive = timeToLive;
@@ -272,7 +272,7 @@ public final class ReadPath {
             }
             local.written(copy.key(), copy.stamp(), nowMillis);
         }
-        lookup.complete(new Served(copy, Tier.REGIONAL_CACHE, CopyHeader.NONE));
+        lookup.complete(new ReadResult(copy, Tier.REGIONAL_CACHE, CopyHeader.NONE));
     }
 
     private static long bytesOf(Found found) {
@@ -380,7 +380,7 @@ public final class ReadPath {
         }
         Callbacks.whenDone(stale.after(lookup.key, given), (copy, defect) -> {
             if (defect == null && copy.isPresent()) {
-                lookup.complete(new Served(copy.get(), Tier.REGIONAL_CACHE, CopyHeader.NONE));
+                lookup.complete(new ReadResult(copy.get(), Tier.REGIONAL_CACHE, CopyHeader.NONE));
             } else {
                 lookup.completeExceptionally(defect == null ? failure : defect);
             }
@@ -417,7 +417,7 @@ public final class ReadPath {
         if (lookup.isDemand && !lookup.isStrict && !tier.isCache() && tier != Tier.SHADOW) {
             noteUse(lookup.key, copy.home(), copy.endMillis(), /* isRead= */ true);
         }
-        lookup.complete(new Served(copy, tier, lookup.isDemand ? headerOf(lookup, copy, tier) : CopyHeader.NONE));
+        lookup.complete(new ReadResult(copy, tier, lookup.isDemand ? headerOf(lookup, copy, tier) : CopyHeader.NONE));
     }
 
     /** Only the first read of a copy is spared a wait, since a plain cache would have answered the later ones. */
@@ -435,7 +435,7 @@ public final class ReadPath {
     }
 
     /** A client that reads from caches has written an item, and will probably read it too. */
-    public void wrote(Written written) {
+    public void wrote(WriteResult written) {
         noteUse(written.key(), written.home(), written.endMillis(), /* isRead= */ false);
     }
 

@@ -1,6 +1,6 @@
 package io.foreshard.sidecar.items;
 
-import io.foreshard.core.access.Stamp;
+import io.foreshard.core.access.ItemVersion;
 import io.foreshard.core.store.Bytes;
 import java.util.List;
 import java.util.Optional;
@@ -42,7 +42,7 @@ public interface RegionalCache extends AutoCloseable {
     }
 
     /** A change that this process has read in a change log. */
-    record Logged(Key key, Stamp stamp, boolean closing) {}
+    record Logged(Key key, ItemVersion stamp, boolean closing) {}
 
     /** Notes that an item's home is about to change. */
     default void leaving(Key key) {}
@@ -96,7 +96,7 @@ public interface RegionalCache extends AutoCloseable {
     default void catchUp() {}
 
     /** No state of an item is above this one. */
-    Stamp ANY_STATE = new Stamp(Long.MAX_VALUE, 0);
+    ItemVersion ANY_STATE = new ItemVersion(Long.MAX_VALUE, 0);
 
     /** Drops the copy of an item that may have changed, whatever its state. */
     default void discard(Key key) {
@@ -108,7 +108,7 @@ public interface RegionalCache extends AutoCloseable {
      *
      * @param closing whether also that state itself, since its home is about to change
      */
-    void invalidate(Key key, Stamp stamp, boolean closing);
+    void invalidate(Key key, ItemVersion stamp, boolean closing);
 
     /**
      * Drops copies that are forbidden here, in the background.
@@ -131,7 +131,7 @@ public interface RegionalCache extends AutoCloseable {
         public void fill(ItemCopy copy, Bytes token) {}
 
         @Override
-        public void invalidate(Key key, Stamp stamp, boolean closing) {}
+        public void invalidate(Key key, ItemVersion stamp, boolean closing) {}
 
         @Override
         public void purge(List<String> globs, Predicate<Key> forbidden) {}

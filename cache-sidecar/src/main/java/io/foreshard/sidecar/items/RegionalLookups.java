@@ -9,7 +9,7 @@ import java.util.function.Consumer;
  * Decides what a read asks of the region's Redis. A home in this region is as near as that Redis, so its items are cached there only by a sidecar that has no
  * cache of its own. Thread-safe; nothing blocks.
  */
-record RegionalLookups(LocalCache local, RegionalCache regional, Homes homes) {
+record RegionalLookups(LocalCache local, RegionalCache regional, HomeRouter homes) {
 
     /** Asks Redis unless the item is known to be local or may not be cached here. It never waits for the shard map to find that out. */
     void read(Lookup lookup, Consumer<RegionalCache.Found> then) {

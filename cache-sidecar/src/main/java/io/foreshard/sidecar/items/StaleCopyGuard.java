@@ -4,7 +4,7 @@ import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.foreshard.configuration.StaleBounds;
 import io.foreshard.core.Home;
-import io.foreshard.core.access.Stamp;
+import io.foreshard.core.access.ItemVersion;
 import io.foreshard.runtime.Callbacks;
 import java.util.Objects;
 import java.util.Optional;
@@ -21,7 +21,7 @@ final class StaleCopyGuard {
 
     private final StaleBounds bounds;
     private final RegionalCache regional;
-    private final Homes homes;
+    private final HomeRouter homes;
 
     /** Holds the epochs of local items that have no copy from a former home any more. */
     private final Cache<Key, Long> cleared = Caffeine.newBuilder()
@@ -29,7 +29,7 @@ final class StaleCopyGuard {
             .executor(Runnable::run)
             .build();
 
-    StaleCopyGuard(ReadPath.Caches caches, Homes homes) {
+    StaleCopyGuard(ReadPath.Caches caches, HomeRouter homes) {
         this.bounds = caches.staleBounds();
         this.regional = caches.regional();
         this.homes = homes;
@@ -69,7 +69,7 @@ final class StaleCopyGuard {
     }
 
     /** Sends a write unless it is clear that it could not be acknowledged, and returns its result as soon as a client may have it. */
-    CompletableFuture<Written> write(Key key, Supplier<CompletableFuture<Written>> send) {
+    CompletableFuture<WriteResult> write(Key key, Supplier<CompletableFuture<WriteResult>> send) {
         if (!covers(key)) {
             return send.get();
         }
@@ -83,7 +83,7 @@ final class StaleCopyGuard {
                 .thenCompose(this::acknowledge);
     }
 
-    private CompletableFuture<Written> acknowledge(Written written) {
+    private CompletableFuture<WriteResult> acknowledge(WriteResult written) {
         return dropOlder(written.key(), written.home(), written.stamp()).thenApply(isSafe -> {
             if (!isSafe) {
                 throw HomeException.writtenWithoutCache(written.key());
@@ -92,12 +92,12 @@ final class StaleCopyGuard {
         });
     }
 
-    private CompletableFuture<Boolean> dropOlder(Key key, Home home, Stamp stamp) {
+    private CompletableFuture<Boolean> dropOlder(Key key, Home home, ItemVersion stamp) {
         return homes.isFar(home) ? dropOlder(key, stamp) : dropCopyOfFormerHome(key, home);
     }
 
     /** An erased item may have lost its version, so no stamp shows which copies are older. */
-    private CompletableFuture<Boolean> dropOlder(Key key, Stamp stamp) {
+    private CompletableFuture<Boolean> dropOlder(Key key, ItemVersion stamp) {
         if (stamp.version() == 0) {
             regional.discard(key);
         } else {

@@ -20,11 +20,11 @@ final class StaleReads {
     private final Duration clockSkew;
     private final LocalCache local;
     private final RegionalCache regional;
-    private final Homes homes;
+    private final HomeRouter homes;
     private final InstantSource clock;
     private final LongAdder served = new LongAdder();
 
-    StaleReads(ReadPath.Caches caches, Duration clockSkew, Homes homes, InstantSource clock) {
+    StaleReads(ReadPath.Caches caches, Duration clockSkew, HomeRouter homes, InstantSource clock) {
         this.bounds = caches.staleBounds();
         this.clockSkew = clockSkew;
         this.local = caches.local();

@@ -54,7 +54,7 @@ public final class Updates implements AutoCloseable {
      *
      * @param written empty if the update changed nothing
      */
-    public record Done(Reply reply, Served read, Optional<Written> written) {}
+    public record Done(Reply reply, ReadResult read, Optional<WriteResult> written) {}
 
     private record Pending(Function<Draft, Reply> work, long startedNanos, CompletableFuture<Done> result) {}
 
@@ -180,7 +180,7 @@ public final class Updates implements AutoCloseable {
     }
 
     /** Answers the updates of the round, unless its write meets a conflict. */
-    private CompletableFuture<Void> run(List<Pending> round, Served read) {
+    private CompletableFuture<Void> run(List<Pending> round, ReadResult read) {
         Draft draft = new Draft(read.copy(), writes.clock().millis());
         List<Tentative> answers = new ArrayList<>();
         round.forEach(update -> run(update, draft).ifPresent(answers::add));
@@ -219,7 +219,7 @@ public final class Updates implements AutoCloseable {
         }
     }
 
-    private static void answer(List<Tentative> answers, Served read, Optional<Written> written) {
+    private static void answer(List<Tentative> answers, ReadResult read, Optional<WriteResult> written) {
         answers.forEach(one -> one.update()
                 .result()
                 .complete(new Done(one.reply(), read, one.changed() ? written : Optional.empty())));

@@ -15,13 +15,13 @@ public final class WritePath {
     private final LocalCache local;
     private final RegionalCache regional;
     private final StaleCopyGuard guard;
-    private final Homes homes;
+    private final HomeRouter homes;
     private final InstantSource clock;
 
     /** One change of one key. */
     public record Change(Key key, Mutation mutation) {}
 
-    public WritePath(ReadPath.Caches caches, Homes homes, InstantSource clock) {
+    public WritePath(ReadPath.Caches caches, HomeRouter homes, InstantSource clock) {
         this.local = caches.local();
         this.regional = caches.regional();
         this.guard = new StaleCopyGuard(caches, homes);
@@ -29,7 +29,7 @@ public final class WritePath {
         this.clock = clock;
     }
 
-    public Homes homes() {
+    public HomeRouter homes() {
         return homes;
     }
 
@@ -43,13 +43,13 @@ public final class WritePath {
     }
 
     /** Writes different keys in parallel. The changes of one key keep their order, and follow its earlier ones in the sequence. */
-    public List<CompletableFuture<Written>> write(List<Change> changes, WriteSequence sequence) {
+    public List<CompletableFuture<WriteResult>> write(List<Change> changes, WriteSequence sequence) {
         return changes.stream()
                 .map(change -> guard.write(change.key(), () -> write(change, sequence)))
                 .toList();
     }
 
-    private CompletableFuture<Written> write(Change change, WriteSequence sequence) {
+    private CompletableFuture<WriteResult> write(Change change, WriteSequence sequence) {
         long token = local.token(change.key());
         ItemCopy held = local.get(change.key());
         long askedAtMillis = clock.millis();

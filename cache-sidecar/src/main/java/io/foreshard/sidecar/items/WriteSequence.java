@@ -21,16 +21,16 @@ public final class WriteSequence {
     /** One item's batch is limited to this {@link HomeRequest.Write#size}, which is about 250 small writes. */
     static final long MAX_BATCH_BYTES = 256 << 10;
 
-    private final Homes homes;
+    private final HomeRouter homes;
 
     /** The items with a batch under way, and what waits for its end. */
     private final Map<Key, Deque<HomeRequest.Step>> waiting = new HashMap<>();
 
-    WriteSequence(Homes homes) {
+    WriteSequence(HomeRouter homes) {
         this.homes = homes;
     }
 
-    CompletableFuture<Written> write(Key key, Mutation mutation) {
+    CompletableFuture<WriteResult> write(Key key, Mutation mutation) {
         HomeRequest.Step step = HomeRequest.Step.of(mutation);
         boolean alone;
         synchronized (this) {
@@ -86,7 +86,7 @@ public final class WriteSequence {
         long size = last.size();
         while (!behind.isEmpty()
                 && size + behind.element().size() <= MAX_BATCH_BYTES
-                && Repetition.isSafe(last.mutation(), behind.element().mutation())) {
+                && BatchRetryRule.isSafe(last.mutation(), behind.element().mutation())) {
             last = behind.remove();
             size += last.size();
             steps.add(last);

@@ -25,7 +25,7 @@ final class BatchPause {
     }
 
     /** Takes note of an access that is in the buffer. Never blocks. */
-    void note(AccessLog.Access access) {
+    void note(AccessLogProducer.Access access) {
         if (shortened.getCount() > 0 && (isFromAfar(access) || room.decrementAndGet() <= 0)) {
             shorten();
         }
@@ -41,7 +41,7 @@ final class BatchPause {
         boolean unused = shortened.await(maximum.minus(MINIMUM).toMillis(), TimeUnit.MILLISECONDS);
     }
 
-    private static boolean isFromAfar(AccessLog.Access access) {
+    private static boolean isFromAfar(AccessLogProducer.Access access) {
         return access.tier() == Tier.REMOTE_HOME || access.tier() == Tier.SHADOW || access.copy() == CopyHeader.SPARED;
     }
 }

@@ -8,8 +8,8 @@ import io.foreshard.core.PartitionId;
 import io.foreshard.core.store.StoreException;
 import io.foreshard.runtime.Callbacks;
 import io.foreshard.runtime.LimitedLog;
-import io.foreshard.sidecar.items.Lane;
-import io.foreshard.sidecar.items.NewCustomers;
+import io.foreshard.sidecar.items.BatchWorkerPool;
+import io.foreshard.sidecar.items.HomeAssigner;
 import io.foreshard.workflows.homes.CustomerAssignments;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
  * write goes to the home by the rule, where {@link RestrictedWrites} still enforces the policies. Customers that come together share all round trips, so a few
  * threads place thousands per second. Thread-safe.
  */
-public final class LocalCustomers implements NewCustomers, AutoCloseable {
+public final class LocalCustomers implements HomeAssigner, AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(LocalCustomers.class);
     private static final int THREADS = 6;
@@ -49,7 +49,7 @@ public final class LocalCustomers implements NewCustomers, AutoCloseable {
     private final Counter placed;
     private final Counter failed;
     private final Map<String, CompletableFuture<Home>> underWay = new ConcurrentHashMap<>();
-    private final Lane<Request> lane;
+    private final BatchWorkerPool<Request> lane;
     private final LimitedLog failures = LimitedLog.oncePer(Duration.ofSeconds(10), LOG);
 
     private record Request(String customerId, PartitionId wanted, CompletableFuture<Home> home) {}
@@ -67,7 +67,8 @@ public final class LocalCustomers implements NewCustomers, AutoCloseable {
         this.assignments = assignments;
         this.placed = counter(registry, "assigned");
         this.failed = counter(registry, "failed");
-        this.lane = new Lane<>("new-customers", THREADS, MAX_QUEUED, CustomerAssignments.MAX_CUSTOMERS, this::assign);
+        this.lane = new BatchWorkerPool<>(
+                "new-customers", THREADS, MAX_QUEUED, CustomerAssignments.MAX_CUSTOMERS, this::assign);
     }
 
     private static Counter counter(MeterRegistry registry, String outcome) {

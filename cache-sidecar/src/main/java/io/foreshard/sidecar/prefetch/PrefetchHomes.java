@@ -7,10 +7,10 @@ import io.foreshard.core.Region;
 import io.foreshard.core.Topology;
 import io.foreshard.core.store.PartitionStore;
 import io.foreshard.sidecar.items.HomeMap;
-import io.foreshard.sidecar.items.Homes;
+import io.foreshard.sidecar.items.HomeRouter;
 import io.foreshard.sidecar.items.ItemCopy;
 import io.foreshard.sidecar.items.Key;
-import io.foreshard.sidecar.items.Shadows;
+import io.foreshard.sidecar.items.LocalShadows;
 import io.foreshard.sidecar.items.Tier;
 import java.util.List;
 import java.util.Objects;
@@ -23,12 +23,13 @@ public final class PrefetchHomes {
 
     private final Topology topology;
     private final HomeMap map;
-    private final Homes homes;
-    private final Shadows shadows;
+    private final HomeRouter homes;
+    private final LocalShadows shadows;
     private final Predicate<ItemId> allowed;
 
     /** @param allowed whether policies, key rules and the control group allow to prefetch an item */
-    public PrefetchHomes(Topology topology, HomeMap map, Homes homes, Shadows shadows, Predicate<ItemId> allowed) {
+    public PrefetchHomes(
+            Topology topology, HomeMap map, HomeRouter homes, LocalShadows shadows, Predicate<ItemId> allowed) {
         this.topology = topology;
         this.map = map;
         this.homes = homes;

@@ -5,18 +5,18 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.foreshard.configuration.CacheConfiguration;
 import io.foreshard.core.ItemId;
-import io.foreshard.core.access.Stamp;
+import io.foreshard.core.access.ItemVersion;
 import io.foreshard.core.prefetch.StandingRule;
 import io.foreshard.core.store.Bytes;
 import io.foreshard.partitions.redis.StaleReadCounts;
 import io.foreshard.runtime.Callbacks;
+import io.foreshard.sidecar.items.BatchWorkerPool;
+import io.foreshard.sidecar.items.ChangeLogWatermarks;
 import io.foreshard.sidecar.items.ItemCopy;
 import io.foreshard.sidecar.items.Key;
-import io.foreshard.sidecar.items.Lane;
 import io.foreshard.sidecar.items.RegionalCache;
 import io.foreshard.sidecar.items.RegionalCache.Found;
-import io.foreshard.sidecar.items.Watermarks;
-import io.foreshard.sidecar.log.Allowance;
+import io.foreshard.sidecar.log.RateLimit;
 import io.foreshard.sidecar.memory.HeapShare;
 import io.foreshard.sidecar.transport.EventLoops;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -66,18 +66,18 @@ public final class RedisRegionalCache implements RegionalCache {
 
     private static final Logger LOG = LoggerFactory.getLogger(RedisRegionalCache.class);
 
-    private final Entries entries;
-    private final Watermarks watermarks;
+    private final CacheEntryCodec entries;
+    private final ChangeLogWatermarks watermarks;
     private final InstantSource clock;
     private final RegionalRedis redis;
     private final List<RegionalReads> reads;
     private final FastThreadLocal<RegionalReads> readsOfThisThread = new FastThreadLocal<>();
     private final RegionalCacheMetrics metrics;
-    private final Availability availability;
-    private final Lane<Change> changes;
+    private final RedisCircuitBreaker breaker;
+    private final BatchWorkerPool<Change> changes;
     private final RegionalPurges purges;
     private final AtomicLong waitingBytes = new AtomicLong();
-    private final Allowance minorUses = new Allowance(MINOR_USES_PER_SECOND);
+    private final RateLimit minorUses = new RateLimit(MINOR_USES_PER_SECOND);
     private final MissedInvalidations missed;
 
     private final AtomicLong uncountedStaleReads = new AtomicLong();
@@ -86,7 +86,7 @@ public final class RedisRegionalCache implements RegionalCache {
     sealed interface Change {
         record Filling(ItemCopy copy, Bytes token) implements Change {}
 
-        record Invalidation(Key key, Stamp stamp, boolean closing) implements Change {}
+        record Invalidation(Key key, ItemVersion stamp, boolean closing) implements Change {}
 
         record Usage(Use use) implements Change {}
 
@@ -103,27 +103,27 @@ public final class RedisRegionalCache implements RegionalCache {
      */
     public RedisRegionalCache(
             CacheConfiguration cache,
-            Watermarks watermarks,
+            ChangeLogWatermarks watermarks,
             MeterRegistry registry,
             EventLoops loops,
             ScheduledExecutorService timer,
             InstantSource clock) {
-        this.entries = new Entries(watermarks::of);
+        this.entries = new CacheEntryCodec(watermarks::of);
         this.watermarks = watermarks;
         this.clock = clock;
         this.redis = new RegionalRedis(cache, loops);
         this.metrics = new RegionalCacheMetrics(registry);
-        this.availability = new Availability(redis, timer);
-        metrics.watch(availability);
+        this.breaker = new RedisCircuitBreaker(redis, timer);
+        metrics.watch(breaker);
         this.reads = loops.all().stream()
-                .map(loop -> new RegionalReads(loop, redis, entries, availability, metrics))
+                .map(loop -> new RegionalReads(loop, redis, entries, breaker, metrics))
                 .toList();
         this.missed = new MissedInvalidations(clock);
-        this.changes = new Lane<>("regional-change", 1, MAX_CHANGES, CHANGES_PER_BATCH, this::changeAll);
+        this.changes = new BatchWorkerPool<>("regional-change", 1, MAX_CHANGES, CHANGES_PER_BATCH, this::changeAll);
         this.purges = new RegionalPurges(this::call, metrics, timer);
         reads.forEach(own -> own.loop().execute(() -> {
             readsOfThisThread.set(own);
-            RedisConnection unused = own.connection(); // ahead of the first read
+            PipelinedRedisConnection unused = own.connection(); // ahead of the first read
         }));
     }
 
@@ -247,7 +247,7 @@ public final class RedisRegionalCache implements RegionalCache {
 
     @Override
     public void fill(ItemCopy copy, Bytes token) {
-        if (token.length() != Entries.TOKEN) {
+        if (token.length() != CacheEntryCodec.TOKEN) {
             return;
         }
         if (waitingBytes.addAndGet(copy.size()) > MAX_WAITING_BYTES) {
@@ -259,7 +259,7 @@ public final class RedisRegionalCache implements RegionalCache {
     }
 
     @Override
-    public void invalidate(Key key, Stamp stamp, boolean closing) {
+    public void invalidate(Key key, ItemVersion stamp, boolean closing) {
         var invalidation = new Change.Invalidation(key, stamp, closing);
         if (!change(invalidation)) {
             missed.add(invalidation);
@@ -268,7 +268,7 @@ public final class RedisRegionalCache implements RegionalCache {
 
     /** Queues a change, and returns whether it was accepted. */
     private boolean change(Change change) {
-        if (!availability.isUp()) {
+        if (!breaker.isUp()) {
             return false;
         }
         boolean queued = changes.offer(change);
@@ -320,7 +320,7 @@ public final class RedisRegionalCache implements RegionalCache {
     }
 
     private boolean deleteAll(List<Change.Invalidation> all) {
-        List<byte[]> delete = new ArrayList<>(RedisConnection.words("DEL"));
+        List<byte[]> delete = new ArrayList<>(PipelinedRedisConnection.words("DEL"));
         all.forEach(one -> delete.add(RegionalRedis.name(one.key())));
         return !call(delete).isEmpty();
     }
@@ -330,7 +330,7 @@ public final class RedisRegionalCache implements RegionalCache {
         List<byte[]> stamps = new ArrayList<>(List.of(MARKER_MILLIS));
         for (Change.Invalidation one : all) {
             keys.add(RegionalRedis.name(one.key()));
-            stamps.add(Entries.stamp(one.stamp()));
+            stamps.add(CacheEntryCodec.stamp(one.stamp()));
             stamps.add(new byte[] {(byte) (one.closing() ? '1' : '0')});
         }
         return !call(RegionalScript.INVALIDATE.command(keys, stamps)).isEmpty();
@@ -344,7 +344,7 @@ public final class RedisRegionalCache implements RegionalCache {
     private void reportStaleReads() {
         long count = uncountedStaleReads.getAndSet(0);
         if (count > 0) {
-            boolean unused = note(RedisConnection.words(
+            boolean unused = note(PipelinedRedisConnection.words(
                     StaleReadCounts.adding(count, clock.millis()).toArray(String[]::new)));
         }
     }
@@ -352,7 +352,7 @@ public final class RedisRegionalCache implements RegionalCache {
     /** Returns whether Redis has taken the command. A failure does not count against it, since a full Redis still answers reads. */
     private boolean note(List<byte[]> command) {
         try {
-            return availability.isUp() && !redis.call(command).isEmpty();
+            return breaker.isUp() && !redis.call(command).isEmpty();
         } catch (IOException e) {
             metrics.dropped.increment();
             LOG.debug("the region's Redis has not taken a note: {}", e.getMessage());
@@ -363,7 +363,7 @@ public final class RedisRegionalCache implements RegionalCache {
     /** A failure does not count against the cache, which works without the index. The keeper meets the same cause, and reports it. */
     private void noteUses(List<Change> all) {
         StandingIndex index = standing;
-        if (index == null || !availability.isUp()) {
+        if (index == null || !breaker.isUp()) {
             return;
         }
         List<Use> uses = all.stream()
@@ -404,7 +404,7 @@ public final class RedisRegionalCache implements RegionalCache {
             long millis = one.copy().keptUntilMillis() - now;
             if (millis > 0) {
                 keys.add(RegionalRedis.name(one.copy().key()));
-                copies.add(Entries.encode(one.copy(), one.token()));
+                copies.add(CacheEntryCodec.encode(one.copy(), one.token()));
                 copies.add(Long.toString(millis).getBytes(US_ASCII));
             }
         }
@@ -418,16 +418,16 @@ public final class RedisRegionalCache implements RegionalCache {
 
     /** Returns the reply to a command, which is empty if Redis is unavailable. */
     private List<byte[]> call(List<byte[]> command) {
-        if (!availability.isUp()) {
+        if (!breaker.isUp()) {
             return List.of();
         }
         try {
             List<byte[]> reply = redis.call(command);
-            availability.answered();
+            breaker.answered();
             return reply;
         } catch (IOException e) {
             metrics.failures.increment();
-            availability.failed(String.valueOf(e.getMessage()));
+            breaker.failed(String.valueOf(e.getMessage()));
             return List.of();
         }
     }
@@ -443,7 +443,7 @@ public final class RedisRegionalCache implements RegionalCache {
 
     @Override
     public boolean isUp() {
-        return availability.isUp();
+        return breaker.isUp();
     }
 
     @Override

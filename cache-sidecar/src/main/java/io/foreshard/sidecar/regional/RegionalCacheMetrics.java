@@ -35,8 +35,8 @@ final class RegionalCacheMetrics {
                 .register(registry);
     }
 
-    void watch(Availability availability) {
-        Gauge.builder("foreshard.regional.cache.up", availability, one -> one.isUp() ? 1 : 0)
+    void watch(RedisCircuitBreaker breaker) {
+        Gauge.builder("foreshard.regional.cache.up", breaker, one -> one.isUp() ? 1 : 0)
                 .description("1 while the region's Redis is available")
                 .register(registry);
     }

@@ -2,8 +2,8 @@ package io.foreshard.sidecar.regional;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.foreshard.sidecar.items.BatchWorkerPool;
 import io.foreshard.sidecar.items.Key;
-import io.foreshard.sidecar.items.Lane;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.RejectedExecutionException;
@@ -22,7 +22,7 @@ final class RegionalPurges implements AutoCloseable {
     private final UnaryOperator<List<byte[]>> redis;
     private final RegionalCacheMetrics metrics;
     private final ScheduledExecutorService timer;
-    private final Lane<Purge> purges;
+    private final BatchWorkerPool<Purge> purges;
 
     private record Purge(List<String> globs, Predicate<Key> forbidden) {}
 
@@ -31,7 +31,7 @@ final class RegionalPurges implements AutoCloseable {
         this.redis = redis;
         this.metrics = metrics;
         this.timer = timer;
-        this.purges = new Lane<>("regional-purge", 1, MAX_PURGES, 1, all -> all.forEach(this::purge));
+        this.purges = new BatchWorkerPool<>("regional-purge", 1, MAX_PURGES, 1, all -> all.forEach(this::purge));
     }
 
     void purge(List<String> globs, Predicate<Key> forbidden) {
@@ -61,12 +61,12 @@ final class RegionalPurges implements AutoCloseable {
         String pattern = RegionalRedis.PREFIX + glob;
         String cursor = "0";
         do {
-            List<byte[]> page =
-                    redis.apply(RedisConnection.words("SCAN", cursor, "MATCH", pattern, "COUNT", KEYS_PER_PAGE));
+            List<byte[]> page = redis.apply(
+                    PipelinedRedisConnection.words("SCAN", cursor, "MATCH", pattern, "COUNT", KEYS_PER_PAGE));
             if (page.isEmpty()) {
                 return false;
             }
-            List<byte[]> unlink = new ArrayList<>(RedisConnection.words("UNLINK"));
+            List<byte[]> unlink = new ArrayList<>(PipelinedRedisConnection.words("UNLINK"));
             page.stream()
                     .skip(1)
                     .filter(name -> isForbidden(RegionalRedis.key(name), forbidden))

@@ -35,16 +35,16 @@ final class RegionalReads {
 
     private final EventLoop loop;
     private final RegionalRedis redis;
-    private final Entries entries;
-    private final Availability availability;
+    private final CacheEntryCodec entries;
+    private final RedisCircuitBreaker breaker;
     private final RegionalCacheMetrics metrics;
     private final List<Read> unsent = new ArrayList<>();
 
     /** By hash of the key, so that a key that many ask for is fetched once; another key of the same place replaces it. */
     private final @Nullable Read[] recent = new Read[RECENT];
 
-    private @Nullable RedisConnection connection;
-    private @Nullable RedisConnection broken;
+    private @Nullable PipelinedRedisConnection connection;
+    private @Nullable PipelinedRedisConnection broken;
     private int pending;
 
     /** What a read does if it finds nothing. */
@@ -70,13 +70,13 @@ final class RegionalReads {
     RegionalReads(
             EventLoop loop,
             RegionalRedis redis,
-            Entries entries,
-            Availability availability,
+            CacheEntryCodec entries,
+            RedisCircuitBreaker breaker,
             RegionalCacheMetrics metrics) {
         this.loop = loop;
         this.redis = redis;
         this.entries = entries;
-        this.availability = availability;
+        this.breaker = breaker;
         this.metrics = metrics;
     }
 
@@ -95,7 +95,7 @@ final class RegionalReads {
             if (onMiss == OnMiss.LEAVE_MARKER) {
                 running.onMiss = onMiss;
             }
-        } else if (!availability.isUp() || pending >= MAX_PENDING) {
+        } else if (!breaker.isUp() || pending >= MAX_PENDING) {
             metrics.skipped.increment();
             then.accept(Found.NOTHING);
         } else {
@@ -126,7 +126,7 @@ final class RegionalReads {
     }
 
     private void send() {
-        RedisConnection to = connection();
+        PipelinedRedisConnection to = connection();
         for (int from = 0; from < unsent.size(); from += KEYS_PER_MGET) {
             int end = Math.min(unsent.size(), from + KEYS_PER_MGET);
             to.send(new Mget(to, unsent.subList(from, end).toArray(new Read[0])));
@@ -136,20 +136,20 @@ final class RegionalReads {
     }
 
     /** Opened when it is needed, and again after a failure. */
-    RedisConnection connection() {
+    PipelinedRedisConnection connection() {
         connection = redis.usable(connection, loop);
         return connection;
     }
 
-    private final class Mget implements RedisConnection.Command {
+    private final class Mget implements PipelinedRedisConnection.Command {
 
-        private final RedisConnection to;
+        private final PipelinedRedisConnection to;
         private final Read[] reads;
         private final List<Read> missing = new ArrayList<>(0);
         private int next;
         private int hits;
 
-        Mget(RedisConnection to, Read[] reads) {
+        Mget(PipelinedRedisConnection to, Read[] reads) {
             this.to = to;
             this.reads = reads;
         }
@@ -186,7 +186,7 @@ final class RegionalReads {
                 skip(List.of(reads).subList(next, reads.length));
                 return;
             }
-            availability.answered();
+            breaker.answered();
             metrics.hits.increment(hits);
             metrics.misses.increment(reads.length - hits);
             if (!missing.isEmpty()) {
@@ -195,7 +195,7 @@ final class RegionalReads {
         }
     }
 
-    private void leaveMarkers(RedisConnection to, List<Read> missing) {
+    private void leaveMarkers(PipelinedRedisConnection to, List<Read> missing) {
         List<byte[]> keys =
                 missing.stream().map(read -> RegionalRedis.name(read.key)).toList();
         byte[] token = HexFormat.of()
@@ -217,10 +217,10 @@ final class RegionalReads {
     }
 
     /** A connection that breaks is one failure, however many commands it had. */
-    private void failed(RedisConnection on, String failure) {
+    private void failed(PipelinedRedisConnection on, String failure) {
         if (on != broken) {
             metrics.failures.increment();
-            availability.failed(failure);
+            breaker.failed(failure);
         }
         if (on.isClosed()) {
             broken = on;

@@ -53,7 +53,7 @@ final class RegionalRedis implements AutoCloseable {
     private final Endpoint endpoint;
     private final EventLoops loops;
     private final EventLoop loop;
-    private @Nullable RedisConnection shared; // belongs to the loop
+    private @Nullable PipelinedRedisConnection shared; // belongs to the loop
 
     RegionalRedis(CacheConfiguration cache, EventLoops loops) {
         this.cache = cache;
@@ -101,30 +101,30 @@ final class RegionalRedis implements AutoCloseable {
 
     /** A command that meets a demoted server is repeated once, so that a switchover loses no invalidation. */
     private CompletableFuture<List<byte[]>> sendShared(List<byte[]> words) {
-        RedisConnection first = sharedConnection();
+        PipelinedRedisConnection first = sharedConnection();
         return first.send(words)
                 .exceptionallyCompose(failure -> first.hasReachedReplica()
                         ? sharedConnection().send(words)
                         : CompletableFuture.failedFuture(failure));
     }
 
-    private RedisConnection sharedConnection() {
+    private PipelinedRedisConnection sharedConnection() {
         shared = usable(shared, loop);
         return shared;
     }
 
     /** The current connection while it is open; else a new one, which takes commands before it is there. */
-    RedisConnection usable(@Nullable RedisConnection current, EventLoop on) {
+    PipelinedRedisConnection usable(@Nullable PipelinedRedisConnection current, EventLoop on) {
         if (current != null && !current.isClosed()) {
             return current;
         }
-        RedisConnection connection = new RedisConnection(cache, on);
+        PipelinedRedisConnection connection = new PipelinedRedisConnection(cache, on);
         Callbacks.reportFailureOf(
                 CompletableFuture.runAsync(() -> connect(on, connection))); // looking up an address may block
         return connection;
     }
 
-    private void connect(EventLoop on, RedisConnection connection) {
+    private void connect(EventLoop on, PipelinedRedisConnection connection) {
         SslContext tls;
         try {
             tls = tls();

@@ -45,7 +45,8 @@ enum RegionalScript {
 
     /** The command that runs it by its digest. Redis may not have the script: see {@link #withText}. */
     List<byte[]> command(List<byte[]> keys, List<byte[]> arguments) {
-        List<byte[]> words = new ArrayList<>(RedisConnection.words("EVALSHA", digest, Integer.toString(keys.size())));
+        List<byte[]> words =
+                new ArrayList<>(PipelinedRedisConnection.words("EVALSHA", digest, Integer.toString(keys.size())));
         words.addAll(keys);
         words.addAll(arguments);
         return words;

@@ -4,13 +4,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.collect.Lists;
 import io.foreshard.core.ItemId;
-import io.foreshard.core.access.Stamp;
+import io.foreshard.core.access.ItemVersion;
 import io.foreshard.core.prefetch.StandingRule;
 import io.foreshard.partitions.redis.CachedCopies;
+import io.foreshard.sidecar.items.ChangePartitioner;
 import io.foreshard.sidecar.items.ItemCopy;
 import io.foreshard.sidecar.items.Key;
 import io.foreshard.sidecar.items.RegionalCache;
-import io.foreshard.sidecar.items.Streams;
 import java.io.IOException;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -41,7 +41,7 @@ public final class StandingIndex {
     private volatile boolean hasDue;
 
     /** An entry of a change log; {@code isFar} says whether it comes from a partition in another region. */
-    public record Change(Key key, Stamp stamp, boolean closing, boolean isFar) {}
+    public record Change(Key key, ItemVersion stamp, boolean closing, boolean isFar) {}
 
     /** An item that has changed since its copy was fetched. */
     public record Due(Key key, long bytes, int unreadRefreshes, long lastUseMillis) {}
@@ -117,14 +117,14 @@ public final class StandingIndex {
     }
 
     /** Returns the command for {@link RegionalCache#confirm}, which answers the key's value. */
-    List<byte[]> confirming(ItemCopy copy, Streams streams, long keepUntilMillis) {
+    List<byte[]> confirming(ItemCopy copy, ChangePartitioner streams, long keepUntilMillis) {
         int stream = streams.of(copy.key().item().customerId());
         return command(
                 "confirm",
                 List.of(copy.key()),
                 List.of(
-                        text(Entries.stamp(copy.stamp())),
-                        KeeperProgress.log(copy.home().partition(), stream),
+                        text(CacheEntryCodec.stamp(copy.stamp())),
+                        InvalidationProgress.log(copy.home().partition(), stream),
                         stream,
                         streams.count(),
                         wants(copy.key()) ? keepUntilMillis : 0));
@@ -135,7 +135,7 @@ public final class StandingIndex {
         return command(
                 "recall",
                 List.of(key),
-                List.of(Streams.hashOf(key.item().customerId().getBytes(UTF_8))));
+                List.of(ChangePartitioner.hashOf(key.item().customerId().getBytes(UTF_8))));
     }
 
     /** Returns the command which records that invalidations were lost until then. A copy is recalled only if it is known to have been current later. */
@@ -144,11 +144,11 @@ public final class StandingIndex {
     }
 
     /** Returns how far the change logs have been applied to this Redis. */
-    public KeeperProgress progress() throws IOException {
-        List<byte[]> reply = redis.call(RedisConnection.words("HGETALL", CachedCopies.PROGRESS));
+    public InvalidationProgress progress() throws IOException {
+        List<byte[]> reply = redis.call(PipelinedRedisConnection.words("HGETALL", CachedCopies.PROGRESS));
         Map<String, String> fields = new HashMap<>();
         Lists.partition(reply, 2).forEach(pair -> fields.put(text(pair.get(0)), text(pair.get(1))));
-        return new KeeperProgress(fields);
+        return new InvalidationProgress(fields);
     }
 
     /**
@@ -156,12 +156,12 @@ public final class StandingIndex {
      *
      * @return false, and nothing has happened, if Redis holds another progress than this one began from: it has gone back, or has another keeper
      */
-    public boolean follow(List<Change> changes, KeeperProgress progress) throws IOException {
+    public boolean follow(List<Change> changes, InvalidationProgress progress) throws IOException {
         List<String> arguments =
                 new ArrayList<>(List.of(progress.get(TURN).orElse(""), text(RedisRegionalCache.MARKER_MILLIS)));
         for (Change change : changes) {
             arguments.addAll(
-                    List.of(text(Entries.stamp(change.stamp())), flag(change.closing()), flag(change.isFar())));
+                    List.of(text(CacheEntryCodec.stamp(change.stamp())), flag(change.closing()), flag(change.isFar())));
         }
         progress.set(TURN, UUID.randomUUID().toString());
         progress.takeUnsaved().forEach((field, value) -> arguments.addAll(List.of(field, value)));
@@ -191,7 +191,8 @@ public final class StandingIndex {
         for (Settled one : all) {
             ItemCopy copy = one.fetched().copy();
             if (copy != null && wants(one.key())) {
-                byte[] value = Entries.encode(copy.keptUntil(0), one.fetched().token());
+                byte[] value =
+                        CacheEntryCodec.encode(copy.keptUntil(0), one.fetched().token());
                 var unused = redis.call(RegionalScript.FILL.command(
                         List.of(RegionalRedis.name(one.key())), List.of(value, RedisRegionalCache.MARKER_MILLIS)));
             }

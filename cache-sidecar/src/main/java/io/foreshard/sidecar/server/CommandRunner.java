@@ -11,12 +11,12 @@ import io.foreshard.sidecar.items.ItemCopy;
 import io.foreshard.sidecar.items.Key;
 import io.foreshard.sidecar.items.Lookup;
 import io.foreshard.sidecar.items.ReadPath;
-import io.foreshard.sidecar.items.Served;
+import io.foreshard.sidecar.items.ReadResult;
 import io.foreshard.sidecar.items.Tier;
 import io.foreshard.sidecar.items.Updates;
 import io.foreshard.sidecar.items.WritePath;
+import io.foreshard.sidecar.items.WriteResult;
 import io.foreshard.sidecar.items.WriteSequence;
-import io.foreshard.sidecar.items.Written;
 import io.foreshard.sidecar.resp.Reply;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -52,7 +52,7 @@ public final class CommandRunner {
     interface Receiver {
 
         /** @param hit the copy in a cache that is the whole answer, if it is one: the receiver logs it */
-        void reply(Reply reply, @Nullable Served hit);
+        void reply(Reply reply, @Nullable ReadResult hit);
     }
 
     /** For the writes of one connection. */
@@ -64,7 +64,7 @@ public final class CommandRunner {
      * @param slot with any plan but an answer, which needs no work
      * @param sequence of the connection
      */
-    void run(Slot slot, WriteSequence sequence, Receiver receiver) {
+    void run(PendingCommand slot, WriteSequence sequence, Receiver receiver) {
         if (slot.abandoned) {
             receiver.reply(Replies.failed(HomeException.behindUnknown(slot.keys.get(0))), null);
         } else if (slot.plan instanceof Plan.Read read) {
@@ -83,12 +83,12 @@ public final class CommandRunner {
     }
 
     /** Carries out a {@link KeyRun}. The result never fails. It has a reply for each command, or none if nothing was done and they have to run one by one. */
-    CompletableFuture<List<Reply>> run(List<Slot> run) {
+    CompletableFuture<List<Reply>> run(List<PendingCommand> run) {
         return (run.get(0).plan instanceof Plan.Read ? readOnce(run) : updateOnce(run))
                 .exceptionally(failure -> Collections.nCopies(run.size(), Replies.failed(failure)));
     }
 
-    private CompletableFuture<List<Reply>> readOnce(List<Slot> run) {
+    private CompletableFuture<List<Reply>> readOnce(List<PendingCommand> run) {
         List<Lookup> found = lookUp(run.get(0).keys, run.get(0).strict, run.get(0));
         return found.get(0).thenApply(served -> {
             run.get(0).loadedBytes = loadedBytes(served);
@@ -98,7 +98,7 @@ public final class CommandRunner {
         });
     }
 
-    private CompletableFuture<List<Reply>> updateOnce(List<Slot> run) {
+    private CompletableFuture<List<Reply>> updateOnce(List<PendingCommand> run) {
         Key key = run.get(0).keys.get(0);
         List<Function<Draft, Reply>> works = run.stream()
                 .<Function<Draft, Reply>>map(slot -> slot.plan::runOn)
@@ -130,9 +130,9 @@ public final class CommandRunner {
     private final class LoggedItems implements Plan.Items {
 
         private final WriteSequence sequence;
-        private final Slot slot;
+        private final PendingCommand slot;
 
-        LoggedItems(WriteSequence sequence, Slot slot) {
+        LoggedItems(WriteSequence sequence, PendingCommand slot) {
             this.sequence = sequence;
             this.slot = slot;
         }
@@ -146,7 +146,7 @@ public final class CommandRunner {
         }
 
         @Override
-        public CompletableFuture<Written> write(Key key, Mutation mutation) {
+        public CompletableFuture<WriteResult> write(Key key, Mutation mutation) {
             return writes.write(List.of(new WritePath.Change(key, mutation)), sequence)
                     .get(0)
                     .thenApply(written -> {
@@ -161,14 +161,14 @@ public final class CommandRunner {
         }
     }
 
-    private void read(Plan.Read plan, Slot slot, Receiver receiver) {
-        List<? extends CompletableFuture<Served>> results = lookUp(plan.keys(), slot.strict, slot);
+    private void read(Plan.Read plan, PendingCommand slot, Receiver receiver) {
+        List<? extends CompletableFuture<ReadResult>> results = lookUp(plan.keys(), slot.strict, slot);
         Callbacks.whenDone(all(results), (done, failure) -> {
             if (failure != null) {
                 receiver.reply(Replies.failed(failure), null);
                 return;
             }
-            Served first = results.get(0).join();
+            ReadResult first = results.get(0).join();
             if (results.size() == 1 && first.tier().isCache() && slot.isDemand) {
                 Reply reply = plan.answer().of(List.of(first.copy()), clock.millis());
                 slot.loadedBytes = loadedBytes(first);
@@ -186,7 +186,7 @@ public final class CommandRunner {
     }
 
     /** A copy of the local cache is counted there. */
-    private static long loadedBytes(Served served) {
+    private static long loadedBytes(ReadResult served) {
         return served.tier() == Tier.LOCAL_CACHE ? 0 : served.copy().size();
     }
 
@@ -194,11 +194,11 @@ public final class CommandRunner {
         return !(reply instanceof Reply.Amount || reply instanceof Reply.Simple || reply instanceof Reply.Failure);
     }
 
-    private Reply replyOf(Plan.Read plan, List<? extends CompletableFuture<Served>> results, Slot slot) {
+    private Reply replyOf(Plan.Read plan, List<? extends CompletableFuture<ReadResult>> results, PendingCommand slot) {
         List<ItemCopy> copies = new ArrayList<>(results.size());
         long bytes = 0;
-        for (CompletableFuture<Served> result : results) {
-            Served served = result.join();
+        for (CompletableFuture<ReadResult> result : results) {
+            ReadResult served = result.join();
             logRead(served, slot);
             copies.add(served.copy());
             bytes += served.copy().size();
@@ -210,13 +210,13 @@ public final class CommandRunner {
                 : reply;
     }
 
-    private void write(Plan.Write plan, WriteSequence sequence, Slot slot, Receiver receiver) {
-        List<CompletableFuture<Written>> results = writes.write(plan.changes(), sequence);
+    private void write(Plan.Write plan, WriteSequence sequence, PendingCommand slot, Receiver receiver) {
+        List<CompletableFuture<WriteResult>> results = writes.write(plan.changes(), sequence);
         Callbacks.whenDone(all(results), (done, failure) -> {
             List<Mutation.Reply> replies = new ArrayList<>(results.size());
             for (int i = 0; i < results.size(); i++) {
                 if (!results.get(i).isCompletedExceptionally()) {
-                    Written written = results.get(i).join();
+                    WriteResult written = results.get(i).join();
                     log(sizeOf(plan.changes().get(i).mutation()), written, slot);
                     replies.add(written.reply());
                 }
@@ -229,8 +229,8 @@ public final class CommandRunner {
         return mutation instanceof Mutation.Put put ? put.value().size() : 0;
     }
 
-    private Reply logged(Updates.Done done, Slot slot) {
-        Served read = done.read();
+    private Reply logged(Updates.Done done, PendingCommand slot) {
+        ReadResult read = done.read();
         // A round serves several connections, so its own read counts for none of them.
         if (slot.isDemand) {
             reads.demanded(read.copy().key());
@@ -239,7 +239,7 @@ public final class CommandRunner {
         return done.reply();
     }
 
-    private void log(long bytes, Written written, Slot slot) {
+    private void log(long bytes, WriteResult written, PendingCommand slot) {
         Tier tier = writes.homes().tierOf(written.home().partition());
         long nanos = System.nanoTime() - slot.startedNanos;
         crowded.note(written);
@@ -254,11 +254,11 @@ public final class CommandRunner {
         }
     }
 
-    private List<Lookup> lookUp(List<Key> keys, boolean strict, Slot slot) {
+    private List<Lookup> lookUp(List<Key> keys, boolean strict, PendingCommand slot) {
         return slot.isDemand ? reads.read(keys, strict) : reads.peek(keys, strict);
     }
 
-    private void logRead(Served served, Slot slot) {
+    private void logRead(ReadResult served, PendingCommand slot) {
         if (slot.isDemand) {
             log.read(served, System.nanoTime() - slot.startedNanos);
         } else {

@@ -1,11 +1,11 @@
 package io.foreshard.sidecar.server;
 
 import io.foreshard.runtime.LimitedLog;
-import io.foreshard.sidecar.command.Commands;
+import io.foreshard.sidecar.command.ClientSession;
+import io.foreshard.sidecar.command.CommandPlanner;
 import io.foreshard.sidecar.command.Plan;
-import io.foreshard.sidecar.command.Session;
 import io.foreshard.sidecar.items.ItemCopy;
-import io.foreshard.sidecar.items.Served;
+import io.foreshard.sidecar.items.ReadResult;
 import io.foreshard.sidecar.items.Tier;
 import io.foreshard.sidecar.items.WriteSequence;
 import io.foreshard.sidecar.memory.ByteBudget;
@@ -30,7 +30,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One connection: parses what has arrived, has it planned by {@link Commands} and carried out by {@link CommandRunner}, and answers in
+ * One connection: parses what has arrived, has it planned by {@link CommandPlanner} and carried out by {@link CommandRunner}, and answers in
  * order. It stops reading from its client while a command must wait, while too many are in work, or while the client does not take its
  * replies. Belongs to its event loop.
  */
@@ -57,13 +57,13 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
     private final RespServer.Services services;
     private final Shared shared;
     private final Channel channel;
-    private final Session session;
+    private final ClientSession session;
     private final RequestParser parser;
     private final Pipeline pipeline;
-    private final Outbox outbox;
+    private final ReplyBuffer replyBuffer;
     private final WriteSequence writes;
     private @Nullable ByteBuf in;
-    private @Nullable Slot waiting; // for its turn; nothing after it is started before
+    private @Nullable PendingCommand waiting; // for its turn; nothing after it is started before
     private boolean paused; // after a login; the waiting slot is its answer
     private boolean starting;
     private boolean ending;
@@ -73,7 +73,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
     private boolean received;
     private long unfinished;
 
-    ConnectionHandler(Shared shared, Channel channel, Session session) {
+    ConnectionHandler(Shared shared, Channel channel, ClientSession session) {
         this.services = shared.services();
         this.shared = shared;
         this.channel = channel;
@@ -82,7 +82,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
         this.parser = new RequestParser(authenticated ? shared.limits() : RequestLimits.UNAUTHENTICATED);
         this.pipeline = new Pipeline(shared.pipelineDepth(), shared.requests(), shared.replies());
         this.writes = services.runner().newSequence();
-        this.outbox = new Outbox(channel, session, services.log(), services.slowLog(), services.clock());
+        this.replyBuffer = new ReplyBuffer(channel, session, services.log(), services.slowLog(), services.clock());
     }
 
     @Override
@@ -99,14 +99,14 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
 
     @Override
     public void channelReadComplete(ChannelHandlerContext context) {
-        outbox.flush();
+        replyBuffer.flush();
     }
 
     @Override
     public void channelWritabilityChanged(ChannelHandlerContext context) {
         if (channel.isWritable()) {
             drain();
-            outbox.flush();
+            replyBuffer.flush();
         }
     }
 
@@ -146,15 +146,15 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
         String command = services.commands().nameOf(request);
         Duration pause = session.takeLoginPause();
         if (!pause.isZero()) {
-            startAfter(pause, new Slot(command, request, plan, session, nowNanos + pause.toNanos()));
+            startAfter(pause, new PendingCommand(command, request, plan, session, nowNanos + pause.toNanos()));
         } else if (!answerFromCache(command, plan, hits, nowMillis, nowNanos)) {
-            start(new Slot(command, request, plan, session, nowNanos));
+            start(new PendingCommand(command, request, plan, session, nowNanos));
         }
         return true;
     }
 
     /** Delays a command. The connection is not read meanwhile, so a client cannot guess passwords faster by pipelining them. */
-    private void startAfter(Duration pause, Slot slot) {
+    private void startAfter(Duration pause, PendingCommand slot) {
         waiting = slot;
         paused = true;
         EventLoops.schedule(channel.eventLoop(), this::resume, pause.toNanos(), TimeUnit.NANOSECONDS);
@@ -164,7 +164,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
         paused = false;
         if (channel.isActive()) {
             drain();
-            outbox.flush();
+            replyBuffer.flush();
         }
     }
 
@@ -187,12 +187,12 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
         if (reply instanceof Reply.Failure) {
             return false;
         }
-        outbox.write(reply);
+        replyBuffer.write(reply);
         hits.add(command, copy, Tier.LOCAL_CACHE, nowNanos);
         return true;
     }
 
-    private void start(Slot slot) {
+    private void start(PendingCommand slot) {
         if (!pipeline.mayAdd(slot.plan)) {
             waiting = slot;
         } else if (slot.plan instanceof Plan.Disconnect) {
@@ -201,7 +201,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
             ending |= answer.last();
             slot.reply = answer.reply();
             if (pipeline.isEmpty()) {
-                outbox.write(slot, System.nanoTime());
+                replyBuffer.write(slot, System.nanoTime());
             } else {
                 pipeline.add(slot);
             }
@@ -220,7 +220,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
         }
         starting = true;
         try {
-            for (List<Slot> run = pipeline.pollReady(); !run.isEmpty(); run = pipeline.pollReady()) {
+            for (List<PendingCommand> run = pipeline.pollReady(); !run.isEmpty(); run = pipeline.pollReady()) {
                 if (run.size() == 1) {
                     carryOut(run.get(0));
                 } else {
@@ -232,7 +232,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
         }
     }
 
-    private void carryOut(Slot slot) {
+    private void carryOut(PendingCommand slot) {
         services.runner().run(slot, writes, (reply, hit) -> {
             if (channel.eventLoop().inEventLoop()) {
                 complete(slot, reply, hit);
@@ -242,7 +242,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
         });
     }
 
-    private void carryOut(List<Slot> run) {
+    private void carryOut(List<PendingCommand> run) {
         var unused = services.runner()
                 .run(run)
                 .thenAcceptAsync(
@@ -266,7 +266,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
                 });
     }
 
-    private void complete(Slot slot, Reply reply, @Nullable Served hit) {
+    private void complete(PendingCommand slot, Reply reply, @Nullable ReadResult hit) {
         slot.reply = reply;
         slot.hit = hit;
         pipeline.completed(slot);
@@ -282,7 +282,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
                 settling = false;
                 if (channel.isActive()) {
                     drain();
-                    outbox.flush();
+                    replyBuffer.flush();
                 }
             });
         }
@@ -290,9 +290,9 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
 
     /** Writes the replies that are due, and starts what waited for them. */
     private void drain() {
-        outbox.writeDue(pipeline);
+        replyBuffer.writeDue(pipeline);
         startReady();
-        Slot next = waiting;
+        PendingCommand next = waiting;
         if (next != null && !paused && channel.isWritable()) {
             waiting = null;
             start(next);
@@ -311,7 +311,8 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
 
     /** Sends a last reply after those that are still due, and then closes the connection. */
     private void end(Reply reply) {
-        start(new Slot(Commands.UNKNOWN, new byte[0][], Plan.Answer.thenClose(reply), session, System.nanoTime()));
+        start(new PendingCommand(
+                CommandPlanner.UNKNOWN, new byte[0][], Plan.Answer.thenClose(reply), session, System.nanoTime()));
     }
 
     private boolean mayContinue() {
@@ -323,7 +324,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
         boolean ready = mayContinue();
         if (finishing && ready && pipeline.isEmpty()) {
             ending = true;
-            outbox.end();
+            replyBuffer.end();
         } else if (config.isAutoRead() != (ready && !finishing)) {
             config.setAutoRead(ready && !finishing);
         }
@@ -334,7 +335,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
         if (!finishing && !ending) {
             finishing = true;
             work();
-            outbox.flush();
+            replyBuffer.flush();
         }
     }
 
@@ -379,7 +380,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
             in = null;
         }
         pipeline.close();
-        outbox.release();
+        replyBuffer.release();
     }
 
     @Override

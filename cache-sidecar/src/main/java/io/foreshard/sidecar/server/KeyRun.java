@@ -1,7 +1,7 @@
 package io.foreshard.sidecar.server;
 
 import io.foreshard.sidecar.command.Plan;
-import io.foreshard.sidecar.items.Repetition;
+import io.foreshard.sidecar.items.BatchRetryRule;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -12,7 +12,7 @@ final class KeyRun {
 
     private KeyRun() {}
 
-    static boolean admits(Slot slot) {
+    static boolean admits(PendingCommand slot) {
         return slot.keys.size() == 1
                 && (slot.plan instanceof Plan.Read
                         || slot.plan instanceof Plan.Write
@@ -20,23 +20,23 @@ final class KeyRun {
     }
 
     /** Returns whether both are writes, of which the later can follow the earlier one to the home without waiting for its answer. */
-    static boolean travelTogether(Slot earlier, Slot later) {
+    static boolean travelTogether(PendingCommand earlier, PendingCommand later) {
         return earlier.plan instanceof Plan.Write first
                 && later.plan instanceof Plan.Write second
                 && (!admits(earlier)
                         || !admits(later)
-                        || Repetition.isSafe(
+                        || BatchRetryRule.isSafe(
                                 first.changes().get(0).mutation(),
                                 second.changes().get(0).mutation()));
     }
 
     /** Returns the commands that start together with one whose turn has come, itself first. */
-    static List<Slot> from(Slot first) {
+    static List<PendingCommand> from(PendingCommand first) {
         if (first.next == null || first.overlaps || first.abandoned || first.startsAlone) {
             return List.of(first);
         }
-        List<Slot> chain = new ArrayList<>();
-        for (Slot slot = first; slot != null && chain.size() < MAX_LENGTH; slot = slot.next) {
+        List<PendingCommand> chain = new ArrayList<>();
+        for (PendingCommand slot = first; slot != null && chain.size() < MAX_LENGTH; slot = slot.next) {
             chain.add(slot);
         }
         if (first.plan instanceof Plan.Read) {
@@ -54,7 +54,7 @@ final class KeyRun {
      * A run with writes reads the item and writes it back. That gains nothing for writes that travel together and are followed only by reads. Two different
      * writes gain no round trip either, but the key cannot expire between them, which would leave {@code SET NX EX} and {@code INCR} without an expiry.
      */
-    private static boolean pays(List<Slot> chain) {
+    private static boolean pays(List<PendingCommand> chain) {
         int together = 1;
         while (together < chain.size() && travelTogether(chain.get(together - 1), chain.get(together))) {
             together++;

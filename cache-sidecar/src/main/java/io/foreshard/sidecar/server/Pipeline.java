@@ -31,11 +31,11 @@ final class Pipeline {
 
     static final Reply OUT_OF_MEMORY = Replies.failed(HomeException.noRoom());
 
-    private final Deque<Slot> slots = new ArrayDeque<>();
-    private final Deque<Slot> ready = new ArrayDeque<>();
+    private final Deque<PendingCommand> slots = new ArrayDeque<>();
+    private final Deque<PendingCommand> ready = new ArrayDeque<>();
 
     /** The last command on each key, unless it is done. */
-    private final Map<Key, Slot> latest = new HashMap<>();
+    private final Map<Key, PendingCommand> latest = new HashMap<>();
 
     private final int maxDepth;
     private final ByteBudget requests;
@@ -43,7 +43,7 @@ final class Pipeline {
     private boolean closed;
 
     /** A request that no budget covers. Nothing more is read until it is answered. */
-    private @Nullable Slot refused;
+    private @Nullable PendingCommand refused;
 
     /** The number of postponed reads. Nothing more is read meanwhile, so no command waits for one of them. */
     private int postponed;
@@ -81,7 +81,7 @@ final class Pipeline {
     }
 
     /** It is started by {@link #pollReady}, or has its reply afterwards. */
-    void add(Slot slot) {
+    void add(PendingCommand slot) {
         slots.add(slot);
         if (slot.plan instanceof Plan.Answer) {
             return;
@@ -107,8 +107,8 @@ final class Pipeline {
         }
     }
 
-    private void queue(Slot slot, Key key) {
-        Slot before = latest.put(key, slot);
+    private void queue(PendingCommand slot, Key key) {
+        PendingCommand before = latest.put(key, slot);
         if (before == null || before == slot) {
             return;
         }
@@ -124,14 +124,14 @@ final class Pipeline {
         }
     }
 
-    private static List<Slot> with(List<Slot> blocked, Slot slot) {
+    private static List<PendingCommand> with(List<PendingCommand> blocked, PendingCommand slot) {
         slot.blockers++;
-        List<Slot> all = blocked.isEmpty() ? new ArrayList<>(2) : blocked;
+        List<PendingCommand> all = blocked.isEmpty() ? new ArrayList<>(2) : blocked;
         all.add(slot);
         return all;
     }
 
-    private static long bytesOf(Slot slot) {
+    private static long bytesOf(PendingCommand slot) {
         long bytes = 0;
         if (slot.plan instanceof Plan.Update update) {
             bytes = update.heldBytes();
@@ -145,18 +145,18 @@ final class Pipeline {
     }
 
     /** Returns the next commands to start together, or none. */
-    List<Slot> pollReady() {
-        Slot first = ready.poll();
+    List<PendingCommand> pollReady() {
+        PendingCommand first = ready.poll();
         if (first == null) {
             return List.of();
         }
-        List<Slot> run = KeyRun.from(first);
-        for (Slot slot : run) {
+        List<PendingCommand> run = KeyRun.from(first);
+        for (PendingCommand slot : run) {
             slot.started = true;
             slot.shared = run.size() > 1;
         }
         if (!first.shared) {
-            for (Slot write : first.afterStart) {
+            for (PendingCommand write : first.afterStart) {
                 write.overlaps = true;
                 write.abandoned |= first.abandoned;
             }
@@ -166,8 +166,8 @@ final class Pipeline {
     }
 
     /** Takes back a run of which nothing was done. Its commands then start one by one. */
-    void separate(List<Slot> run) {
-        for (Slot slot : run) {
+    void separate(List<PendingCommand> run) {
+        for (PendingCommand slot : run) {
             slot.started = false;
             slot.shared = false;
             slot.startsAlone = true;
@@ -175,8 +175,8 @@ final class Pipeline {
         ready.add(run.get(0));
     }
 
-    private void release(List<Slot> blocked) {
-        for (Slot slot : blocked) {
+    private void release(List<PendingCommand> blocked) {
+        for (PendingCommand slot : blocked) {
             if (--slot.blockers == 0 && !slot.started) {
                 ready.add(slot);
             }
@@ -184,7 +184,7 @@ final class Pipeline {
     }
 
     /** The slot has its reply. Those of a run are completed in their order. */
-    void completed(Slot slot) {
+    void completed(PendingCommand slot) {
         chargeReply(slot);
         if (slot.foundNoRoom() && mayPostpone(slot)) {
             postpone(slot);
@@ -209,14 +209,14 @@ final class Pipeline {
     }
 
     /** The pipeline's own replies may have taken the room. A read can be repeated later, unless a command behind it would change what it sees. */
-    private boolean mayPostpone(Slot slot) {
+    private boolean mayPostpone(PendingCommand slot) {
         return slot.plan instanceof Plan.Read
                 && slot.keys.size() == 1
                 && slot.afterEnd.isEmpty()
                 && !(closed || slot.shared || slot.isRepeated);
     }
 
-    private void postpone(Slot slot) {
+    private void postpone(PendingCommand slot) {
         slot.reply = null;
         slot.loadedBytes = 0;
         slot.isTooLarge = false;
@@ -225,7 +225,7 @@ final class Pipeline {
     }
 
     /** Starts a postponed read when its reply is due, and the connection loads nothing else. */
-    private void repeatIfAlone(Slot head) {
+    private void repeatIfAlone(PendingCommand head) {
         if (head.isPostponed && slots.stream().allMatch(slot -> slot.reply != null || slot.isPostponed)) {
             head.isPostponed = false;
             head.isRepeated = true;
@@ -235,7 +235,7 @@ final class Pipeline {
         }
     }
 
-    private void chargeReply(Slot slot) {
+    private void chargeReply(PendingCommand slot) {
         requests.giveBack(slot.chargedBytes);
         slot.chargedBytes = closed || slot.isRepeated ? 0 : ByteBudget.counted(slot.loadedBytes);
         if (closed || !replies.take(slot.chargedBytes)) {
@@ -257,8 +257,8 @@ final class Pipeline {
 
     /** The next slot whose reply is due, or null. A postponed read may be ready afterwards. */
     @Nullable
-    Slot pollDone() {
-        Slot head = slots.peek();
+    PendingCommand pollDone() {
+        PendingCommand head = slots.peek();
         if (head == null) {
             return null;
         }

@@ -2,9 +2,9 @@ package io.foreshard.sidecar.server;
 
 import io.foreshard.sidecar.items.ItemCopy;
 import io.foreshard.sidecar.items.Key;
-import io.foreshard.sidecar.items.Served;
+import io.foreshard.sidecar.items.ReadResult;
 import io.foreshard.sidecar.items.Tier;
-import io.foreshard.sidecar.items.Written;
+import io.foreshard.sidecar.items.WriteResult;
 
 /** Gets every command and every access to an item. Called on event loops: must not block, and should cost next to nothing. */
 public interface RequestLog {
@@ -17,7 +17,7 @@ public interface RequestLog {
      *
      * @param nanos that the client waited
      */
-    default void read(Served served, long nanos) {}
+    default void read(ReadResult served, long nanos) {}
 
     /**
      * Several commands were answered from a cache, each by one copy.
@@ -29,13 +29,13 @@ public interface RequestLog {
     default void hits(String command, ItemCopy[] copies, int count, Tier tier, long nanos, long nowMillis) {}
 
     /** One item was written by a client. */
-    default void written(Written written, Tier tier, long bytes, long nanos) {}
+    default void written(WriteResult written, Tier tier, long bytes, long nanos) {}
 
     /** One item was read by a client that does not count as demand. */
     default void readWithoutDemand(Tier tier) {}
 
     /** One item was written by such a client. */
-    default void writtenWithoutDemand(Written written, Tier tier, long nanos) {}
+    default void writtenWithoutDemand(WriteResult written, Tier tier, long nanos) {}
 
     /** An application has accessed an item at its home without this sidecar, and says so. */
     default void reported(Key key, boolean write, Tier tier, long micros) {}

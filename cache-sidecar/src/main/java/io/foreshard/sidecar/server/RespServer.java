@@ -4,8 +4,8 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.foreshard.configuration.SidecarConfiguration;
 import io.foreshard.configuration.SidecarSettings;
-import io.foreshard.sidecar.command.Commands;
-import io.foreshard.sidecar.command.Session;
+import io.foreshard.sidecar.command.ClientSession;
+import io.foreshard.sidecar.command.CommandPlanner;
 import io.foreshard.sidecar.command.SlowLog;
 import io.foreshard.sidecar.command.Users;
 import io.foreshard.sidecar.items.ReadPath;
@@ -57,7 +57,7 @@ public final class RespServer implements AutoCloseable {
 
     /** What a server needs to answer. */
     public record Services(
-            Commands commands,
+            CommandPlanner commands,
             CommandRunner runner,
             ReadPath reads,
             RequestLog log,
@@ -146,9 +146,9 @@ public final class RespServer implements AutoCloseable {
         String address = String.valueOf(channel.remoteAddress());
         String plain = address.startsWith("/") ? address.substring(1) : address;
         ConnectionHandler connection =
-                new ConnectionHandler(shared, channel, new Session(accepted.incrementAndGet(), plain, users));
+                new ConnectionHandler(shared, channel, new ClientSession(accepted.incrementAndGet(), plain, users));
         channel.pipeline().addLast(connection);
-        new Idleness(channel, connection, limits).checkLater();
+        new IdleTimeout(channel, connection, limits).checkLater();
     }
 
     /** Uses certificates and passwords that have been replaced. */

@@ -3,7 +3,7 @@ package io.foreshard.sidecar.server;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.foreshard.runtime.LimitedLog;
-import io.foreshard.sidecar.command.Routes;
+import io.foreshard.sidecar.command.ForwardingRoutes;
 import io.foreshard.sidecar.items.HomeException;
 import io.foreshard.sidecar.transport.EventLoops;
 import io.netty.buffer.Unpooled;
@@ -47,14 +47,14 @@ final class RouteHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
     /** A proxy shows nobody the text of an error, so the sidecar logs it. */
     private static final LimitedLog FAILURES = LimitedLog.oncePer(Duration.ofSeconds(10), LOG);
 
-    private final Routes routes;
+    private final ForwardingRoutes routes;
     private final RequestLog log;
     private CompletableFuture<Void> lastAnswer = CompletableFuture.completedFuture(null);
     private int pending;
     private boolean admitted;
     private boolean finishing;
 
-    RouteHandler(Routes routes, RequestLog log) {
+    RouteHandler(ForwardingRoutes routes, RequestLog log) {
         this.routes = routes;
         this.log = log;
     }
@@ -110,11 +110,11 @@ final class RouteHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
             return refusal(HttpResponseStatus.BAD_REQUEST, "the request is no HTTP, or its head is too long");
         }
         try {
-            Routes.Question question = RouteRequests.question(request);
-            Optional<Routes.Login> login = RouteRequests.login(request);
-            Routes.Permission permission = routes.check(login, question);
+            ForwardingRoutes.Question question = RouteRequests.question(request);
+            Optional<ForwardingRoutes.Login> login = RouteRequests.login(request);
+            ForwardingRoutes.Permission permission = routes.check(login, question);
             if (login.isPresent()) {
-                pauseAfterLogin(context, permission != Routes.Permission.UNKNOWN_USER);
+                pauseAfterLogin(context, permission != ForwardingRoutes.Permission.UNKNOWN_USER);
             }
             return switch (permission) {
                 case UNKNOWN_USER ->
@@ -149,7 +149,7 @@ final class RouteHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
         }
     }
 
-    private CompletableFuture<FullHttpResponse> locate(Routes.Question question) {
+    private CompletableFuture<FullHttpResponse> locate(ForwardingRoutes.Question question) {
         admitted = true;
         return routes.answer(question)
                 .thenApply(RouteHandler::found)

@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.foreshard.core.ItemId;
 import io.foreshard.partitions.tables.CustomerLookUps;
-import io.foreshard.sidecar.command.Routes;
+import io.foreshard.sidecar.command.ForwardingRoutes;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpRequest;
 import java.net.URLDecoder;
@@ -43,7 +43,7 @@ final class RouteRequests {
     private RouteRequests() {}
 
     /** @throws IllegalArgumentException saying what is wrong */
-    static Routes.Question question(HttpRequest request) {
+    static ForwardingRoutes.Question question(HttpRequest request) {
         Matcher group = GROUP.matcher(request.uri());
         if (!group.lookingAt()) {
             throw new IllegalArgumentException("expected the path " + PATH + "TABLE_GROUP");
@@ -61,7 +61,7 @@ final class RouteRequests {
         if (!signUp.equals("true") && !signUp.equals("false")) {
             throw new IllegalArgumentException(SIGN_UP + ": expected true or false");
         }
-        return new Routes.Question(
+        return new ForwardingRoutes.Question(
                 customer.map(id -> new ItemId(decoded(id), group.group(1))).orElse(null),
                 column.map(name -> new CustomerLookUps.Query(group.group(1), name, value(request)))
                         .orElse(null),
@@ -107,14 +107,14 @@ final class RouteRequests {
     }
 
     /** The user of HTTP's basic authentication, or nothing if the request has none that can be read. */
-    static Optional<Routes.Login> login(HttpRequest request) {
+    static Optional<ForwardingRoutes.Login> login(HttpRequest request) {
         Matcher basic = BASIC.matcher(request.headers().get(HttpHeaderNames.AUTHORIZATION, ""));
         try {
             String both = basic.matches() ? new String(Base64.getDecoder().decode(basic.group(1)), UTF_8) : "";
             int colon = both.indexOf(':');
             return colon < 0
                     ? Optional.empty()
-                    : Optional.of(new Routes.Login(both.substring(0, colon), both.substring(colon + 1)));
+                    : Optional.of(new ForwardingRoutes.Login(both.substring(0, colon), both.substring(colon + 1)));
         } catch (IllegalArgumentException notBase64) {
             return Optional.empty();
         }

@@ -2,7 +2,7 @@ package io.foreshard.sidecar.server;
 
 import io.foreshard.configuration.SidecarConfiguration;
 import io.foreshard.configuration.SidecarSettings;
-import io.foreshard.sidecar.command.Routes;
+import io.foreshard.sidecar.command.ForwardingRoutes;
 import io.foreshard.sidecar.transport.EventLoops;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
@@ -36,7 +36,7 @@ public final class RouteServer implements AutoCloseable {
     private static final int MAX_BODY_BYTES = 16 << 10;
 
     private final SidecarSettings.RespLimits limits;
-    private final Routes routes;
+    private final ForwardingRoutes routes;
     private final RequestLog log;
     private final ChannelGroup connections = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
     private final @Nullable TlsServer tls;
@@ -50,7 +50,7 @@ public final class RouteServer implements AutoCloseable {
             SidecarConfiguration own,
             SidecarSettings.RespLimits limits,
             EventLoops loops,
-            Routes routes,
+            ForwardingRoutes routes,
             RequestLog log) {
         this.limits = limits;
         this.routes = routes;

@@ -14,11 +14,11 @@ import io.foreshard.schemas.ChangeKind;
 import io.foreshard.schemas.ItemChange;
 import io.foreshard.schemas.codec.RecordCodec;
 import io.foreshard.schemas.codec.SchemaSource;
+import io.foreshard.sidecar.items.ChangeLogWatermarks;
+import io.foreshard.sidecar.items.ChangePartitioner;
 import io.foreshard.sidecar.items.Key;
 import io.foreshard.sidecar.items.LocalCache;
 import io.foreshard.sidecar.items.RegionalCache;
-import io.foreshard.sidecar.items.Streams;
-import io.foreshard.sidecar.items.Watermarks;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -34,7 +34,7 @@ class ChangeFollowerTest {
     private static final Duration SKEW = Duration.ofMillis(250);
     private static final PartitionId HOME = new PartitionId("eu-1");
 
-    private final Watermarks watermarks = new Watermarks(Set.of(HOME), new Streams(1));
+    private final ChangeLogWatermarks watermarks = new ChangeLogWatermarks(Set.of(HOME), new ChangePartitioner(1));
     private final Watermark watermark = watermarks.of(HOME, new Key("c:x".getBytes(UTF_8)));
     private final ChangeFollower follower = new ChangeFollower(
             Map.of("bootstrap.servers", "127.0.0.1:1"),

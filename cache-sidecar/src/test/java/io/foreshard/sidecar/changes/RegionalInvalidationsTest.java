@@ -3,7 +3,7 @@ package io.foreshard.sidecar.changes;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.foreshard.core.ItemId;
-import io.foreshard.core.access.Stamp;
+import io.foreshard.core.access.ItemVersion;
 import io.foreshard.core.store.Bytes;
 import io.foreshard.sidecar.Configured;
 import io.foreshard.sidecar.items.ItemCopy;
@@ -37,7 +37,7 @@ class RegionalInvalidationsTest {
             () -> nanos);
 
     private void write(String item) {
-        invalidations.accept(new RegionalCache.Logged(Key.of(new ItemId("anna", item)), new Stamp(1, 2), false));
+        invalidations.accept(new RegionalCache.Logged(Key.of(new ItemId("anna", item)), new ItemVersion(1, 2), false));
     }
 
     @Test
@@ -53,7 +53,8 @@ class RegionalInvalidationsTest {
     @Test
     void a_follower_that_takes_over_applies_the_skipped_writes_once_and_no_old_freeze() {
         write("before");
-        invalidations.accept(new RegionalCache.Logged(Key.of(new ItemId("anna", "frozen")), new Stamp(1, 2), true));
+        invalidations.accept(
+                new RegionalCache.Logged(Key.of(new ItemId("anna", "frozen")), new ItemVersion(1, 2), true));
         holdsLease.set(false);
         invalidations.catchUp();
         assertEquals(List.of(), dropped);
@@ -68,7 +69,7 @@ class RegionalInvalidationsTest {
 
     private final class InvalidationRecorder implements RegionalCache {
         @Override
-        public void invalidate(Key key, Stamp stamp, boolean closing) {
+        public void invalidate(Key key, ItemVersion stamp, boolean closing) {
             dropped.add(key.item().itemId());
         }
 

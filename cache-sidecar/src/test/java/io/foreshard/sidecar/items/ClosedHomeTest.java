@@ -38,11 +38,11 @@ class ClosedHomeTest {
             new StoreGate(PartitionOptions.of(EU, PartitionOptions.Kind.REDIS, "unused.invalid", 1, "0"), () -> {});
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
     private final HomeRequest.Write write = new HomeRequest.Write(Key.of(new ItemId("anna", "cart")), List.of(), true);
-    private final Homes homes = new Homes(
+    private final HomeRouter homes = new HomeRouter(
             Map.of(),
             new OneHomeMap(),
-            new Homes.Settings(Set.of(), NO_TIME, 1, 1, 1, StoreWrites::direct),
-            Watermarks.none(),
+            new HomeRouter.Settings(Set.of(), NO_TIME, 1, 1, 1, StoreWrites::direct),
+            ChangeLogWatermarks.none(),
             timer,
             InstantSource.system());
 

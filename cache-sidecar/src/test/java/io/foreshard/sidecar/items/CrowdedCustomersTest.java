@@ -27,8 +27,8 @@ class CrowdedCustomersTest {
         assertTrue(warnings.get(0).matches("customer 'sess' .*sidecar.keyRules.*"), warnings.get(0));
     }
 
-    private static Written written(String customer, String item, long version) {
-        return new Written(
+    private static WriteResult written(String customer, String item, long version) {
+        return new WriteResult(
                 Key.of(new ItemId(customer, item)),
                 new Mutation.Reply.Done(),
                 new Home(new PartitionId("eu-1"), 1),

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import io.foreshard.core.Home;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.access.Floors;
-import io.foreshard.core.access.Stamp;
+import io.foreshard.core.access.ItemVersion;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
@@ -16,7 +16,7 @@ class LocalCacheTest {
 
     private static final Key KEY = new Key("german:x".getBytes(UTF_8));
     private static final Home HOME = new Home(new PartitionId("us-1"), 1);
-    private static final Stamp NEWER = new Stamp(1, 5);
+    private static final ItemVersion NEWER = new ItemVersion(1, 5);
 
     private final LocalCache local = new LocalCache(1 << 20, new Floors(1024, 0), this::isAllowed);
     private final CompletableFuture<Void> changed = new CompletableFuture<>();
@@ -54,7 +54,7 @@ class LocalCacheTest {
     }
 
     private void fillOlderCopy() throws Exception {
-        var watermark = Watermarks.none().of(HOME.partition(), KEY);
+        var watermark = ChangeLogWatermarks.none().of(HOME.partition(), KEY);
         ItemCopy older = new ItemCopy(KEY, null, HOME, 4, ItemCopy.NEVER, 0, watermark);
         boolean unused = local.fill(older, local.token(KEY), 0);
         changed.get(60, TimeUnit.SECONDS);

@@ -57,7 +57,7 @@ class MovingItemTest {
     private final AtomicReference<Runnable> instead = new AtomicReference<>();
 
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
-    private Homes homes;
+    private HomeRouter homes;
 
     MovingItemTest() {
         source.initialize(rule);
@@ -65,7 +65,7 @@ class MovingItemTest {
         homes = homes(Duration.ofMinutes(5));
     }
 
-    private Homes homes(Duration freezeWait) {
+    private HomeRouter homes(Duration freezeWait) {
         HomeMap map = new HomeMap() {
             @Override
             public CompletableFuture<Home> locate(ItemId item) {
@@ -78,11 +78,11 @@ class MovingItemTest {
             }
         };
         Routing routing = new Routing(freezeWait, Duration.ofMinutes(5), Duration.ofMillis(2), Duration.ofMillis(50));
-        return new Homes(
+        return new HomeRouter(
                 Map.of(OLD, forgetful(source), NEW, target),
                 map,
-                new Homes.Settings(Set.of(), routing, 2, 2, 100, StoreWrites::direct),
-                Watermarks.none(),
+                new HomeRouter.Settings(Set.of(), routing, 2, 2, 100, StoreWrites::direct),
+                ChangeLogWatermarks.none(),
                 timer,
                 CLOCK);
     }
@@ -114,11 +114,11 @@ class MovingItemTest {
         target.close();
     }
 
-    private CompletableFuture<Written> increment() {
+    private CompletableFuture<WriteResult> increment() {
         return homes.write(KEY, new Mutation.Add(1));
     }
 
-    private static Home homeOf(CompletableFuture<Written> write) throws Exception {
+    private static Home homeOf(CompletableFuture<WriteResult> write) throws Exception {
         return write.get(60, TimeUnit.SECONDS).home();
     }
 
@@ -151,7 +151,7 @@ class MovingItemTest {
     void a_write_to_a_frozen_item_waits_for_its_new_home() throws Exception {
         assertEquals(OLD, homeOf(increment()).partition());
         ItemSnapshot copy = freeze();
-        CompletableFuture<Written> waiting = increment();
+        CompletableFuture<WriteResult> waiting = increment();
         TimeUnit.MILLISECONDS.sleep(100);
         assertFalse(waiting.isDone());
         finish(copy);
@@ -163,7 +163,7 @@ class MovingItemTest {
     void a_write_to_an_item_that_stays_frozen_is_told_to_try_again_when_the_bound_is_reached() throws Exception {
         homes.close();
         homes = homes(FREEZE_WAIT);
-        Written unused = increment().get(60, TimeUnit.SECONDS);
+        WriteResult unused = increment().get(60, TimeUnit.SECONDS);
         ItemSnapshot copy = freeze();
         long began = System.nanoTime();
         ExecutionException failure =
@@ -178,7 +178,7 @@ class MovingItemTest {
 
     @Test
     void who_goes_by_an_old_map_is_led_to_the_new_home() throws Exception {
-        Written unused = increment().get(60, TimeUnit.SECONDS);
+        WriteResult unused = increment().get(60, TimeUnit.SECONDS);
         finish(freeze());
         entry.set(rule.homeOf(ITEM.customerId()));
         assertEquals(NEW, homeOf(increment()).partition());

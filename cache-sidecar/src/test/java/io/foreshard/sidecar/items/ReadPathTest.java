@@ -15,9 +15,9 @@ import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.access.Floors;
+import io.foreshard.core.access.ItemVersion;
 import io.foreshard.core.access.Routing;
 import io.foreshard.core.access.Staleness;
-import io.foreshard.core.access.Stamp;
 import io.foreshard.core.access.Watermark;
 import io.foreshard.core.store.Bytes;
 import io.foreshard.core.store.ItemValue;
@@ -62,7 +62,7 @@ class ReadPathTest {
 
     private final Instant start = Instant.now();
     private final InstantSource clock = () -> start.plus(ahead);
-    private final Watermarks watermarks = new Watermarks(Set.of(HOME), new Streams(1));
+    private final ChangeLogWatermarks watermarks = new ChangeLogWatermarks(Set.of(HOME), new ChangePartitioner(1));
     private final Routing routing =
             new Routing(Duration.ZERO, Duration.ofMinutes(5), Duration.ofMillis(1), Duration.ofMillis(10));
     private final DefaultRule rule = new DefaultRule(List.of(HOME), 1);
@@ -70,7 +70,7 @@ class ReadPathTest {
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
     private final Filled regional = new Filled();
     private final HomeMap map;
-    private final Homes homes;
+    private final HomeRouter homes;
     private volatile boolean allowed = true;
     private volatile boolean tightened;
     private final LocalCache local = new LocalCache(1 << 20, new Floors(1024, 0), key -> allowed);
@@ -92,9 +92,9 @@ class ReadPathTest {
         homes = homes(store);
     }
 
-    private Homes homes(PartitionStore of) {
-        Homes.Settings settings = new Homes.Settings(Set.of(), routing, 2, 1, 100, StoreWrites::direct);
-        return new Homes(Map.of(HOME, of), map, settings, watermarks, timer, clock);
+    private HomeRouter homes(PartitionStore of) {
+        HomeRouter.Settings settings = new HomeRouter.Settings(Set.of(), routing, 2, 1, 100, StoreWrites::direct);
+        return new HomeRouter(Map.of(HOME, of), map, settings, watermarks, timer, clock);
     }
 
     @AfterEach
@@ -108,12 +108,12 @@ class ReadPathTest {
         return reads(homes, Duration.ofSeconds(5));
     }
 
-    private ReadPath reads(Homes from, Duration bound) {
+    private ReadPath reads(HomeRouter from, Duration bound) {
         return new ReadPath(
                 new Staleness(bound, Duration.ZERO),
                 Duration.ofMinutes(1),
                 new ReadPath.Caches(local, regional),
-                new Shadows(Map.of(), map, key -> true, new SimpleMeterRegistry()),
+                new LocalShadows(Map.of(), map, key -> true, new SimpleMeterRegistry()),
                 from,
                 clock);
     }
@@ -204,7 +204,7 @@ class ReadPathTest {
     void a_read_does_not_wait_for_an_answer_that_is_older_than_the_bound() throws Exception {
         CountDownLatch asked = new CountDownLatch(1);
         CountDownLatch arrives = new CountDownLatch(1);
-        try (Homes slow = homes(withLateAnswer(asked, arrives))) {
+        try (HomeRouter slow = homes(withLateAnswer(asked, arrives))) {
             ReadPath reads = reads(slow, Duration.ofMillis(100));
             Lookup first = reads.read(List.of(KEY), false).get(0);
             Lookup joined = reads.read(List.of(KEY), false).get(0);
@@ -243,7 +243,7 @@ class ReadPathTest {
         }
 
         @Override
-        public void invalidate(Key key, Stamp stamp, boolean closing) {
+        public void invalidate(Key key, ItemVersion stamp, boolean closing) {
             filled.remove(key);
         }
 
@@ -264,10 +264,10 @@ class ReadPathTest {
     void a_write_with_an_unknown_outcome_drops_the_copy_from_both_caches() throws Exception {
         assertEquals(Tier.REMOTE_HOME, read());
         Routing noRetry = new Routing(Duration.ZERO, Duration.ofMinutes(5), Duration.ofHours(1), Duration.ofHours(1));
-        var unanswered = new Homes.Settings(Set.of(), noRetry, 1, 1, 100, (to, writes) -> {
+        var unanswered = new HomeRouter.Settings(Set.of(), noRetry, 1, 1, 100, (to, writes) -> {
             throw new StoreException(StoreException.Code.OUTCOME_UNKNOWN, "no answer", null);
         });
-        try (Homes silent = new Homes(Map.of(HOME, store), map, unanswered, watermarks, timer, clock)) {
+        try (HomeRouter silent = new HomeRouter(Map.of(HOME, store), map, unanswered, watermarks, timer, clock)) {
             WritePath writes = new WritePath(new ReadPath.Caches(local, regional), silent, clock);
             var change = new WritePath.Change(KEY, new Mutation.Append(Bytes.utf8("x")));
             assertThrows(
@@ -285,7 +285,7 @@ class ReadPathTest {
         WritePath writes = new WritePath(new ReadPath.Caches(local, regional, bounds), homes, clock);
         var covered = new WritePath.Change(KEY, new Mutation.Add(1));
         var other = new WritePath.Change(Key.of(new ItemId("german", "y")), new Mutation.Add(1));
-        List<CompletableFuture<Written>> replies = writes.write(List.of(covered, other), writes.newSequence());
+        List<CompletableFuture<WriteResult>> replies = writes.write(List.of(covered, other), writes.newSequence());
 
         assertEquals(1, replies.get(1).get(60, TimeUnit.SECONDS).version());
         CompletableFuture.anyOf(regional.flushBegun, replies.get(0)).get(60, TimeUnit.SECONDS);
@@ -295,12 +295,12 @@ class ReadPathTest {
         assertEquals(1, replies.get(0).get(60, TimeUnit.SECONDS).version());
     }
 
-    private Homes localHomes(StoreWrites writes) {
-        var settings = new Homes.Settings(Set.of(HOME), routing, 1, 1, 100, writes);
-        return new Homes(Map.of(HOME, store), map, settings, watermarks, timer, clock);
+    private HomeRouter localHomes(StoreWrites writes) {
+        var settings = new HomeRouter.Settings(Set.of(HOME), routing, 1, 1, 100, writes);
+        return new HomeRouter(Map.of(HOME, store), map, settings, watermarks, timer, clock);
     }
 
-    private void set(Homes at, String value, Mutation.Condition condition) {
+    private void set(HomeRouter at, String value, Mutation.Condition condition) {
         WritePath writes = new WritePath(new ReadPath.Caches(local, regional), at, clock);
         var put = new Mutation.Put(new ItemValue.StringValue(Bytes.utf8(value)), new Expiry.Never(), condition, false);
         writes.write(List.of(new WritePath.Change(KEY, put)), writes.newSequence())
@@ -310,7 +310,7 @@ class ReadPathTest {
 
     @Test
     void a_set_at_a_local_home_replaces_the_copy_in_memory_and_leaves_none_in_the_region() {
-        try (Homes here = localHomes(StoreWrites::direct)) {
+        try (HomeRouter here = localHomes(StoreWrites::direct)) {
             ReadPath reads = reads(here, Duration.ofSeconds(5));
             set(here, "unread", Mutation.Condition.ALWAYS);
             assertEquals(
@@ -319,7 +319,7 @@ class ReadPathTest {
             set(here, "new", Mutation.Condition.ALWAYS);
             set(here, "refused", Mutation.Condition.IF_ABSENT);
 
-            Served served = reads.read(List.of(KEY), false).get(0).join();
+            ReadResult served = reads.read(List.of(KEY), false).get(0).join();
             assertEquals(Tier.LOCAL_CACHE, served.tier());
             assertEquals(Bytes.utf8("new"), served.copy().stringAt(clock.millis()));
             assertEquals(List.of(), List.copyOf(regional.filled));
@@ -329,7 +329,7 @@ class ReadPathTest {
     @Test
     void a_repeated_set_leaves_no_copy() throws Exception {
         assertEquals(Tier.REMOTE_HOME, read());
-        try (Homes twice = localHomes((to, writes) -> {
+        try (HomeRouter twice = localHomes((to, writes) -> {
             var unused = to.apply(writes);
             return to.apply(writes);
         })) {

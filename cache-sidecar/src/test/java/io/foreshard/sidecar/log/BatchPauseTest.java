@@ -44,7 +44,8 @@ class BatchPauseTest {
         assertTimeoutPreemptively(Duration.ofSeconds(30), () -> pause.await(Duration.ofDays(1)));
     }
 
-    private static AccessLog.Access read(Tier tier, CopyHeader copy) {
-        return new AccessLog.Access(Key.of(new ItemId("alice", "cart")), false, tier, 1, 1, ItemCopy.NEVER, copy);
+    private static AccessLogProducer.Access read(Tier tier, CopyHeader copy) {
+        return new AccessLogProducer.Access(
+                Key.of(new ItemId("alice", "cart")), false, tier, 1, 1, ItemCopy.NEVER, copy);
     }
 }

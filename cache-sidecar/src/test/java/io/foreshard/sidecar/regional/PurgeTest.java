@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.foreshard.core.Region;
 import io.foreshard.runtime.DaemonThreads;
 import io.foreshard.sidecar.Configured;
-import io.foreshard.sidecar.items.Watermarks;
+import io.foreshard.sidecar.items.ChangeLogWatermarks;
 import io.foreshard.sidecar.transport.EventLoops;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.BufferedReader;
@@ -42,7 +42,7 @@ class PurgeTest {
                     Map.of("caches.eu-west.host", "127.0.0.1", "caches.eu-west.port", listening.getLocalPort());
             try (RedisRegionalCache cache = new RedisRegionalCache(
                     Configured.with(options).cache(new Region("eu-west")).orElseThrow(),
-                    Watermarks.none(),
+                    ChangeLogWatermarks.none(),
                     new SimpleMeterRegistry(),
                     loops,
                     timer,

@@ -8,7 +8,7 @@ import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.Region;
-import io.foreshard.core.access.Stamp;
+import io.foreshard.core.access.ItemVersion;
 import io.foreshard.core.access.Watermark;
 import io.foreshard.core.prefetch.StandingRule;
 import io.foreshard.core.store.Bytes;
@@ -19,12 +19,12 @@ import io.foreshard.servers.RedisOptions;
 import io.foreshard.servers.RedisServer;
 import io.foreshard.servers.TemporaryFolder;
 import io.foreshard.sidecar.Configured;
+import io.foreshard.sidecar.items.ChangeLogWatermarks;
+import io.foreshard.sidecar.items.ChangePartitioner;
 import io.foreshard.sidecar.items.ItemCopy;
 import io.foreshard.sidecar.items.Key;
 import io.foreshard.sidecar.items.RegionalCache;
 import io.foreshard.sidecar.items.RegionalCache.Found;
-import io.foreshard.sidecar.items.Streams;
-import io.foreshard.sidecar.items.Watermarks;
 import io.foreshard.sidecar.transport.EventLoops;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Duration;
@@ -75,7 +75,7 @@ class RecallIT {
                 .cache(new Region("eu-west"))
                 .orElseThrow();
         return new RedisRegionalCache(
-                settings, Watermarks.none(), new SimpleMeterRegistry(), loops, timer, InstantSource.system());
+                settings, ChangeLogWatermarks.none(), new SimpleMeterRegistry(), loops, timer, InstantSource.system());
     }
 
     private static StandingIndex keepStanding(RedisRegionalCache cache) {
@@ -125,8 +125,8 @@ class RecallIT {
     @Test
     void a_copy_is_as_young_as_the_last_keeper_has_proven_with_any_number_of_streams() throws Exception {
         Key key = fill("anna");
-        int stream = new Streams(7).of("anna");
-        KeeperProgress progress = index.progress();
+        int stream = new ChangePartitioner(7).of("anna");
+        InvalidationProgress progress = index.progress();
         progress.spreadOver(7);
         progress.followFrom(stream, readAt);
         progress.followFrom(HOME, stream, readAt);
@@ -143,7 +143,7 @@ class RecallIT {
     void a_change_that_redis_has_missed_is_repeated_before_any_copy_is_recalled() {
         Key changed = fill("anna");
         Key same = fill("ben");
-        whileRedisIsSilent(() -> one.invalidate(changed, new Stamp(1, 2), false));
+        whileRedisIsSilent(() -> one.invalidate(changed, new ItemVersion(1, 2), false));
 
         Await.atMost(SOON).until("the other copy", () -> one.recall(same).join().isPresent());
         assertEquals(Optional.empty(), other.recall(changed).join());
@@ -154,9 +154,9 @@ class RecallIT {
         Key changed = fill("anna");
         whileRedisIsSilent(() -> {
             for (int i = 0; i < MissedInvalidations.MAX_KEPT; i++) {
-                one.invalidate(cartOf("other" + i), new Stamp(1, 2), false);
+                one.invalidate(cartOf("other" + i), new ItemVersion(1, 2), false);
             }
-            one.invalidate(changed, new Stamp(1, 2), false);
+            one.invalidate(changed, new ItemVersion(1, 2), false);
         });
 
         Await.atMost(SOON).until("the record of the loss", () -> {
@@ -173,7 +173,7 @@ class RecallIT {
         try (Jedis redis = connect()) {
             redis.save();
         }
-        one.invalidate(changed, new Stamp(1, 2), false);
+        one.invalidate(changed, new ItemVersion(1, 2), false);
         Await.atMost(SOON).until("the invalidation", () -> one.flush().join());
         server.kill();
         server.restart();
@@ -185,12 +185,13 @@ class RecallIT {
         assertEquals(Optional.empty(), one.recall(changed).join());
 
         Await.atMost(SOON).until("the other copy", () -> {
-            KeeperProgress progress = index.progress();
+            InvalidationProgress progress = index.progress();
             progress.spreadOver(1);
             progress.followFrom(0, readAt);
             progress.followFrom(HOME, 0, readAt);
             progress.advance(HOME, 0, System.currentTimeMillis());
-            return index.follow(List.of(new StandingIndex.Change(changed, new Stamp(1, 2), false, true)), progress)
+            return index.follow(
+                            List.of(new StandingIndex.Change(changed, new ItemVersion(1, 2), false, true)), progress)
                     && one.recall(same).join().isPresent();
         });
     }

@@ -11,7 +11,7 @@ import io.foreshard.configuration.CacheConfiguration;
 import io.foreshard.core.Home;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.Region;
-import io.foreshard.core.access.Stamp;
+import io.foreshard.core.access.ItemVersion;
 import io.foreshard.core.access.Watermark;
 import io.foreshard.core.store.Bytes;
 import io.foreshard.core.store.ItemValue;
@@ -21,10 +21,10 @@ import io.foreshard.servers.RedisOptions;
 import io.foreshard.servers.RedisServer;
 import io.foreshard.servers.TemporaryFolder;
 import io.foreshard.sidecar.Configured;
+import io.foreshard.sidecar.items.ChangeLogWatermarks;
 import io.foreshard.sidecar.items.ItemCopy;
 import io.foreshard.sidecar.items.Key;
 import io.foreshard.sidecar.items.RegionalCache.Found;
-import io.foreshard.sidecar.items.Watermarks;
 import io.foreshard.sidecar.transport.EventLoops;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
@@ -70,7 +70,7 @@ class RedisRegionalCacheIT {
     private RedisRegionalCache cacheAt(int port) {
         return new RedisRegionalCache(
                 settings(Map.of("caches.eu-west.port", port)),
-                Watermarks.none(),
+                ChangeLogWatermarks.none(),
                 registry,
                 loops,
                 timer,
@@ -144,7 +144,7 @@ class RedisRegionalCacheIT {
     }
 
     /** Invalidates, and waits until a later change of the same lane is through. */
-    private void invalidate(RedisRegionalCache cache, Key key, Stamp stamp, boolean closing) {
+    private void invalidate(RedisRegionalCache cache, Key key, ItemVersion stamp, boolean closing) {
         cache.invalidate(key, stamp, closing);
         Key behind = key("behind:" + System.nanoTime());
         fill(cache, copy(behind, 1, 1), read(cache, behind).token());
@@ -198,7 +198,7 @@ class RedisRegionalCacheIT {
     void an_invalidation_between_read_and_fill_wins() {
         Key key = key("c:x");
         Bytes token = read(one, key).token();
-        invalidate(other, key, new Stamp(1, 5), false);
+        invalidate(other, key, new ItemVersion(1, 5), false);
         fill(one, copy(key, 1, 4), token);
         assertNull(read(other, key).copy());
         fill(one, copy(key, 1, 5), token);
@@ -210,9 +210,9 @@ class RedisRegionalCacheIT {
         Key key = key("c:x");
         Bytes token = read(one, key).token();
         fill(one, copy(key, 1, 5), token);
-        invalidate(other, key, new Stamp(1, 5), false);
+        invalidate(other, key, new ItemVersion(1, 5), false);
         assertEquals(5, version(read(one, key)));
-        invalidate(other, key, new Stamp(1, 6), false);
+        invalidate(other, key, new ItemVersion(1, 6), false);
         assertNull(read(one, key).copy());
         fill(one, copy(key, 1, 5), token);
         assertNull(read(one, key).copy());
@@ -224,13 +224,13 @@ class RedisRegionalCacheIT {
         Bytes token = read(one, key).token();
         fill(one, copy(key, 1, 5), token);
         Bytes refreshing = read(other, key).token();
-        invalidate(one, key, new Stamp(1, 5), true);
+        invalidate(one, key, new ItemVersion(1, 5), true);
         fill(other, copy(key, 1, 5), refreshing);
         Found after = read(other, key);
         assertNull(after.copy());
         fill(other, copy(key, 2, 6), after.token());
         assertEquals(6, version(read(one, key)));
-        invalidate(one, key, new Stamp(1, 5), true);
+        invalidate(one, key, new ItemVersion(1, 5), true);
         assertEquals(6, version(read(one, key)), "the next home's words are not the closed one's");
     }
 
@@ -255,7 +255,7 @@ class RedisRegionalCacheIT {
         fill(other, copy(key, 1, 9), second);
         ItemCopy found = read(one, key).copy();
         assertNotNull(found);
-        assertEquals(new Stamp(2, 6), found.stamp());
+        assertEquals(new ItemVersion(2, 6), found.stamp());
     }
 
     /** Readers that are slow, writers whose invalidations come in any order: what is there afterwards is the latest, or nothing. */
@@ -279,7 +279,7 @@ class RedisRegionalCacheIT {
                     }
                     case 1 -> {
                         version++;
-                        invalidate(cache, key, new Stamp(1, version), false);
+                        invalidate(cache, key, new ItemVersion(1, version), false);
                     }
                     default -> {
                         if (tokens[who].length() > 0) {
@@ -479,7 +479,7 @@ class RedisRegionalCacheIT {
                         3,
                         "caches.eu-west.password",
                         password)),
-                Watermarks.none(),
+                ChangeLogWatermarks.none(),
                 registry,
                 loops,
                 timer,

@@ -7,9 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 
 import io.foreshard.configuration.SidecarSettings;
 import io.foreshard.configuration.document.SettingRecords;
+import io.foreshard.sidecar.command.ClientSession;
 import io.foreshard.sidecar.command.Plan;
 import io.foreshard.sidecar.command.Replies;
-import io.foreshard.sidecar.command.Session;
 import io.foreshard.sidecar.command.Users;
 import io.foreshard.sidecar.items.HomeException;
 import io.foreshard.sidecar.items.Key;
@@ -23,11 +23,11 @@ import org.junit.jupiter.api.Test;
 class PipelineTest {
 
     private final Pipeline pipeline = new Pipeline(16, new ByteBudget(1 << 20), new ByteBudget(1 << 20));
-    private final Slot read = new Slot(
+    private final PendingCommand read = new PendingCommand(
             "get",
             new byte[0][],
             new Plan.Read(List.of(new Key("anna:cart".getBytes(UTF_8))), (copies, now) -> Reply.NULL),
-            new Session(1, "test", Users.of(withoutUsers())),
+            new ClientSession(1, "test", Users.of(withoutUsers())),
             0);
 
     /** The defaults hold the pattern of a user, which has no password. */

@@ -1,7 +1,7 @@
 package io.foreshard.simulation;
 
 import io.foreshard.core.ItemId;
-import io.foreshard.core.access.Stamp;
+import io.foreshard.core.access.ItemVersion;
 import io.foreshard.core.store.ItemContent;
 import io.foreshard.core.store.ItemValue;
 import io.foreshard.core.store.ReadOutcome;
@@ -20,7 +20,7 @@ final class AnswerChecks {
     private final Cluster cluster;
     private final World world;
     private final String connection;
-    private final Map<ItemId, Stamp> seen = new HashMap<>();
+    private final Map<ItemId, ItemVersion> seen = new HashMap<>();
 
     AnswerChecks(Cluster cluster, String connection) {
         this.cluster = cluster;
@@ -29,12 +29,12 @@ final class AnswerChecks {
     }
 
     /** What a strict operation that begins now must not be answered below. */
-    Stamp floor(ItemId item) {
+    ItemVersion floor(ItemId item) {
         return cluster.truth(item).acknowledged();
     }
 
     /** Real time never goes backwards: what was answered to anybody before an operation began is at most its answer. */
-    private void strict(ItemId item, Stamp stamp, Stamp floor, boolean tookEffect) {
+    private void strict(ItemId item, ItemVersion stamp, ItemVersion floor, boolean tookEffect) {
         if (stamp.isBelow(floor) || (tookEffect && stamp.equals(floor))) {
             throw new Violation(
                     "the history is linearizable",
@@ -46,7 +46,7 @@ final class AnswerChecks {
     }
 
     /** What the home answered to a read is what was written. */
-    void read(ItemId item, Stamp stamp, ReadOutcome.Answered read, Stamp floor) {
+    void read(ItemId item, ItemVersion stamp, ReadOutcome.Answered read, ItemVersion floor) {
         if (!matches(item, read.version(), read.value())) {
             throw new Violation("a read matches its write", connection + " was answered " + read + " of " + item);
         }
@@ -54,19 +54,19 @@ final class AnswerChecks {
     }
 
     /** A write that took effect counts at the epoch at which it did, whichever home has answered its repetition. */
-    void write(Client.Write write, Stamp stamp, WriteOutcome.Accepted accepted) {
+    void write(Client.Write write, ItemVersion stamp, WriteOutcome.Accepted accepted) {
         Truth truth = cluster.truth(write.item());
         boolean tookEffect = accepted.version() > 0 && truth.versionOf(write.id()) == accepted.version();
         if (tookEffect && !truth.version(accepted.version()).reply().equals(accepted.reply())) {
             throw new Violation("a repeated write gets its first answer", connection + " was kept " + accepted);
         }
         long epoch = tookEffect ? truth.version(accepted.version()).epoch() : stamp.epoch();
-        strict(write.item(), new Stamp(epoch, accepted.version()), write.floor(), tookEffect);
+        strict(write.item(), new ItemVersion(epoch, accepted.version()), write.floor(), tookEffect);
     }
 
     /** At most as old as the bound, and never older than what this connection has seen. */
     void cached(ItemId item, SidecarCache.Copy copy) {
-        if (copy.stamp().isBelow(seen.getOrDefault(item, new Stamp(0, 0)))) {
+        if (copy.stamp().isBelow(seen.getOrDefault(item, new ItemVersion(0, 0)))) {
             throw new Violation(
                     "a connection never reads backwards and sees its own writes",
                     connection + " was served " + copy.stamp() + " of " + item + " after " + seen.get(item));
@@ -89,7 +89,7 @@ final class AnswerChecks {
         }
     }
 
-    private void see(ItemId item, Stamp stamp) {
+    private void see(ItemId item, ItemVersion stamp) {
         seen.merge(item, stamp, (old, fresh) -> old.isBelow(fresh) ? fresh : old);
     }
 

@@ -2,7 +2,7 @@ package io.foreshard.simulation;
 
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
-import io.foreshard.core.access.Stamp;
+import io.foreshard.core.access.ItemVersion;
 import io.foreshard.core.store.Bytes;
 import io.foreshard.core.store.ItemValue.StringValue;
 import io.foreshard.core.store.Mutation;
@@ -37,7 +37,7 @@ final class Client extends Actor {
     private boolean finishing;
 
     /** One write, however often it is sent; the floor is what had been answered before it was first. */
-    record Write(ItemId item, OperationId id, Mutation mutation, Stamp floor) {}
+    record Write(ItemId item, OperationId id, Mutation mutation, ItemVersion floor) {}
 
     Client(Sidecar sidecar, String name) {
         super(sidecar.cluster, sidecar.node, SHADOW_TIMEOUT_MICROS);
@@ -82,7 +82,7 @@ final class Client extends Actor {
     private void write(ItemId item) {
         operations++;
         OperationId id = new OperationId(name.hashCode(), operations);
-        Stamp floor = checks.floor(item);
+        ItemVersion floor = checks.floor(item);
         attempt(new Write(item, id, mutation(floor.version()), floor), 1);
     }
 
@@ -97,7 +97,7 @@ final class Client extends Actor {
         });
     }
 
-    private void hasWritten(Write write, int tries, Stamp stamp, WriteOutcome.Accepted accepted) {
+    private void hasWritten(Write write, int tries, ItemVersion stamp, WriteOutcome.Accepted accepted) {
         if (tries < MAX_TRIES && dice.chance(world.profile().lostReply())) {
             cluster.met(write.item(), Fault.REPLY_LOST);
             world.log(() ->
@@ -131,7 +131,7 @@ final class Client extends Actor {
     }
 
     private void read(ItemId item) {
-        Stamp floor = checks.floor(item);
+        ItemVersion floor = checks.floor(item);
         sidecar.read(item, (stamp, read) -> hasRead(item, stamp, read, floor), () -> {
             if (finishing) {
                 after(FINAL_RETRY_MICROS, this::next);
@@ -141,7 +141,7 @@ final class Client extends Actor {
         });
     }
 
-    private void hasRead(ItemId item, Stamp stamp, ReadOutcome.Answered read, Stamp floor) {
+    private void hasRead(ItemId item, ItemVersion stamp, ReadOutcome.Answered read, ItemVersion floor) {
         checks.read(item, stamp, read, floor);
         if (finishing) {
             toReadFinally.remove(item);

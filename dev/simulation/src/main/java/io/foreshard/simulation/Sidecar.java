@@ -3,8 +3,8 @@ package io.foreshard.simulation;
 import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
+import io.foreshard.core.access.ItemVersion;
 import io.foreshard.core.access.Routing;
-import io.foreshard.core.access.Stamp;
 import io.foreshard.core.homes.HomeGoal;
 import io.foreshard.core.store.Bytes;
 import io.foreshard.core.store.ItemValue.StringValue;
@@ -65,11 +65,12 @@ final class Sidecar extends Actor {
     }
 
     /** A strict read, which fills the cache. */
-    void read(ItemId item, BiConsumer<Stamp, ReadOutcome.Answered> then, Runnable givenUp) {
+    void read(ItemId item, BiConsumer<ItemVersion, ReadOutcome.Answered> then, Runnable givenUp) {
         fetch(item, then, givenUp, Bug.CACHE_FILL_WITHOUT_TOKEN);
     }
 
-    private void fetch(ItemId item, BiConsumer<Stamp, ReadOutcome.Answered> then, Runnable givenUp, Bug uncheckedWith) {
+    private void fetch(
+            ItemId item, BiConsumer<ItemVersion, ReadOutcome.Answered> then, Runnable givenUp, Bug uncheckedWith) {
         long token = cache.token(item);
         run(new Operation<ReadOutcome>(item, givenUp) {
             @Override
@@ -80,7 +81,7 @@ final class Sidecar extends Actor {
             @Override
             void answered(ReadOutcome outcome, Home home, long askedAtMillis) {
                 if (outcome instanceof ReadOutcome.Answered read) {
-                    Stamp stamp = new Stamp(home.epoch(), read.version());
+                    ItemVersion stamp = new ItemVersion(home.epoch(), read.version());
                     then.accept(stamp, read);
                     Copy copy = new Copy(read.value(), stamp, askedAtMillis, changes.watermark(home.partition()));
                     cache.fill(item, copy, token, nowMillis(), uncheckedWith);
@@ -91,7 +92,7 @@ final class Sidecar extends Actor {
         });
     }
 
-    void write(Client.Write write, BiConsumer<Stamp, WriteOutcome.Accepted> then, Runnable givenUp) {
+    void write(Client.Write write, BiConsumer<ItemVersion, WriteOutcome.Accepted> then, Runnable givenUp) {
         long token = cache.token(write.item());
         run(new Writing(
                 write,
@@ -106,13 +107,13 @@ final class Sidecar extends Actor {
     private final class Writing extends Operation<WriteOutcome> {
 
         private final Client.Write write;
-        private final BiConsumer<Stamp, WriteOutcome.Accepted> then;
+        private final BiConsumer<ItemVersion, WriteOutcome.Accepted> then;
         private final Optional<PartitionId> forbidden;
         private boolean isPlaced;
         private boolean isLate;
         private boolean hasTriedAssignment;
 
-        Writing(Client.Write write, BiConsumer<Stamp, WriteOutcome.Accepted> then, Runnable givenUp) {
+        Writing(Client.Write write, BiConsumer<ItemVersion, WriteOutcome.Accepted> then, Runnable givenUp) {
             super(write.item(), givenUp);
             this.write = write;
             this.then = then;
@@ -209,7 +210,7 @@ final class Sidecar extends Actor {
         @Override
         void answered(WriteOutcome outcome, Home home, long askedAtMillis) {
             if (outcome instanceof WriteOutcome.Accepted accepted) {
-                then.accept(new Stamp(home.epoch(), accepted.version()), accepted);
+                then.accept(new ItemVersion(home.epoch(), accepted.version()), accepted);
             } else if (outcome.equals(new WriteOutcome.Refused(new Refusal.UnknownCustomer()))) {
                 place(home);
             } else {

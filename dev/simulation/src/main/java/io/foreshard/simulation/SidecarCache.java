@@ -3,8 +3,8 @@ package io.foreshard.simulation;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.StableHash;
 import io.foreshard.core.access.Floors;
+import io.foreshard.core.access.ItemVersion;
 import io.foreshard.core.access.Staleness;
-import io.foreshard.core.access.Stamp;
 import io.foreshard.core.access.Watermark;
 import io.foreshard.core.store.ChangeLogPage;
 import io.foreshard.core.store.ItemValue;
@@ -27,10 +27,10 @@ final class SidecarCache {
     private final Floors floors;
     private final Staleness staleness;
     private final Map<ItemId, Copy> copies = new HashMap<>();
-    private final Map<ItemId, Stamp> highest = new HashMap<>();
+    private final Map<ItemId, ItemVersion> highest = new HashMap<>();
 
     /** @param asOfMillis clock time before the home was asked */
-    record Copy(Optional<ItemValue> value, Stamp stamp, long asOfMillis, Watermark watermark) {
+    record Copy(Optional<ItemValue> value, ItemVersion stamp, long asOfMillis, Watermark watermark) {
         boolean isNewerThan(Copy other) {
             int order = stamp.compareTo(other.stamp);
             return order > 0 || (order == 0 && asOfMillis > other.asOfMillis);
@@ -72,8 +72,8 @@ final class SidecarCache {
         }
     }
 
-    private void neverBack(ItemId item, Stamp stamp) {
-        Stamp before = highest.getOrDefault(item, stamp);
+    private void neverBack(ItemId item, ItemVersion stamp) {
+        ItemVersion before = highest.getOrDefault(item, stamp);
         if (stamp.isBelow(before)) {
             throw new Violation(
                     "a cache entry never goes back",
@@ -87,7 +87,7 @@ final class SidecarCache {
     }
 
     /** This process wrote this state. */
-    void wrote(ItemId item, Stamp stamp, long token, long nowMillis) {
+    void wrote(ItemId item, ItemVersion stamp, long token, long nowMillis) {
         floors.confirm(hash(item), stamp, nowMillis, token);
         dropBelow(item, stamp);
     }
@@ -95,17 +95,17 @@ final class SidecarCache {
     /** Somebody wrote this state, or the home at this epoch is about to change. */
     void changed(ChangeLogPage.Entry change, long nowMillis) {
         ItemId item = change.item();
-        Stamp stamp = new Stamp(change.epoch(), change.version());
+        ItemVersion stamp = new ItemVersion(change.epoch(), change.version());
         if (change.kind() == ChangeLogPage.Kind.FREEZE) {
             floors.close(hash(item), stamp, nowMillis);
-            dropBelow(item, new Stamp(stamp.epoch() + 1, 0));
+            dropBelow(item, new ItemVersion(stamp.epoch() + 1, 0));
         } else {
             floors.raise(hash(item), stamp, nowMillis);
             dropBelow(item, stamp);
         }
     }
 
-    private void dropBelow(ItemId item, Stamp stamp) {
+    private void dropBelow(ItemId item, ItemVersion stamp) {
         copies.computeIfPresent(item, (key, held) -> held.stamp().isBelow(stamp) ? null : held);
     }
 

@@ -2,7 +2,7 @@ package io.foreshard.simulation;
 
 import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
-import io.foreshard.core.access.Stamp;
+import io.foreshard.core.access.ItemVersion;
 import io.foreshard.core.store.ItemContent;
 import io.foreshard.core.store.Mutation;
 import io.foreshard.core.store.OperationId;
@@ -36,7 +36,7 @@ final class Truth {
     private final List<Version> versions = new ArrayList<>();
     private final Map<OperationId, Integer> byOperation = new HashMap<>();
     private final TreeMap<Long, Home> homes = new TreeMap<>();
-    private Stamp acknowledged = new Stamp(0, 0);
+    private ItemVersion acknowledged = new ItemVersion(0, 0);
 
     /** One write that took effect. */
     record Version(OperationId operation, ItemContent content, Mutation.Reply reply, long epoch, long atMicros) {}
@@ -97,11 +97,11 @@ final class Truth {
     }
 
     /** The highest state that any strict operation has answered to its client. */
-    Stamp acknowledged() {
+    ItemVersion acknowledged() {
         return acknowledged;
     }
 
-    void acknowledge(Stamp stamp) {
+    void acknowledge(ItemVersion stamp) {
         acknowledged = acknowledged.isBelow(stamp) ? stamp : acknowledged;
     }
 }

@@ -11,34 +11,34 @@ package io.foreshard.core.access;
  */
 record Floor(
         long item,
-        Stamp stamp,
+        ItemVersion stamp,
         long atMillis,
         boolean closed,
         long change,
         long knownSinceChange,
         long forgottenUntilMillis) {
 
-    boolean admitsFill(Stamp read, long token) {
+    boolean admitsFill(ItemVersion read, long token) {
         boolean nothingSince = change <= token;
         boolean allSinceIsKnown = knownSinceChange <= token;
         return !read.isBelow(stamp) && (nothingSince || (allSinceIsKnown && !closesTo(read)));
     }
 
-    boolean admitsCopy(Stamp copied, long readAtMillis) {
+    boolean admitsCopy(ItemVersion copied, long readAtMillis) {
         boolean allIsKnown = readAtMillis >= forgottenUntilMillis;
         return allIsKnown && !supersedes(copied, readAtMillis);
     }
 
-    boolean supersedes(Stamp copied, long readAtMillis) {
+    boolean supersedes(ItemVersion copied, long readAtMillis) {
         return copied.isBelow(stamp) || (readAtMillis < atMillis && closesTo(copied));
     }
 
-    private boolean closesTo(Stamp other) {
+    private boolean closesTo(ItemVersion other) {
         return closed && other.epoch() <= stamp.epoch();
     }
 
     /** An echo of what is known changes nothing: it spoils no fill under way, and reopens nothing. */
-    Floor raised(Stamp to, long nowMillis, boolean closing, long token, long nextChange) {
+    Floor raised(ItemVersion to, long nowMillis, boolean closing, long token, long nextChange) {
         int order = to.compareTo(stamp);
         boolean fresh = change <= token;
         long forgotten = fresh && order >= 0 ? Long.MIN_VALUE : forgottenUntilMillis;

@@ -46,7 +46,7 @@ final class FloorBucket {
     }
 
     /** @return this if nothing is new */
-    FloorBucket changed(long item, Stamp stamp, long nowMillis, boolean closed, long token, int room) {
+    FloorBucket changed(long item, ItemVersion stamp, long nowMillis, boolean closed, long token, int room) {
         for (int i = 0; i < floors.length; i++) {
             if (floors[i].item() == item) {
                 return replaced(i, floors[i].raised(stamp, nowMillis, closed, token, changes + 1));

@@ -43,7 +43,7 @@ public final class Floors {
     }
 
     /** The item was written: from now on nothing below this state is served. */
-    public void raise(long item, Stamp stamp, long nowMillis) {
+    public void raise(long item, ItemVersion stamp, long nowMillis) {
         Floor floor = buckets.get(place(item)).find(item);
         if (floor != null && stamp.compareTo(floor.stamp()) <= 0) {
             return; // most are known: every cache hit reports its state
@@ -57,7 +57,7 @@ public final class Floors {
      *
      * @param token taken before the home was asked
      */
-    public void confirm(long item, Stamp stamp, long nowMillis, long token) {
+    public void confirm(long item, ItemVersion stamp, long nowMillis, long token) {
         change(item, stamp, nowMillis, false, token);
     }
 
@@ -65,19 +65,19 @@ public final class Floors {
      * The home at this epoch is about to change: its change log vouches no longer, so what was read before now is not to
      * be used, whatever its version.
      */
-    public void close(long item, Stamp stamp, long nowMillis) {
+    public void close(long item, ItemVersion stamp, long nowMillis) {
         change(item, stamp, nowMillis, true, NO_TOKEN);
     }
 
     /** Whether what was read at the home after the token was taken may be kept. */
-    public boolean admitsFill(long item, Stamp stamp, long token) {
+    public boolean admitsFill(long item, ItemVersion stamp, long token) {
         FloorBucket bucket = buckets.get(place(item));
         Floor floor = bucket.find(item);
         return floor == null ? bucket.hasForgottenNothingSince(token) : floor.admitsFill(stamp, token);
     }
 
     /** Whether a copy that another process read from the home at {@code asOfMillis} may be used. */
-    public boolean admitsCopy(long item, Stamp stamp, long asOfMillis) {
+    public boolean admitsCopy(long item, ItemVersion stamp, long asOfMillis) {
         FloorBucket bucket = buckets.get(place(item));
         long readAtMillis = asOfMillis - clockSkewMillis;
         Floor floor = bucket.find(item);
@@ -85,12 +85,12 @@ public final class Floors {
     }
 
     /** Whether a copy is known to be outdated. Unlike {@link #admitsCopy}, this does not count what was forgotten against it. */
-    public boolean supersedes(long item, Stamp stamp, long asOfMillis) {
+    public boolean supersedes(long item, ItemVersion stamp, long asOfMillis) {
         Floor floor = buckets.get(place(item)).find(item);
         return floor != null && floor.supersedes(stamp, asOfMillis - clockSkewMillis);
     }
 
-    private void change(long item, Stamp stamp, long nowMillis, boolean closed, long token) {
+    private void change(long item, ItemVersion stamp, long nowMillis, boolean closed, long token) {
         int place = place(item);
         while (true) {
             FloorBucket current = buckets.get(place);

@@ -26,19 +26,19 @@ class FloorsPropertyTest {
         EVICTION_FORGETS
     }
 
-    private record Fill(long item, Stamp read, long token, long asOf) {}
+    private record Fill(long item, ItemVersion read, long token, long asOf) {}
 
-    private record Copy(Stamp stamp, long asOf) {}
+    private record Copy(ItemVersion stamp, long asOf) {}
 
     /** A handful of items, of which fewer are known. */
     private static final class World {
         private final Random random;
         private final Bug bug;
         private Floors floors;
-        private final Map<Long, Stamp> home = new HashMap<>();
+        private final Map<Long, ItemVersion> home = new HashMap<>();
         private final Map<Long, Copy> local = new HashMap<>();
         private final Map<Long, Copy> regional = new HashMap<>();
-        private final Map<Long, Stamp> served = new HashMap<>();
+        private final Map<Long, ItemVersion> served = new HashMap<>();
         private final Deque<Fill> underWay = new ArrayDeque<>();
         private final List<Fill> elsewhere = new ArrayList<>();
         private long now = 1;
@@ -57,9 +57,9 @@ class FloorsPropertyTest {
         void step() {
             now++;
             long item = random.nextInt(6);
-            Stamp current = home.getOrDefault(item, new Stamp(1, 0));
+            ItemVersion current = home.getOrDefault(item, new ItemVersion(1, 0));
             switch (random.nextInt(8)) {
-                case 0 -> home.put(item, new Stamp(current.epoch(), current.version() + 1));
+                case 0 -> home.put(item, new ItemVersion(current.epoch(), current.version() + 1));
                 case 1 -> underWay.add(new Fill(item, current, floors.token(item), now));
                 case 2 -> finishFill();
                 case 3 -> elsewhere.add(new Fill(item, current, 0, now));
@@ -92,8 +92,8 @@ class FloorsPropertyTest {
             }
         }
 
-        private void ownWrite(long item, Stamp current) {
-            Stamp next = new Stamp(current.epoch(), current.version() + 1);
+        private void ownWrite(long item, ItemVersion current) {
+            ItemVersion next = new ItemVersion(current.epoch(), current.version() + 1);
             home.put(item, next);
             if (bug != Bug.OWN_WRITE_NOT_RAISED) {
                 floors.raise(item, next, now);
@@ -109,7 +109,7 @@ class FloorsPropertyTest {
             }
         }
 
-        private void read(long item, Stamp current) {
+        private void read(long item, ItemVersion current) {
             Copy held = local.get(item);
             Copy shared = regional.get(item);
             if (held != null) {
@@ -124,8 +124,8 @@ class FloorsPropertyTest {
             }
         }
 
-        private void serve(long item, Stamp stamp) {
-            wentBack |= stamp.isBelow(served.getOrDefault(item, new Stamp(0, 0)));
+        private void serve(long item, ItemVersion stamp) {
+            wentBack |= stamp.isBelow(served.getOrDefault(item, new ItemVersion(0, 0)));
             served.put(item, stamp);
         }
     }

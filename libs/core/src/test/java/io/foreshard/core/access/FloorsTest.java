@@ -12,8 +12,8 @@ class FloorsTest {
 
     private final Floors floors = new Floors(16, 10);
 
-    private static Stamp stamp(long epoch, long version) {
-        return new Stamp(epoch, version);
+    private static ItemVersion stamp(long epoch, long version) {
+        return new ItemVersion(epoch, version);
     }
 
     @Test

@@ -1,0 +1,220 @@
+package io.foreshard.sidecar.command;
+
+import io.foreshard.sidecar.resp.Reply;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** Who a connection belongs to, and what it has chosen. Belongs to its event loop. */
+public final class ClientSession {
+
+    /** It is kept for as long as the connection lasts. */
+    private static final int MAX_NAME_LENGTH = 256;
+
+    private static final Reply WRONG_PASSWORD =
+            new Reply.Failure("WRONGPASS invalid username-password pair or user is disabled.");
+
+    private final long id;
+    private final String remoteAddress;
+    private final Users users;
+    private @Nullable User user;
+    private String name = "";
+    private boolean strict;
+    private boolean noTouch;
+    private boolean everything;
+    private @Nullable Transaction transaction;
+    private @Nullable Watch watch;
+    private int protocol = 2;
+    private int database;
+    private Duration loginPause = Duration.ZERO;
+
+    /** @param id unique in the process */
+    public ClientSession(long id, String remoteAddress, Users users) {
+        this.id = id;
+        this.remoteAddress = remoteAddress;
+        this.users = users;
+        users.anonymous().ifPresent(this::become);
+    }
+
+    /** A session of the same user and database. */
+    ClientSession copy() {
+        ClientSession copy = new ClientSession(id, remoteAddress, users);
+        user().ifPresent(copy::become);
+        copy.database = database;
+        copy.noTouch = noTouch;
+        return copy;
+    }
+
+    /** As if it had just connected. */
+    Reply reset() {
+        user = null;
+        everything = false;
+        strict = false;
+        noTouch = false;
+        endTransaction();
+        name = "";
+        protocol = 2;
+        database = 0;
+        users.anonymous().ifPresent(this::become);
+        return new Reply.Simple("RESET");
+    }
+
+    private void become(User changed) {
+        user = changed;
+        everything = changed.mayTouchEverything();
+        strict = changed.strict();
+    }
+
+    /** Empty until it logged in, where that is needed. */
+    public Optional<User> user() {
+        return Optional.ofNullable(user);
+    }
+
+    /** Whether the user may access every key. */
+    boolean mayTouchEverything() {
+        return everything;
+    }
+
+    /** What is queued between MULTI and EXEC; null at other times. */
+    @Nullable
+    Transaction transaction() {
+        return transaction;
+    }
+
+    void begin(Transaction opened) {
+        transaction = opened;
+    }
+
+    /** Forgets the watched key too. */
+    void endTransaction() {
+        transaction = null;
+        watch = null;
+    }
+
+    /** The memory that the queued commands hold. */
+    public long queuedBytes() {
+        return transaction == null ? 0 : transaction.bytes();
+    }
+
+    Optional<Watch> watch() {
+        return Optional.ofNullable(watch);
+    }
+
+    void watch(Watch started) {
+        watch = started;
+    }
+
+    /** Whether reads go to the home. They do while a key is watched: a cached value may be older than the version that WATCH has seen. */
+    public boolean isStrict() {
+        return strict || watch != null;
+    }
+
+    /** Returns whether its accesses count as demand, which they do unless it has sent CLIENT NO-TOUCH ON. */
+    public boolean isDemand() {
+        return !noTouch;
+    }
+
+    /** Any other word than on or off changes nothing. It is no error, because earlier releases have accepted it. */
+    Reply noTouch(String word) {
+        noTouch = switch (word) {
+            case "on" -> true;
+            case "off" -> false;
+            default -> noTouch;
+        };
+        return Reply.OK;
+    }
+
+    /** 2 or 3. */
+    public int protocol() {
+        return protocol;
+    }
+
+    int database() {
+        return database;
+    }
+
+    Reply select(int wanted) {
+        database = wanted;
+        return Reply.OK;
+    }
+
+    long id() {
+        return id;
+    }
+
+    String remoteAddress() {
+        return remoteAddress;
+    }
+
+    String name() {
+        return name;
+    }
+
+    Reply readWrite(boolean wanted) {
+        strict = wanted;
+        return Reply.OK;
+    }
+
+    static String checkedName(String wanted) throws CommandException {
+        if (wanted.chars().anyMatch(c -> c < '!' || c > '~')) {
+            throw new CommandException("ERR Client names cannot contain spaces, newlines or special characters.");
+        }
+        if (wanted.length() > MAX_NAME_LENGTH) {
+            throw new CommandException("ERR Client names cannot be longer than " + MAX_NAME_LENGTH + " characters.");
+        }
+        return wanted;
+    }
+
+    Reply name(String checked) {
+        name = checked;
+        return Reply.OK;
+    }
+
+    Reply authenticate(String userName, byte[] password) {
+        if (users.anonymous().isPresent()) {
+            return userName.equals("default") ? Reply.OK : WRONG_PASSWORD;
+        }
+        Optional<User> known = users.authenticate(userName, password);
+        known.ifPresent(this::become);
+        String host = remoteAddress.replaceFirst(":\\d+$", "");
+        loginPause = loginPause.plus(users.pauseAfterLogin(host, known.isPresent()));
+        return known.isPresent() ? Reply.OK : WRONG_PASSWORD;
+    }
+
+    /** Returns how long the connection has to wait because of its logins since the last call. */
+    public Duration takeLoginPause() {
+        Duration pause = loginPause;
+        loginPause = Duration.ZERO;
+        return pause;
+    }
+
+    Reply authenticateDefault(byte[] password) {
+        return users.anonymous().isPresent()
+                ? new Reply.Failure("ERR AUTH <password> called without any password configured for the default user."
+                        + " Are you sure your configuration is correct?")
+                : authenticate("default", password);
+    }
+
+    /** The answer to HELLO. */
+    Reply greet(int wanted, String version) {
+        protocol = wanted;
+        return new Reply.Pairs(List.of(
+                Reply.Bulk.of("server"), Reply.Bulk.of("redis"),
+                Reply.Bulk.of("version"), Reply.Bulk.of(version),
+                Reply.Bulk.of("proto"), new Reply.Amount(wanted),
+                Reply.Bulk.of("id"), new Reply.Amount(id),
+                Reply.Bulk.of("mode"), Reply.Bulk.of("standalone"),
+                Reply.Bulk.of("role"), Reply.Bulk.of("master"),
+                Reply.Bulk.of("modules"), new Reply.Array(List.of())));
+    }
+
+    /** One line of CLIENT LIST. */
+    String describe() {
+        User known = user;
+        return "id=" + id + " addr=" + remoteAddress + " name=" + name + " flags=" + (noTouch ? "T" : "N") + " db="
+                + database + " user="
+                + (known == null ? "" : known.name()) + " resp=" + protocol + " mode="
+                + (strict ? "strict" : "bounded");
+    }
+}

@@ -1,6 +1,0 @@
-package io.foreshard.sidecar.items;
-
-import io.foreshard.schemas.codec.CopyHeader;
-
-/** An item's state, and what answered it. Immutable. */
-public record Served(ItemCopy copy, Tier tier, CopyHeader header) {}

@@ -1,0 +1,59 @@
+package io.foreshard.sidecar.server;
+
+import io.foreshard.configuration.SidecarSettings;
+import io.foreshard.sidecar.transport.EventLoops;
+import io.netty.channel.Channel;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Closes a connection from which nothing arrives any more: soon if it owes the rest of a request, a login, or does not take its replies,
+ * late if it is merely idle. Checks now and then instead of recording every read. Belongs to the connection's event loop.
+ */
+final class IdleTimeout implements Runnable {
+
+    private static final Logger LOG = LoggerFactory.getLogger(IdleTimeout.class);
+    private static final int CHECKS = 4;
+
+    private final Channel channel;
+    private final ConnectionHandler connection;
+    private final SidecarSettings.RespLimits limits;
+    private long quietSinceNanos = System.nanoTime();
+    private long unsent;
+
+    IdleTimeout(Channel channel, ConnectionHandler connection, SidecarSettings.RespLimits limits) {
+        this.channel = channel;
+        this.connection = connection;
+        this.limits = limits;
+    }
+
+    /** The checks continue until the connection ends. */
+    void checkLater() {
+        long shortest =
+                Math.min(limits.idleTime().toMillis(), limits.stallTime().toMillis());
+        EventLoops.schedule(channel.eventLoop(), this, Math.max(10, shortest / CHECKS), TimeUnit.MILLISECONDS);
+    }
+
+    @Override
+    public void run() {
+        if (!channel.isOpen()) {
+            return;
+        }
+        long now = System.nanoTime();
+        long unsentBefore = unsent;
+        unsent = channel.bytesBeforeWritable();
+        boolean blocked = unsent > 0;
+        if (connection.hasReceived() || (blocked && unsent != unsentBefore) || (!blocked && connection.isWorking())) {
+            quietSinceNanos = now;
+        }
+        Duration limit = blocked || connection.isIncomplete() ? limits.stallTime() : limits.idleTime();
+        if (now - quietSinceNanos < limit.toNanos()) {
+            checkLater();
+            return;
+        }
+        LOG.debug("connection of {} closed: silent for {} ms", channel.remoteAddress(), limit.toMillis());
+        var unused = channel.close();
+    }
+}

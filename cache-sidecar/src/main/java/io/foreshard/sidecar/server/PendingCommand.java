@@ -1,0 +1,103 @@
+package io.foreshard.sidecar.server;
+
+import io.foreshard.sidecar.command.ClientSession;
+import io.foreshard.sidecar.command.Plan;
+import io.foreshard.sidecar.items.Key;
+import io.foreshard.sidecar.items.ReadResult;
+import io.foreshard.sidecar.resp.Reply;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** One command of a connection, from its plan to its reply. Belongs to the event loop. */
+final class PendingCommand {
+
+    final String command;
+
+    /** As the client sent it. */
+    final byte[][] request;
+
+    final Plan plan;
+    final List<Key> keys;
+
+    /** Version of RESP. */
+    final int protocol;
+
+    /** Whether its reads are; a later command may change that for those after it. */
+    final boolean strict;
+
+    /** Whether its accesses count as demand. */
+    final boolean isDemand;
+
+    final long startedNanos;
+
+    /** Commands that it waits for. */
+    int blockers;
+
+    boolean started;
+
+    /** The next command on its key, if both may share a {@link KeyRun}. */
+    @Nullable
+    PendingCommand next;
+
+    /** Whether it has started as a part of such a run. */
+    boolean shared;
+
+    /** Whether its run has met a conflict, so that it goes to the home by itself. */
+    boolean startsAlone;
+
+    /** Whether it is a write that starts while the write before it is under way. */
+    boolean overlaps;
+
+    /** Whether it is a write that must not be done, because the write before it may still take effect. */
+    boolean abandoned;
+
+    /** The bytes that it has taken from a budget: for its request until it is done, and then for its reply. */
+    long chargedBytes;
+
+    /** The bytes of the values that were loaded for a read. The thread that delivers the reply sets them. */
+    long loadedBytes;
+
+    /** Whether its reply was dropped, because the budget had no room for it. */
+    boolean isTooLarge;
+
+    /** Whether it is a read whose value found no room, and that waits to be started again. */
+    boolean isPostponed;
+
+    /** Whether it has been started again. Its reply is due by then, and so needs no room. */
+    boolean isRepeated;
+
+    /** Those that wait until this one has started; most have none. */
+    List<PendingCommand> afterStart = List.of();
+
+    /** Those that wait until it is done. */
+    List<PendingCommand> afterEnd = List.of();
+
+    /** Null while it is in work. */
+    @Nullable
+    Reply reply;
+
+    /** The copy in a cache that answered, if it was one; logged with the reply. */
+    @Nullable
+    ReadResult hit;
+
+    PendingCommand(String command, byte[][] request, Plan plan, ClientSession session, long startedNanos) {
+        this.command = command;
+        this.request = request;
+        this.plan = plan;
+        this.keys = plan.keys();
+        this.protocol = session.protocol();
+        this.strict = session.isStrict();
+        this.isDemand = session.isDemand();
+        this.startedNanos = startedNanos;
+    }
+
+    /** Returns whether it was refused for lack of memory in this process. */
+    boolean foundNoRoom() {
+        return reply instanceof Reply.Failure failure && failure.kind() == Reply.Failure.Kind.NO_ROOM;
+    }
+
+    /** Returns whether this command or one before it may still take effect, although it has been answered. */
+    boolean isInDoubt() {
+        return reply instanceof Reply.Failure failure && failure.isInDoubt();
+    }
+}

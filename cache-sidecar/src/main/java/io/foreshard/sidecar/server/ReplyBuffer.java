@@ -1,0 +1,153 @@
+package io.foreshard.sidecar.server;
+
+import io.foreshard.schemas.codec.CopyHeader;
+import io.foreshard.sidecar.command.ClientSession;
+import io.foreshard.sidecar.command.Plan;
+import io.foreshard.sidecar.command.SlowLog;
+import io.foreshard.sidecar.items.ReadResult;
+import io.foreshard.sidecar.resp.Reply;
+import io.foreshard.sidecar.transport.EventLoops;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFutureListener;
+import io.netty.channel.socket.DuplexChannel;
+import io.netty.handler.ssl.SslHandler;
+import java.time.InstantSource;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/** The replies to one client: collected, logged, and written together. Belongs to the connection's event loop. */
+final class ReplyBuffer {
+
+    private static final int BUFFER_BYTES = 16 << 10;
+    private static final int WRITE_BYTES = 64 << 10;
+    private static final long LINGER_MILLIS = 200;
+
+    private final Channel channel;
+    private final ClientSession session;
+    private final RequestLog log;
+    private final SlowLog slowLog;
+    private final InstantSource clock;
+    private @Nullable ByteBuf collected;
+    private boolean unflushed;
+
+    ReplyBuffer(Channel channel, ClientSession session, RequestLog log, SlowLog slowLog, InstantSource clock) {
+        this.channel = channel;
+        this.session = session;
+        this.log = log;
+        this.slowLog = slowLog;
+        this.clock = clock;
+    }
+
+    /** Writes a reply that needs no slot. */
+    void write(Reply reply) {
+        reply.write(buffer(), session.protocol());
+        writeIfAtLeast(WRITE_BYTES);
+    }
+
+    private ByteBuf buffer() {
+        if (collected == null) {
+            collected = channel.alloc().ioBuffer(BUFFER_BYTES);
+            unflushed = true;
+        }
+        return collected;
+    }
+
+    /** Writes the replies that are due, as long as the client takes them. */
+    void writeDue(Pipeline pipeline) {
+        CacheHits hits = CacheHits.begin(log, clock.millis());
+        long nowNanos = System.nanoTime();
+        while (channel.isWritable()) {
+            PendingCommand due = pipeline.pollDone();
+            if (due == null) {
+                break;
+            }
+            ReadResult hit = due.hit;
+            if (hit != null && hit.header() == CopyHeader.NONE && !(due.reply instanceof Reply.Failure)) {
+                hits.add(due.command, hit.copy(), hit.tier(), due.startedNanos);
+                put(due, nowNanos);
+            } else {
+                write(due, nowNanos);
+            }
+        }
+        hits.log();
+    }
+
+    /** Writes and logs a slot that has its reply. */
+    void write(PendingCommand slot, long nowNanos) {
+        long nanos = nowNanos - slot.startedNanos;
+        ReadResult hit = slot.hit;
+        if (hit != null) {
+            log.read(hit, nanos);
+        }
+        log.command(slot.command, nanos, slot.reply instanceof Reply.Failure);
+        if (slot.reply instanceof Reply.Failure failure) {
+            failure.refusal().ifPresent(refusal -> log.refused(slot.command, refusal));
+        }
+        put(slot, nowNanos);
+    }
+
+    private void put(PendingCommand slot, long nowNanos) {
+        ByteBuf buffer = buffer();
+        Objects.requireNonNull(slot.reply).write(buffer, slot.protocol);
+        long nanos = nowNanos - slot.startedNanos;
+        if (slowLog.isSlow(nanos)) {
+            slowLog.note(slot.command, slot.request, nanos, session);
+        }
+        if (slot.plan instanceof Plan.Answer answer && answer.last()) {
+            collected = null;
+            var unused = channel.writeAndFlush(buffer).addListener(ChannelFutureListener.CLOSE);
+        } else {
+            writeIfAtLeast(WRITE_BYTES);
+        }
+    }
+
+    private void writeIfAtLeast(int bytes) {
+        ByteBuf buffer = collected;
+        if (buffer != null && buffer.readableBytes() >= bytes) {
+            collected = null;
+            var unused = channel.write(buffer, channel.voidPromise());
+        }
+    }
+
+    void flush() {
+        writeIfAtLeast(0);
+        if (unflushed) {
+            unflushed = false;
+            channel.flush();
+        }
+    }
+
+    /**
+     * Nothing comes after this. What the client has sent meanwhile is still read for a moment: closing before would reset the connection
+     * and lose replies that are on their way.
+     */
+    void end() {
+        flush();
+        channel.config().setAutoRead(true);
+        var unused = channel.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(written -> leave());
+    }
+
+    private void leave() {
+        boolean plain = channel.pipeline().get(SslHandler.class) == null;
+        if (plain && channel instanceof DuplexChannel duplex) {
+            var unused = duplex.shutdownOutput();
+            EventLoops.schedule(channel.eventLoop(), this::close, LINGER_MILLIS, TimeUnit.MILLISECONDS);
+        } else {
+            close();
+        }
+    }
+
+    private void close() {
+        var unused = channel.close();
+    }
+
+    void release() {
+        if (collected != null) {
+            collected.release();
+            collected = null;
+        }
+    }
+}
