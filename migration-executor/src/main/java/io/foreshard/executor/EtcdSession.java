@@ -12,7 +12,7 @@ import io.foreshard.controlplane.members.Election;
 import io.foreshard.controlplane.members.Membership;
 import io.foreshard.controlplane.migrations.CleanUpObstacles;
 import io.foreshard.controlplane.migrations.LockClaims;
-import io.foreshard.controlplane.migrations.MigrationRecords;
+import io.foreshard.controlplane.migrations.MigrationRecordStore;
 import io.foreshard.controlplane.migrations.ParkedRecords;
 import io.foreshard.controlplane.shardmap.ShardMap;
 import io.foreshard.core.DefaultRule;
@@ -61,7 +61,7 @@ final class EtcdSession {
         Duration quarter = ttl.dividedBy(4);
         SessionLease lease = new SessionLease(client, ttl, quarter.compareTo(MAX_MARGIN) < 0 ? quarter : MAX_MARGIN);
         this.plane = new ControlPlane(
-                new MigrationRecords(client),
+                new MigrationRecordStore(client),
                 new ParkedRecords(client),
                 new LockClaims(client, lease, self.id()),
                 lease,

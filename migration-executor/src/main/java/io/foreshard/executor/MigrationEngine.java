@@ -3,7 +3,7 @@ package io.foreshard.executor;
 import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.controlplane.members.Membership;
 import io.foreshard.controlplane.members.ProtocolLevel;
-import io.foreshard.controlplane.recovery.Setbacks;
+import io.foreshard.controlplane.recovery.StoreRollbacks;
 import io.foreshard.core.Region;
 import io.foreshard.core.access.Staleness;
 import io.foreshard.core.policy.PolicyCompliance;
@@ -11,12 +11,12 @@ import io.foreshard.executor.publish.ExecutorMetrics;
 import io.foreshard.executor.publish.MigrationEvents;
 import io.foreshard.executor.publish.MigrationReporter;
 import io.foreshard.executor.publish.Outbox;
-import io.foreshard.executor.publish.SetbackWatch;
-import io.foreshard.executor.run.Limits;
+import io.foreshard.executor.publish.StoreRollbackWatch;
 import io.foreshard.executor.run.MigrationRunner;
+import io.foreshard.executor.run.MigrationTakeover;
+import io.foreshard.executor.run.MigrationThrottle;
 import io.foreshard.executor.run.OldCopySweeper;
 import io.foreshard.executor.run.Parking;
-import io.foreshard.executor.run.Recovery;
 import io.foreshard.executor.run.RunSettings;
 import io.foreshard.executor.run.Stores;
 import io.foreshard.partitions.ClockWatch;
@@ -48,12 +48,12 @@ final class MigrationEngine {
     private final ExecutorMetrics metrics = new ExecutorMetrics();
     private final MigrationReporter reporter;
     private final Stores stores;
-    private final Limits limits;
+    private final MigrationThrottle limits;
     private final MigrationRunner runner;
     private final OldCopySweeper sweeper;
     private final ClockWatch clocks;
 
-    private volatile Optional<Recovery> recovery = Optional.empty();
+    private volatile Optional<MigrationTakeover> takeover = Optional.empty();
     private volatile @Nullable RunningTask recoveryTask;
 
     /** @param resources gets all that has to be closed: the session's lease ends after the runner, but before what may take long */
@@ -76,7 +76,7 @@ final class MigrationEngine {
         stores.tasks().forEach(supervisor::start);
         resources.add(session.plane().lease());
         RunSettings settings = RunSettings.of(configuration, self.incarnation(), self.region());
-        this.limits = new Limits(settings, session::controls, session::executors);
+        this.limits = new MigrationThrottle(settings, session::controls, session::executors);
         this.runner =
                 resources.add(new MigrationRunner(settings, session.plane(), stores.byPartition(), limits, reporter));
         this.sweeper = new OldCopySweeper(
@@ -116,15 +116,15 @@ final class MigrationEngine {
     void start(BooleanSupplier knowsPolicies) {
         supervisor.start(Task.every("cancellations", CANCEL_EVERY, runner::cancelAsAsked));
         supervisor.start(Task.every("clock-watch", Stores.PROBE_EVERY, clocks::run));
-        var orphans = resources.add(
-                new Recovery(session.plane(), runner, session.self().id(), knowsPolicies, supervisor.ticker()));
-        recovery = Optional.of(orphans);
+        var orphans = resources.add(new MigrationTakeover(
+                session.plane(), runner, session.self().id(), knowsPolicies, supervisor.ticker()));
+        takeover = Optional.of(orphans);
         metrics.watch(orphans);
         recoveryTask = supervisor.start(orphans.task());
         supervisor.start(sweeper.task());
-        var setbacks = new SetbackWatch(
+        var setbacks = new StoreRollbackWatch(
                 stores.byPartition().keySet(),
-                partition -> new Setbacks(session.client()).of(partition).isPresent());
+                partition -> new StoreRollbacks(session.client()).of(partition).isPresent());
         metrics.watch(setbacks);
         supervisor.start(setbacks.task());
     }
@@ -144,7 +144,7 @@ final class MigrationEngine {
 
     /** An executor that has left may have left migrations behind. */
     void onMembersChanged() {
-        recovery.ifPresent(Recovery::onMembersChanged);
+        takeover.ifPresent(MigrationTakeover::onMembersChanged);
     }
 
     void stopTakeovers() throws InterruptedException {
@@ -152,7 +152,7 @@ final class MigrationEngine {
         if (recovering != null) {
             recovering.stop(Duration.ZERO);
         }
-        recovery.ifPresent(Recovery::close);
+        takeover.ifPresent(MigrationTakeover::close);
     }
 
     ExecutorMetrics metrics() {
@@ -167,7 +167,7 @@ final class MigrationEngine {
         return stores;
     }
 
-    Limits limits() {
+    MigrationThrottle limits() {
         return limits;
     }
 

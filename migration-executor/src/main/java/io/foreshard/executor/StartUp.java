@@ -14,7 +14,7 @@ import io.foreshard.executor.customers.ItemFollower;
 import io.foreshard.executor.intake.RequestIntake;
 import io.foreshard.executor.intake.RequestQueue;
 import io.foreshard.executor.intake.RequestStarter;
-import io.foreshard.executor.publish.DeadLetters;
+import io.foreshard.executor.publish.DeadLetterPublisher;
 import io.foreshard.executor.publish.EventSource;
 import io.foreshard.executor.publish.ObstaclePublisher;
 import io.foreshard.executor.publish.Outbox;
@@ -24,7 +24,7 @@ import io.foreshard.executor.residency.DemandedMigrations;
 import io.foreshard.executor.residency.Destinations;
 import io.foreshard.executor.residency.ExecutorPolicies;
 import io.foreshard.executor.residency.FencePolicies;
-import io.foreshard.executor.residency.PartitionKeeper;
+import io.foreshard.executor.residency.PartitionRebalancer;
 import io.foreshard.executor.residency.PolicyEnforcer;
 import io.foreshard.executor.run.SetAsideRounds;
 import io.foreshard.runtime.Resources;
@@ -125,13 +125,13 @@ final class StartUp {
                 session.client(), session.plane().lease(), topic, PolicyReceipts.Signer.executor(self.id()), obeyed));
         keepSnapshots(follower);
         follower.start(supervisor);
-        DeadLetters deadLetters = new DeadLetters(self.id(), outbox, engine.metrics());
+        DeadLetterPublisher deadLetterPublisher = new DeadLetterPublisher(self.id(), outbox, engine.metrics());
         BooleanSupplier ready = () -> follower.hasSigned() && engine.stores().areProbed();
         CustomerRequests customers =
                 resources.add(new CustomerRequests(session.client(), engine.reporter(), configuration.timeScale()));
         var starter = new RequestStarter(policies, engine.stores(), engine.limits(), engine.runner(), customers);
         var queue = new RequestQueue(
-                configuration, self.incarnation(), starter, engine.reporter(), deadLetters, directory, ready);
+                configuration, self.incarnation(), starter, engine.reporter(), deadLetterPublisher, directory, ready);
         var intake = new RequestIntake(configuration, self.region(), queue, engine.limits(), ready);
         enforce(policies, directory);
         moveCustomers(policies, directory, ready);
@@ -190,13 +190,13 @@ final class StartUp {
                 enforcing,
                 supervisor.ticker());
         supervisor.start(enforcer.task());
-        var keeper = new PartitionKeeper(
+        var rebalancer = new PartitionRebalancer(
                 destinations,
                 session.client(),
                 demands,
-                session.election(PartitionKeeper.ELECTION),
+                session.election(PartitionRebalancer.ELECTION),
                 supervisor.ticker());
-        supervisor.start(keeper.task());
+        supervisor.start(rebalancer.task());
     }
 
     private void moveCustomers(PoliciesInForce policies, SchemaDirectory schemas, BooleanSupplier ready) {

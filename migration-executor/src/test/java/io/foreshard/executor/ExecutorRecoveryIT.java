@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.foreshard.configuration.ForeshardConfiguration;
-import io.foreshard.controlplane.migrations.MigrationRecords;
+import io.foreshard.controlplane.migrations.MigrationRecordStore;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.store.ItemValue;
@@ -145,7 +145,7 @@ class ExecutorRecoveryIT {
     }
 
     private boolean isQuiet() {
-        return new MigrationRecords(client.etcd()).listAll().isEmpty();
+        return new MigrationRecordStore(client.etcd()).listAll().isEmpty();
     }
 
     private long owners(ItemId item) {

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.configuration.document.ConfigurationDocument;
 import io.foreshard.controlplane.migrations.CleanUpObstacles;
-import io.foreshard.controlplane.migrations.MigrationRecords;
+import io.foreshard.controlplane.migrations.MigrationRecordStore;
 import io.foreshard.core.DefaultRule;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
@@ -123,7 +123,7 @@ class LastCopyIT {
         TestClient.await(
                 "the turn of the paused one",
                 SOON,
-                () -> new MigrationRecords(client.etcd()).getActive(paused).isPresent());
+                () -> new MigrationRecordStore(client.etcd()).getActive(paused).isPresent());
         assertTrue(run("explain", paused.key(), "--timeout", "1").out().contains("are paused"));
         assertTrue(hasCopy(EU, paused));
         assertEquals(0, blocked(), "a pause is no fault");
@@ -387,7 +387,7 @@ class LastCopyIT {
     }
 
     private Optional<MigrationState> state(ItemId item) {
-        return new MigrationRecords(client.etcd())
+        return new MigrationRecordStore(client.etcd())
                 .get(item)
                 .map(stored -> stored.record().state());
     }

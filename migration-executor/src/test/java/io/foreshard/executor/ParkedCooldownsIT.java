@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.foreshard.configuration.ForeshardConfiguration;
-import io.foreshard.controlplane.migrations.MigrationRecords;
+import io.foreshard.controlplane.migrations.MigrationRecordStore;
 import io.foreshard.controlplane.migrations.ParkedRecords;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
@@ -52,7 +52,7 @@ class ParkedCooldownsIT {
     private TopicLog<MigrationEvent> events;
     private RunningExecutor executor;
     private ParkedRecords parked;
-    private MigrationRecords records;
+    private MigrationRecordStore records;
 
     @BeforeAll
     void start() throws Exception {
@@ -63,7 +63,7 @@ class ParkedCooldownsIT {
         client.initialize();
         events = new TopicLog<>(configuration, Topic.MIGRATION_EVENTS, MigrationEvent.class);
         parked = new ParkedRecords(client.etcd());
-        records = new MigrationRecords(client.etcd());
+        records = new MigrationRecordStore(client.etcd());
         executor = RunningExecutor.start(configuration);
     }
 

@@ -1,6 +1,6 @@
 package io.foreshard.sidecar.command;
 
-import io.foreshard.controlplane.homes.Erasures;
+import io.foreshard.controlplane.homes.ErasureRegister;
 import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
@@ -186,7 +186,7 @@ public final class HomeCommands {
     }
 
     private Map<String, Object> describe(Home home) {
-        if (home.partition().equals(Erasures.CLOSED)) {
+        if (home.partition().equals(ErasureRegister.CLOSED)) {
             throw HomeException.beingErased();
         }
         Map<String, Object> fields = new LinkedHashMap<>();

@@ -1,7 +1,7 @@
 package io.foreshard.sidecar.items;
 
 import io.foreshard.configuration.SidecarSettings;
-import io.foreshard.controlplane.homes.Erasures;
+import io.foreshard.controlplane.homes.ErasureRegister;
 import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
@@ -245,7 +245,7 @@ public final class HomeRouter implements AutoCloseable {
     }
 
     private void noSuchPartition(HomeRequest<?> request) {
-        if (request.home().partition().equals(Erasures.CLOSED)) {
+        if (request.home().partition().equals(ErasureRegister.CLOSED)) {
             onRefusal(request, new Refusal.AskMap());
         } else {
             giveUp(request, Routing.Reason.BROKEN, "its partition is not in the sidecar's configuration");

@@ -3,7 +3,7 @@ package io.foreshard.simulation;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.access.HomeClaim;
 import io.foreshard.core.recovery.StoreProof;
-import io.foreshard.core.recovery.Trust;
+import io.foreshard.core.recovery.StoreVerdict;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -51,7 +51,8 @@ final class ColdLookUp {
 
     private Optional<String> credibleServer() {
         StoreProof shown = proof.get();
-        Optional<Trust> examined = Optional.of(Trust.CURRENT).filter(any -> world.has(Bug.UNPROVEN_STORE_BELIEVED));
+        Optional<StoreVerdict> examined =
+                Optional.of(StoreVerdict.CURRENT).filter(any -> world.has(Bug.UNPROVEN_STORE_BELIEVED));
         boolean isCredible = HomeClaim.isCredible(shown, examined)
                 || (shown.hasChangedServer() && world.has(Bug.RESTARTED_STORE_BELIEVED));
         return isCredible ? Optional.of(shown.server()) : Optional.empty();

@@ -6,7 +6,7 @@ import io.foreshard.core.recovery.KnownStores;
 import io.foreshard.core.recovery.RunningAudit;
 import io.foreshard.core.recovery.StoreProof;
 import io.foreshard.core.recovery.StoreStamp;
-import io.foreshard.core.recovery.Trust;
+import io.foreshard.core.recovery.StoreVerdict;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -138,12 +138,13 @@ final class ModelAudits {
         }
 
         private void examine() {
-            Trust trust = Trust.of(partition, ADDRESS, proof(), known);
-            if (!trust.needsAudit()) {
+            StoreVerdict verdict = StoreVerdict.of(partition, ADDRESS, proof(), known);
+            if (!verdict.needsAudit()) {
                 accept();
                 return;
             }
-            var begun = new RunningAudit(proof(), world.has(Bug.AUDIT_SERVES_OLDER_STAMP) ? Trust.RESTARTED : trust);
+            var begun = new RunningAudit(
+                    proof(), world.has(Bug.AUDIT_SERVES_OLDER_STAMP) ? StoreVerdict.RESTARTED : verdict);
             follow(begun);
             readNote(begun);
             store.abortUndecided();

@@ -9,9 +9,9 @@ import io.foreshard.core.migration.MigrationRecord;
 import io.foreshard.core.migration.MigrationState;
 import io.foreshard.core.migration.StoredRecord;
 import io.foreshard.core.recovery.Correction;
-import io.foreshard.core.recovery.Evidence;
 import io.foreshard.core.recovery.ItemRecord;
 import io.foreshard.core.recovery.MapRecords;
+import io.foreshard.core.recovery.RepairEvidence;
 import io.foreshard.core.recovery.StoreRecords;
 import io.foreshard.core.store.Role;
 import java.util.HashMap;
@@ -46,7 +46,7 @@ final class ModelRecords {
     }
 
     /** Returns the evidence of each customer. */
-    List<Evidence> all() {
+    List<RepairEvidence> all() {
         return cluster.items().stream()
                 .collect(Collectors.groupingBy(ItemId::customerId, TreeMap::new, Collectors.toList()))
                 .values()
@@ -55,7 +55,7 @@ final class ModelRecords {
                 .toList();
     }
 
-    private Evidence of(List<ItemId> items) {
+    private RepairEvidence of(List<ItemId> items) {
         Map<PartitionId, StoreRecords> stores = new TreeMap<>();
         for (StoreServer server : cluster.stores) {
             Map<ItemId, ItemRecord> held =
@@ -64,7 +64,7 @@ final class ModelRecords {
                     server.id(),
                     new StoreRecords(server.store.customer(items.get(0).customerId()), held));
         }
-        return new Evidence(cluster.map.rule(), mapOf(items), stores, Set.of());
+        return new RepairEvidence(cluster.map.rule(), mapOf(items), stores, Set.of());
     }
 
     /** A shadow of rows has only tried whether they fit. */

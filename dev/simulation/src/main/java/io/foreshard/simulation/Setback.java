@@ -7,9 +7,9 @@ import io.foreshard.core.ItemId;
 import io.foreshard.core.access.HomeClaim;
 import io.foreshard.core.recovery.Correction;
 import io.foreshard.core.recovery.Discrepancy;
-import io.foreshard.core.recovery.Evidence;
 import io.foreshard.core.recovery.ItemRecord;
-import io.foreshard.core.recovery.Reconciliation;
+import io.foreshard.core.recovery.RepairEvidence;
+import io.foreshard.core.recovery.RepairPlanner;
 import io.foreshard.core.recovery.StoreAudit;
 import io.foreshard.core.store.Holding;
 import io.foreshard.core.store.OwnerRecord;
@@ -69,10 +69,10 @@ final class Setback {
     /** A move back leaves the old copy without a migration for a moment, and a customer who is being handed over is not judged. */
     void requireNoAlarm() {
         records.noteMoves();
-        for (Evidence evidence : records.all()) {
+        for (RepairEvidence evidence : records.all()) {
             List<Object> alarms = new ArrayList<>();
             cluster.stores.forEach(store -> alarms.addAll(audit(evidence, store)));
-            new Reconciliation(evidence, Long.MAX_VALUE)
+            new RepairPlanner(evidence, Long.MAX_VALUE)
                     .discrepancies().stream()
                             .filter(one -> !one.kind().isSpareCopy() && one.kind() != Discrepancy.Kind.UNKNOWN)
                             .forEach(alarms::add);
@@ -181,7 +181,7 @@ final class Setback {
         }
     }
 
-    private static List<Correction> audit(Evidence evidence, StoreServer store) {
+    private static List<Correction> audit(RepairEvidence evidence, StoreServer store) {
         return new StoreAudit(
                         store.id(),
                         evidence.rule(),
@@ -191,14 +191,14 @@ final class Setback {
     }
 
     private void repair() {
-        correctUntilDone(evidence -> new Reconciliation(asRead(evidence), records.freshEpoch())
+        correctUntilDone(evidence -> new RepairPlanner(asRead(evidence), records.freshEpoch())
                 .discrepancies().stream()
                         .filter(one -> one.kind() != Discrepancy.Kind.STALE_COPY)
                         .flatMap(one -> one.corrections().stream())
                         .toList());
     }
 
-    private Evidence asRead(Evidence evidence) {
+    private RepairEvidence asRead(RepairEvidence evidence) {
         if (world.has(Bug.REPAIR_IGNORES_OLD_COPIES)) {
             evidence.stores()
                     .values()
@@ -209,7 +209,7 @@ final class Setback {
         return evidence;
     }
 
-    private void correctUntilDone(Function<Evidence, List<Correction>> decide) {
+    private void correctUntilDone(Function<RepairEvidence, List<Correction>> decide) {
         for (int pass = 0; pass < MAX_PASSES; pass++) {
             if (!applySome(decide)) {
                 return;
@@ -219,7 +219,7 @@ final class Setback {
     }
 
     /** A pass ends after some of its steps, as a crash would end it. Returns whether there were any. */
-    private boolean applySome(Function<Evidence, List<Correction>> decide) {
+    private boolean applySome(Function<RepairEvidence, List<Correction>> decide) {
         List<Correction> steps =
                 records.all().stream().map(decide).flatMap(List::stream).toList();
         if (steps.isEmpty()) {

@@ -105,8 +105,8 @@ class DocumentationTest {
     void every_family_of_etcd_keys_is_described() {
         String page = read(ROOT.resolve("docs/reference/topics.md"));
         List<String> missing = Stream.concat(
-                        matches("\"(/[a-z]+)/", SOURCES.getOrDefault("Keys", "")),
-                        matches("= \"([a-z]+)/", SOURCES.get("Keys") + SOURCES.get("ControlKeys"))
+                        matches("\"(/[a-z]+)/", SOURCES.getOrDefault("EtcdKeys", "")),
+                        matches("= \"([a-z]+)/", SOURCES.get("EtcdKeys") + SOURCES.get("ControlKeys"))
                                 .map("/ctl/"::concat))
                 .filter(key -> !page.contains("`" + key + "/"))
                 .toList();

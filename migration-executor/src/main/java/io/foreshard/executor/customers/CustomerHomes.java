@@ -11,12 +11,12 @@ import io.foreshard.core.policy.OperatorPolicy;
 import io.foreshard.core.relocation.Targets;
 import io.foreshard.core.store.PartitionStore;
 import io.foreshard.core.store.StoreException;
-import io.foreshard.executor.run.Limits;
+import io.foreshard.executor.run.MigrationThrottle;
 import io.foreshard.executor.run.Stores;
 import io.foreshard.runtime.VisibleText;
 import io.foreshard.workflows.homes.CustomerAssignments;
 import io.foreshard.workflows.homes.CustomerAssignments.Destination;
-import io.foreshard.workflows.homes.CustomerItems;
+import io.foreshard.workflows.homes.CustomerItemFinder;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -33,7 +33,7 @@ public record CustomerHomes(
         ForeshardConfiguration configuration,
         EtcdClient etcd,
         Stores stores,
-        Limits limits,
+        MigrationThrottle limits,
         Function<ItemId, Optional<OperatorPolicy>> policies) {
 
     private static final Logger LOG = LoggerFactory.getLogger(CustomerHomes.class);
@@ -42,8 +42,8 @@ public record CustomerHomes(
         return new ShardMap(etcd);
     }
 
-    CustomerItems items() {
-        return new CustomerItems(map(), partition -> {
+    CustomerItemFinder items() {
+        return new CustomerItemFinder(map(), partition -> {
             PartitionStore store = stores.byPartition().get(partition);
             if (store == null) {
                 throw new StoreException(

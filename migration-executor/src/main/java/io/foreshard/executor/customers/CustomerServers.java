@@ -3,7 +3,7 @@ package io.foreshard.executor.customers;
 import io.foreshard.controlplane.migrations.CleanUpObstacles;
 import io.foreshard.controlplane.migrations.CustomerMoveRecords;
 import io.foreshard.controlplane.migrations.CustomerMoveRecords.Move;
-import io.foreshard.controlplane.migrations.MigrationRecords;
+import io.foreshard.controlplane.migrations.MigrationRecordStore;
 import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.migration.MigrationRecord;
@@ -46,7 +46,7 @@ record CustomerServers(Move move, CustomerHomes homes, Outbox outbox, MigrationR
 
     @Override
     public List<MigrationRecord> migrations() {
-        return new MigrationRecords(homes.etcd())
+        return new MigrationRecordStore(homes.etcd())
                 .ofCustomer(move.customerId()).stream()
                         .map(stored -> stored.record())
                         .toList();

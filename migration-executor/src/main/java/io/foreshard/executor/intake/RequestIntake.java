@@ -2,7 +2,7 @@ package io.foreshard.executor.intake;
 
 import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.core.Region;
-import io.foreshard.executor.run.Limits;
+import io.foreshard.executor.run.MigrationThrottle;
 import io.foreshard.runtime.CurrentTask;
 import io.foreshard.runtime.LimitedLog;
 import io.foreshard.schemas.codec.Topic;
@@ -44,7 +44,7 @@ public final class RequestIntake implements Runnable {
 
     private final ConsumerLoop loop;
     private final String topic;
-    private final Limits limits;
+    private final MigrationThrottle limits;
     private final RequestQueue queue;
     private final int maxWaiting;
     private final BooleanSupplier ready;
@@ -57,7 +57,7 @@ public final class RequestIntake implements Runnable {
             ForeshardConfiguration configuration,
             Region region,
             RequestQueue queue,
-            Limits limits,
+            MigrationThrottle limits,
             BooleanSupplier ready) {
         this.topic = configuration.kafka().name(Topic.MIGRATION_REQUESTS);
         this.limits = limits;

@@ -3,7 +3,7 @@ package io.foreshard.executor.intake;
 import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.TimeScale;
-import io.foreshard.executor.publish.DeadLetters;
+import io.foreshard.executor.publish.DeadLetterPublisher;
 import io.foreshard.executor.publish.MigrationReporter;
 import io.foreshard.executor.run.StartResult;
 import io.foreshard.runtime.Callbacks;
@@ -51,7 +51,7 @@ public final class RequestQueue {
 
     private final RequestStarter starter;
     private final MigrationReporter reporter;
-    private final DeadLetters deadLetters;
+    private final DeadLetterPublisher deadLetterPublisher;
     private final RequestRules rules;
     private final TimeScale scale;
     private final String incarnation;
@@ -73,12 +73,12 @@ public final class RequestQueue {
             String incarnation,
             RequestStarter starter,
             MigrationReporter reporter,
-            DeadLetters deadLetters,
+            DeadLetterPublisher deadLetterPublisher,
             SchemaSource schemas,
             BooleanSupplier ready) {
         this.starter = starter;
         this.reporter = reporter;
-        this.deadLetters = deadLetters;
+        this.deadLetterPublisher = deadLetterPublisher;
         this.ready = ready;
         this.scale = configuration.timeScale();
         this.rules = new RequestRules(configuration.toTopology(), configuration.controlGroup(), scale);
@@ -107,15 +107,15 @@ public final class RequestQueue {
         decoded.ifDecodedOrElse(
                 request -> received(partition, record.offset(), request),
                 rejected -> settle(
-                        () -> deadLetters.add(record, rejected.reason(), rejected.detail()),
+                        () -> deadLetterPublisher.add(record, rejected.reason(), rejected.detail()),
                         partition,
                         record.offset()));
     }
 
     private void received(TopicPartition partition, long offset, MigrationRequest request) {
-        Optional<Refusal> refusal = rules.refusalOfForm(request);
+        Optional<RequestRefusal> refusal = rules.refusalOfForm(request);
         if (refusal.isPresent()) {
-            Refusal why = refusal.get();
+            RequestRefusal why = refusal.get();
             settle(() -> reporter.refused(request, why.cause().name(), why.detail()), partition, offset);
             return;
         }
@@ -170,7 +170,7 @@ public final class RequestQueue {
 
     private boolean refused(IncomingRequest incoming, Instant now) {
         RequestRules.Facts facts = starter.factsOf(incoming);
-        Optional<Refusal> refusal = rules.refusal(incoming.request(), incoming.item(), facts, now);
+        Optional<RequestRefusal> refusal = rules.refusal(incoming.request(), incoming.item(), facts, now);
         refusal.ifPresent(found -> refuse(incoming, found.cause().name(), found.detail()));
         return refusal.isPresent();
     }

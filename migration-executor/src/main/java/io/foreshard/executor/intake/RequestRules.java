@@ -26,10 +26,10 @@ record RequestRules(Topology topology, ControlGroup controlGroup, TimeScale time
     record Facts(Optional<OperatorPolicy> policy, Predicate<PartitionId> draining, Predicate<PartitionId> reachable) {}
 
     /** Returns why a request is malformed, whatever the time and the policies, or empty if it is not. */
-    Optional<Refusal> refusalOfForm(MigrationRequest request) {
+    Optional<RequestRefusal> refusalOfForm(MigrationRequest request) {
         if (parse(request).isEmpty()) {
             return refuse(
-                    Refusal.Cause.INVALID_IDENTITY,
+                    RequestRefusal.Cause.INVALID_IDENTITY,
                     "customer '" + request.getCustomerId() + "' and item '" + request.getItemId()
                             + "' form no item identity");
         }
@@ -44,7 +44,7 @@ record RequestRules(Topology topology, ControlGroup controlGroup, TimeScale time
                 && !CustomerRequests.isForCustomer(request);
         if (staysPut || request.getExpectedEpoch() < 1) {
             return refuse(
-                    Refusal.Cause.INVALID_REQUEST,
+                    RequestRefusal.Cause.INVALID_REQUEST,
                     "from " + request.getSourcePartition() + " at epoch " + request.getExpectedEpoch() + " to "
                             + request.getTargetPartition() + ": expected two partitions and an epoch of at least 1");
         }
@@ -52,45 +52,46 @@ record RequestRules(Topology topology, ControlGroup controlGroup, TimeScale time
     }
 
     /** Returns why a well-formed request must not start now, or empty if it may. */
-    Optional<Refusal> refusal(MigrationRequest request, ItemId item, Facts facts, Instant now) {
+    Optional<RequestRefusal> refusal(MigrationRequest request, ItemId item, Facts facts, Instant now) {
         Instant deadline = Instant.ofEpochMilli(request.getDeadline());
         Instant eventTime = timeScale.toEventTime(now);
         if (!eventTime.isBefore(deadline)) {
-            return refuse(Refusal.Cause.EXPIRED, "deadline " + deadline + ", event time now " + eventTime);
+            return refuse(RequestRefusal.Cause.EXPIRED, "deadline " + deadline + ", event time now " + eventTime);
         }
         Trigger trigger = MoveRequests.triggerOf(request);
         if (!trigger.movesControlGroup() && controlGroup.contains(item.customerId())) {
-            return refuse(Refusal.Cause.CONTROL_GROUP, "the customer is in the control group");
+            return refuse(RequestRefusal.Cause.CONTROL_GROUP, "the customer is in the control group");
         }
         PartitionId target = new PartitionId(request.getTargetPartition());
-        Optional<Refusal> byPolicy = facts.policy().flatMap(policy -> refusal(policy, target, trigger));
+        Optional<RequestRefusal> byPolicy = facts.policy().flatMap(policy -> refusal(policy, target, trigger));
         return byPolicy.isPresent() ? byPolicy : refusal(target, facts);
     }
 
-    private Optional<Refusal> refusal(OperatorPolicy policy, PartitionId target, Trigger trigger) {
+    private Optional<RequestRefusal> refusal(OperatorPolicy policy, PartitionId target, Trigger trigger) {
         if (policy.excluded() && !trigger.isMandatory()) {
-            return refuse(Refusal.Cause.POLICY_EXCLUDED, "policy " + policy.id() + " excludes the item");
+            return refuse(RequestRefusal.Cause.POLICY_EXCLUDED, "policy " + policy.id() + " excludes the item");
         }
         Optional<PartitionId> pin = policy.pinnedPartition();
         if (pin.isPresent() && !pin.get().equals(target)) {
             return refuse(
-                    Refusal.Cause.POLICY_PINNED, "policy " + policy.residencyId() + " pins the item to " + pin.get());
+                    RequestRefusal.Cause.POLICY_PINNED,
+                    "policy " + policy.residencyId() + " pins the item to " + pin.get());
         }
         Region region = topology.regionOf(target).orElseThrow();
         if (policy.allowedRegions().filter(allowed -> !allowed.contains(region)).isPresent()) {
             return refuse(
-                    Refusal.Cause.POLICY_REGION,
+                    RequestRefusal.Cause.POLICY_REGION,
                     "policy " + policy.residencyId() + " does not allow the data in " + region);
         }
         return Optional.empty();
     }
 
-    private static Optional<Refusal> refusal(PartitionId target, Facts facts) {
+    private static Optional<RequestRefusal> refusal(PartitionId target, Facts facts) {
         if (facts.draining().test(target)) {
-            return refuse(Refusal.Cause.TARGET_DRAINING, "an operator lets nothing move into " + target);
+            return refuse(RequestRefusal.Cause.TARGET_DRAINING, "an operator lets nothing move into " + target);
         }
         if (!facts.reachable().test(target)) {
-            return refuse(Refusal.Cause.TARGET_UNREACHABLE, target + " did not answer the last probe");
+            return refuse(RequestRefusal.Cause.TARGET_UNREACHABLE, target + " did not answer the last probe");
         }
         return Optional.empty();
     }
@@ -110,14 +111,14 @@ record RequestRules(Topology topology, ControlGroup controlGroup, TimeScale time
                 .findFirst();
     }
 
-    private Optional<Refusal> unknown(String partition) {
+    private Optional<RequestRefusal> unknown(String partition) {
         return refuse(
-                Refusal.Cause.UNKNOWN_PARTITION,
+                RequestRefusal.Cause.UNKNOWN_PARTITION,
                 "partition '" + partition + "' is not in the configuration, which has "
                         + topology.partitions().keySet());
     }
 
-    private static Optional<Refusal> refuse(Refusal.Cause cause, String detail) {
-        return Optional.of(new Refusal(cause, detail));
+    private static Optional<RequestRefusal> refuse(RequestRefusal.Cause cause, String detail) {
+        return Optional.of(new RequestRefusal(cause, detail));
     }
 }

@@ -4,8 +4,8 @@ import io.foreshard.configuration.policies.PoliciesInForce;
 import io.foreshard.core.migration.MigrationRecord;
 import io.foreshard.executor.customers.CustomerRequests;
 import io.foreshard.executor.run.Limit;
-import io.foreshard.executor.run.Limits;
 import io.foreshard.executor.run.MigrationRunner;
+import io.foreshard.executor.run.MigrationThrottle;
 import io.foreshard.executor.run.StartResult;
 import io.foreshard.executor.run.Stores;
 import java.util.function.Consumer;
@@ -16,14 +16,14 @@ public final class RequestStarter {
 
     private final PoliciesInForce policies;
     private final Stores stores;
-    private final Limits limits;
+    private final MigrationThrottle limits;
     private final MigrationRunner runner;
     private final CustomerRequests customers;
 
     public RequestStarter(
             PoliciesInForce policies,
             Stores stores,
-            Limits limits,
+            MigrationThrottle limits,
             MigrationRunner runner,
             CustomerRequests customers) {
         this.policies = policies;

@@ -9,10 +9,10 @@ import io.foreshard.core.migration.MigrationState;
 import io.foreshard.core.migration.Probation;
 import io.foreshard.core.migration.Transition;
 import io.foreshard.executor.run.Limit;
-import io.foreshard.executor.run.Limits;
 import io.foreshard.executor.run.MigrationRunner;
+import io.foreshard.executor.run.MigrationTakeover;
+import io.foreshard.executor.run.MigrationThrottle;
 import io.foreshard.executor.run.OldCopySweeper;
-import io.foreshard.executor.run.Recovery;
 import io.foreshard.executor.run.Stores;
 import io.foreshard.partitions.ClockWatch;
 import io.micrometer.core.instrument.Counter;
@@ -141,7 +141,7 @@ public final class ExecutorMetrics {
     }
 
     /** Shows what holds migrations back: how often each limit did, and the copies per second that go into each partition, +Inf if none are held back. */
-    public void watch(Limits limits, Collection<PartitionId> partitions) {
+    public void watch(MigrationThrottle limits, Collection<PartitionId> partitions) {
         for (Limit limit : Limit.values()) {
             FunctionCounter.builder(PREFIX + "held", limits, all -> all.holds(limit))
                     .description("How often a limit has held a migration back")
@@ -164,11 +164,11 @@ public final class ExecutorMetrics {
     }
 
     /** Shows how many migrations are left alone because this release cannot read their records. */
-    public void watch(Recovery recovery) {
+    public void watch(MigrationTakeover takeover) {
         gauge(
                 "unreadable.records",
                 "Migrations whose records a newer release has written",
-                recovery::unreadableRecords);
+                takeover::unreadableRecords);
     }
 
     /** Shows by how much this process's clock is ahead of those of the partitions. */
@@ -193,7 +193,7 @@ public final class ExecutorMetrics {
     }
 
     /** Shows which stores have gone back and are not reconciled yet. */
-    public void watch(SetbackWatch setbacks) {
+    public void watch(StoreRollbackWatch setbacks) {
         String text = "1 if a partition has gone back to an earlier state and is not reconciled yet";
         for (PartitionId partition : setbacks.partitions()) {
             gauge("partition.gone.back", text, () -> setbacks.gauge(partition), "partition", partition.name());

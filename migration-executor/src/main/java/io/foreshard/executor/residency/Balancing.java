@@ -5,7 +5,7 @@ import io.foreshard.controlplane.client.ControlPlaneException;
 import io.foreshard.controlplane.client.EtcdClient;
 import io.foreshard.controlplane.members.Membership;
 import io.foreshard.controlplane.members.ProtocolLevel;
-import io.foreshard.controlplane.migrations.MigrationRecords;
+import io.foreshard.controlplane.migrations.MigrationRecordStore;
 import io.foreshard.controlplane.migrations.ParkedRecords;
 import io.foreshard.controlplane.shardmap.ShardMap;
 import io.foreshard.core.ItemId;
@@ -27,7 +27,7 @@ import io.foreshard.runtime.DeferredFailure;
 import io.foreshard.runtime.LimitedLog;
 import io.foreshard.runtime.Ticker;
 import io.foreshard.runtime.VisibleText;
-import io.foreshard.workflows.residency.Relocations;
+import io.foreshard.workflows.residency.RelocationTargets;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -107,27 +107,29 @@ final class Balancing {
         if (awaited || awaitsOldCopies || !Membership.allSupport(etcd, ProtocolLevel.CUSTOMER_MOVES)) {
             return;
         }
-        Relocations measured = measureRegion();
+        RelocationTargets measured = measureRegion();
         if (measured.stateOf(partition).bytes() > partition.capacityBytes()) {
             carryOut(plan(measured));
         }
     }
 
     /** The probes' sizes may be from before the last round, both here and at its targets, so they only say when to look. */
-    private Relocations measureRegion() {
-        Relocations probed = destinations.relocations();
-        Map<PartitionId, Relocations.Space> measured = new HashMap<>();
+    private RelocationTargets measureRegion() {
+        RelocationTargets probed = destinations.relocations();
+        Map<PartitionId, RelocationTargets.Space> measured = new HashMap<>();
         destinations.stores().byPartition().forEach((id, other) -> {
             boolean isNear =
                     probed.configuration().partition(id).orElseThrow().region().equals(partition.region());
             if (isNear && probed.spaceIn().apply(id).reachable()) {
-                measured.put(id, new Relocations.Space(true, other.measureSize().bytes()));
+                measured.put(
+                        id,
+                        new RelocationTargets.Space(true, other.measureSize().bytes()));
             }
         });
-        return new Relocations(
+        return new RelocationTargets(
                 probed.configuration(),
                 probed.controls(),
-                id -> measured.getOrDefault(id, new Relocations.Space(false, 0)));
+                id -> measured.getOrDefault(id, new RelocationTargets.Space(false, 0)));
     }
 
     private void carryOut(CapacityMoves plan) throws InterruptedException {
@@ -152,14 +154,14 @@ final class Balancing {
     }
 
     private boolean hasActiveMoves() {
-        return new MigrationRecords(etcd)
+        return new MigrationRecordStore(etcd)
                 .list().records().stream()
                         .map(StoredRecord::record)
                         .anyMatch(record -> record.migrationId().startsWith(ID_PREFIX)
                                 && record.sourceHome().partition().equals(partition.id()));
     }
 
-    private CapacityMoves plan(Relocations measured) {
+    private CapacityMoves plan(RelocationTargets measured) {
         CapacityMoves plan = new CapacityMoves(
                 measured.stateOf(partition),
                 new Targets(measured.chooser(), destinations.policies().of()),
@@ -223,10 +225,10 @@ final class Balancing {
                 partition.id(),
                 customers.size(),
                 partition.region());
-        try (Reconciler reconciler = Reconciler.of(destinations, etcd, migrations.get(), elected)) {
-            reconciler.moveCustomers(partition.id(), customers, plan::of, () -> {});
-            reconciler.failure().ifPresent(failure::add);
-            List<String> obstacles = reconciler.obstacles(1);
+        try (RelocationRunner relocationRunner = RelocationRunner.of(destinations, etcd, migrations.get(), elected)) {
+            relocationRunner.moveCustomers(partition.id(), customers, plan::of, () -> {});
+            relocationRunner.failure().ifPresent(failure::add);
+            List<String> obstacles = relocationRunner.obstacles(1);
             if (!obstacles.isEmpty()) {
                 LOG.warn("some customers stay in {}: {}", partition.id(), VisibleText.of(obstacles.get(0)));
             }

@@ -36,7 +36,7 @@ import java.util.function.IntSupplier;
  * The migrations that an executor itself demands: requests them on the topic that all executors share, and counts them as under way until an event says how they
  * went. Thread-safe; only the methods that wait block.
  */
-public final class DemandedMigrations implements TopicHandler<MigrationEvent>, Reconciler.Migrations {
+public final class DemandedMigrations implements TopicHandler<MigrationEvent>, RelocationRunner.Migrations {
 
     private static final Duration DEADLINE = Duration.ofMinutes(5);
 

@@ -7,7 +7,7 @@ import io.foreshard.core.relocation.Relocation;
 import io.foreshard.core.relocation.Targets;
 import io.foreshard.executor.run.StoreStatus;
 import io.foreshard.executor.run.Stores;
-import io.foreshard.workflows.residency.Relocations;
+import io.foreshard.workflows.residency.RelocationTargets;
 import java.util.Set;
 import java.util.function.Supplier;
 
@@ -23,10 +23,10 @@ public record Destinations(
         return policies.all().get().isPresent() && stores.areProbed();
     }
 
-    Relocations relocations() {
-        return new Relocations(configuration, controls.get(), partition -> {
+    RelocationTargets relocations() {
+        return new RelocationTargets(configuration, controls.get(), partition -> {
             StoreStatus status = stores.status(partition);
-            return new Relocations.Space(status.reachable(), status.bytes());
+            return new RelocationTargets.Space(status.reachable(), status.bytes());
         });
     }
 

@@ -1,9 +1,9 @@
 package io.foreshard.executor.residency;
 
 import io.foreshard.controlplane.client.EtcdClient;
-import io.foreshard.controlplane.homes.Evacuations;
-import io.foreshard.controlplane.homes.Evacuations.Progress;
-import io.foreshard.controlplane.homes.Evacuations.Residents;
+import io.foreshard.controlplane.homes.EvacuationRegister;
+import io.foreshard.controlplane.homes.EvacuationRegister.Progress;
+import io.foreshard.controlplane.homes.EvacuationRegister.Residents;
 import io.foreshard.controlplane.members.Membership;
 import io.foreshard.controlplane.members.ProtocolLevel;
 import io.foreshard.controlplane.shardmap.ShardMap;
@@ -50,7 +50,7 @@ final class Evacuation {
     private final BooleanSupplier elected;
     private final Ticker ticker;
     private final PartitionId partition;
-    private final Evacuations evacuations;
+    private final EvacuationRegister evacuations;
     private final DeferredFailure failure = new DeferredFailure();
     private long futileRounds;
     private long dueAtNanos;
@@ -73,7 +73,7 @@ final class Evacuation {
         this.ticker = ticker;
         this.partition = partition;
         this.dueAtNanos = ticker.nanos();
-        this.evacuations = new Evacuations(etcd);
+        this.evacuations = new EvacuationRegister(etcd);
     }
 
     /** Takes the next round if it is due, and throws the failure of the latest round. */
@@ -131,17 +131,20 @@ final class Evacuation {
         if (isEmpty) {
             return false;
         }
-        try (Reconciler reconciler = Reconciler.of(destinations, etcd, migrations.get(), this::isWanted)) {
-            reconciler.moveCustomers(
+        try (RelocationRunner relocationRunner =
+                RelocationRunner.of(destinations, etcd, migrations.get(), this::isWanted)) {
+            relocationRunner.moveCustomers(
                     partition,
                     residents.first(),
                     this::relocationOf,
                     () -> publish(
-                            Math.max(1, residents.count() - reconciler.departed()),
-                            reconciler.obstacles(MAX_OBSTACLES)));
-            publish(Math.max(1, residents.count() - reconciler.departed()), reconciler.obstacles(MAX_OBSTACLES));
-            reconciler.failure().ifPresent(failure::add);
-            return reconciler.hasMovedAnything();
+                            Math.max(1, residents.count() - relocationRunner.departed()),
+                            relocationRunner.obstacles(MAX_OBSTACLES)));
+            publish(
+                    Math.max(1, residents.count() - relocationRunner.departed()),
+                    relocationRunner.obstacles(MAX_OBSTACLES));
+            relocationRunner.failure().ifPresent(failure::add);
+            return relocationRunner.hasMovedAnything();
         }
     }
 

@@ -14,7 +14,7 @@ import io.foreshard.runtime.DeferredFailure;
 import io.foreshard.runtime.Leadership;
 import io.foreshard.runtime.Task;
 import io.foreshard.runtime.Ticker;
-import io.foreshard.workflows.residency.Violation;
+import io.foreshard.workflows.residency.ResidencyViolation;
 import io.foreshard.workflows.residency.ViolationScan;
 import io.foreshard.workflows.residency.ViolationScan.Findings;
 import java.time.Duration;
@@ -180,11 +180,11 @@ public final class PolicyEnforcer {
     }
 
     /** Ends the parked cooldowns of forbidden copies, and returns whether there were any. Each executor ends those that it holds. */
-    private boolean deleteOldCopies(List<Violation> violations) throws InterruptedException {
+    private boolean deleteOldCopies(List<ResidencyViolation> violations) throws InterruptedException {
         Map<PartitionId, List<ItemId>> copies = violations.stream()
                 .filter(violation -> violation.role() == Role.RELEASED)
-                .collect(
-                        Collectors.groupingBy(Violation::at, Collectors.mapping(Violation::item, Collectors.toList())));
+                .collect(Collectors.groupingBy(
+                        ResidencyViolation::at, Collectors.mapping(ResidencyViolation::item, Collectors.toList())));
         int ended = 0;
         for (Map.Entry<PartitionId, List<ItemId>> some : copies.entrySet()) {
             ended += sweeper.endEarly(some.getKey(), some.getValue());
@@ -193,18 +193,20 @@ public final class PolicyEnforcer {
     }
 
     /** Returns whether anything was moved. */
-    private boolean migrate(Set<OperatorPolicy> inForce, List<Violation> violations) throws InterruptedException {
-        try (Reconciler reconciler = Reconciler.of(destinations, etcd, demands.get(), () -> goesOn(inForce))) {
-            reconciler.moveItems(
-                    violations.stream().filter(Violation::isHome).toList(),
+    private boolean migrate(Set<OperatorPolicy> inForce, List<ResidencyViolation> violations)
+            throws InterruptedException {
+        try (RelocationRunner relocationRunner =
+                RelocationRunner.of(destinations, etcd, demands.get(), () -> goesOn(inForce))) {
+            relocationRunner.moveItems(
+                    violations.stream().filter(ResidencyViolation::isHome).toList(),
                     violation -> destinations.relocations().of(violation));
-            List<String> obstacles = reconciler.obstacles(MAX_OBSTACLES);
+            List<String> obstacles = relocationRunner.obstacles(MAX_OBSTACLES);
             if (!obstacles.isEmpty() && !obstacles.equals(reportedObstacles)) {
                 LOG.warn("items stay where a policy forbids them, so many for each reason: {}", obstacles);
             }
             reportedObstacles = obstacles;
-            reconciler.failure().ifPresent(failure::add);
-            return reconciler.hasMovedAnything();
+            relocationRunner.failure().ifPresent(failure::add);
+            return relocationRunner.hasMovedAnything();
         }
     }
 }

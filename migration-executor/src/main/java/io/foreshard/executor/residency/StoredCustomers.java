@@ -10,7 +10,7 @@ import io.foreshard.core.relocation.Relocation;
 import io.foreshard.core.store.StoreException;
 import io.foreshard.partitions.AsyncPartitionStore;
 import io.foreshard.workflows.homes.CustomerAssignments;
-import io.foreshard.workflows.homes.CustomerItems;
+import io.foreshard.workflows.homes.CustomerItemFinder;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -18,7 +18,8 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /** Finds customers in the shard map and the stores, and hands them over. Thread-safe; calls block. */
-record StoredCustomers(EtcdClient etcd, Map<PartitionId, AsyncPartitionStore> stores) implements Reconciler.Customers {
+record StoredCustomers(EtcdClient etcd, Map<PartitionId, AsyncPartitionStore> stores)
+        implements RelocationRunner.Customers {
 
     @Override
     public PartitionId homeOf(String customer) {
@@ -28,7 +29,8 @@ record StoredCustomers(EtcdClient etcd, Map<PartitionId, AsyncPartitionStore> st
     /** The rows of a table group have no entry while they are in the partition that was adopted. */
     @Override
     public Set<ItemId> itemsAt(PartitionId source, String customer, Consumer<StoreException> unread) {
-        CustomerItems items = new CustomerItems(new ShardMap(etcd), id -> Objects.requireNonNull(stores.get(id)));
+        CustomerItemFinder items =
+                new CustomerItemFinder(new ShardMap(etcd), id -> Objects.requireNonNull(stores.get(id)));
         Set<ItemId> found = new TreeSet<>();
         for (ShardMapChange.OfItem one : items.map().items(customer)) {
             one.entry()

@@ -4,13 +4,13 @@ import io.foreshard.controlplane.client.SessionLease;
 import io.foreshard.controlplane.controls.ControlKeys;
 import io.foreshard.controlplane.migrations.CleanUpObstacles;
 import io.foreshard.controlplane.migrations.LockClaims;
-import io.foreshard.controlplane.migrations.MigrationRecords;
+import io.foreshard.controlplane.migrations.MigrationRecordStore;
 import io.foreshard.controlplane.migrations.ParkedRecords;
 import io.foreshard.controlplane.shardmap.ShardMap;
 
 /** What an executor needs of etcd to run migrations. */
 public record ControlPlane(
-        MigrationRecords records,
+        MigrationRecordStore records,
         ParkedRecords parked,
         LockClaims claims,
         SessionLease lease,

@@ -17,14 +17,14 @@ import org.jspecify.annotations.Nullable;
 final class FreezePermit {
 
     private final RunnerContext context;
-    private final Consumer<Limits.Hold> onHold;
+    private final Consumer<MigrationThrottle.Hold> onHold;
     private final Runnable onDeadline;
     private @Nullable ScheduledFuture<?> deadline;
     private Optional<CutoverReservation> reservation = Optional.empty();
     private boolean frozen;
 
     /** @param onDeadline runs on the timer when a freeze has lasted too long, and has to call {@link #forgetDeadline} under the lock */
-    FreezePermit(RunnerContext context, Consumer<Limits.Hold> onHold, Runnable onDeadline) {
+    FreezePermit(RunnerContext context, Consumer<MigrationThrottle.Hold> onHold, Runnable onDeadline) {
         this.context = context;
         this.onHold = onHold;
         this.onDeadline = onDeadline;
@@ -37,7 +37,7 @@ final class FreezePermit {
 
     /** Returns whether the item may be frozen now, and then counts it as frozen. Otherwise it runs {@code again} when that may have changed. */
     boolean tryAcquire(Migration at, Runnable again) {
-        Optional<Limits.Hold> byOperator = context.limits().operatorHold(at);
+        Optional<MigrationThrottle.Hold> byOperator = context.limits().operatorHold(at);
         if (byOperator.isPresent()) {
             endReservation();
         } else if (reservation.isEmpty()) {
@@ -48,7 +48,7 @@ final class FreezePermit {
                 return false;
             }
         }
-        Optional<Limits.Hold> hold = byOperator.or(context.limits()::tryFreeze);
+        Optional<MigrationThrottle.Hold> hold = byOperator.or(context.limits()::tryFreeze);
         hold.ifPresent(held -> {
             onHold.accept(held);
             var unused = context.after(held.delay(), again);

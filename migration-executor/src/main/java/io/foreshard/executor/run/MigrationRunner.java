@@ -45,7 +45,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the migrations of one executor, at most one per item. All of them stop immediately when the executor loses its lease, and {@link Recovery} finds them
+ * Runs the migrations of one executor, at most one per item. All of them stop immediately when the executor loses its lease, and {@link MigrationTakeover} finds them
  * again in this executor or another one. Thread-safe.
  */
 public final class MigrationRunner implements AutoCloseable {
@@ -71,8 +71,8 @@ public final class MigrationRunner implements AutoCloseable {
     private final Cache<String, Long> ended =
             Caffeine.newBuilder().maximumSize(ENDED_REMEMBERED).build();
     private final ControlPlane plane;
-    private final Limits limits;
-    private final Conflicts conflicts;
+    private final MigrationThrottle limits;
+    private final ConflictResolver conflicts;
     private final ScheduledThreadPoolExecutor timer = DaemonThreads.timer(2, DaemonThreads.named("executor-timer"));
     private final RunnerContext context;
 
@@ -80,16 +80,16 @@ public final class MigrationRunner implements AutoCloseable {
             RunSettings settings,
             ControlPlane plane,
             Map<PartitionId, AsyncPartitionStore> stores,
-            Limits limits,
+            MigrationThrottle limits,
             MigrationObserver observer) {
         this.plane = plane;
         this.limits = limits;
-        this.conflicts = new Conflicts(plane, new ForeignShadows(plane.controls(), stores), this::endCooldown);
+        this.conflicts = new ConflictResolver(plane, new ForeignShadows(plane.controls(), stores), this::endCooldown);
         timer.setRemoveOnCancelPolicy(true);
         InstantSource clock = InstantSource.system();
         this.context = new RunnerContext(
                 new MigrationProtocol(settings.limits()),
-                new Effects(plane, stores, limits, observer, clock),
+                new EffectRunner(plane, stores, limits, observer, clock),
                 limits,
                 observer,
                 settings,
@@ -339,7 +339,7 @@ public final class MigrationRunner implements AutoCloseable {
     }
 
     /**
-     * Takes parked migrations and ends their cooldowns. Does not block. If the answer of etcd is lost, {@link Recovery} finds the records under this
+     * Takes parked migrations and ends their cooldowns. Does not block. If the answer of etcd is lost, {@link MigrationTakeover} finds the records under this
      * executor's locks.
      *
      * @param batch at most {@link io.foreshard.controlplane.migrations.ParkedRecords#MAX_BATCH}

@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 /** What all migrations of one executor share. */
 record RunnerContext(
         MigrationProtocol protocol,
-        Effects effects,
-        Limits limits,
+        EffectRunner effects,
+        MigrationThrottle limits,
         MigrationObserver observer,
         RunSettings settings,
         BooleanSupplier leaseHeld,

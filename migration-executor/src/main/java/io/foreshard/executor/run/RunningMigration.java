@@ -35,7 +35,7 @@ final class RunningMigration {
 
     private final RunnerContext context;
     private final Listener listener;
-    private final Retries retries = new Retries();
+    private final RetryTracker retries = new RetryTracker();
     private final FreezePermit freeze;
     private final TransitionReporter reporter;
     private @Nullable Migration migration;
@@ -292,9 +292,9 @@ final class RunningMigration {
 
     private void dispatch(Effect effect, Migration at) {
         Duration backoff = jittered(retries.backoff(at));
-        Optional<Limits.Hold> hold = context.limits().copyHold(effect, at);
+        Optional<MigrationThrottle.Hold> hold = context.limits().copyHold(effect, at);
         hold.ifPresent(this::note);
-        Duration delay = hold.map(Limits.Hold::delay)
+        Duration delay = hold.map(MigrationThrottle.Hold::delay)
                 .filter(copying -> copying.compareTo(backoff) > 0)
                 .orElse(backoff);
         if (delay.isZero()) {
@@ -304,7 +304,7 @@ final class RunningMigration {
         }
     }
 
-    private synchronized void note(Limits.Hold hold) {
+    private synchronized void note(MigrationThrottle.Hold hold) {
         reporter.note(hold);
     }
 
@@ -343,7 +343,7 @@ final class RunningMigration {
 
     private void perform(Effect effect, Migration at) {
         // Rows may take minutes to delete, and the store's refusal would be lost if the wait ended before it came.
-        boolean deletesRows = Retries.deletes(at.phase())
+        boolean deletesRows = RetryTracker.deletes(at.phase())
                 && context.settings().topology().isTableGroup(at.record().item());
         Duration timeout = deletesRows
                 ? context.settings().executor().migrationDeadline()
@@ -357,7 +357,7 @@ final class RunningMigration {
                 accept(new Signal.Failed(at.ticket(), "this executor holds no lease"));
                 return;
             }
-            reporter.addRoundTrips(Effects.roundTrips(effect, context.settings()));
+            reporter.addRoundTrips(EffectRunner.roundTrips(effect, context.settings()));
         }
         // Copying rows takes longer for a larger customer, so only executor.migrationDeadline limits it.
         Callbacks.whenDone(

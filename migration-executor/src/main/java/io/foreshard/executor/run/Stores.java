@@ -24,7 +24,7 @@ public final class Stores implements AutoCloseable {
     /** How often each store is probed, and its status published. */
     public static final Duration PROBE_EVERY = Duration.ofSeconds(2);
 
-    private final Map<PartitionId, StoreKeeper> keepers = new TreeMap<>();
+    private final Map<PartitionId, StoreProbe> storeProbes = new TreeMap<>();
     private final List<StoreGuard> guards;
 
     /**
@@ -32,7 +32,7 @@ public final class Stores implements AutoCloseable {
      */
     public Stores(List<StoreGuard> guards, Supplier<Optional<DefaultRule>> rule, InstantSource clock) {
         this.guards = List.copyOf(guards);
-        guards.forEach(guard -> keepers.put(guard.store().id(), new StoreKeeper(guard, rule, clock)));
+        guards.forEach(guard -> storeProbes.put(guard.store().id(), new StoreProbe(guard, rule, clock)));
     }
 
     public List<StoreGuard> guards() {
@@ -47,34 +47,34 @@ public final class Stores implements AutoCloseable {
 
     /** Returns the tasks that initialize and probe the stores. */
     public List<Task> tasks() {
-        return keepers.values().stream().map(StoreKeeper::task).toList();
+        return storeProbes.values().stream().map(StoreProbe::task).toList();
     }
 
     /** Whether every store has been probed, with whatever result. */
     public boolean areProbed() {
-        return keepers.values().stream().allMatch(StoreKeeper::isTried);
+        return storeProbes.values().stream().allMatch(StoreProbe::isTried);
     }
 
     /** What the last probe found; unreachable before the first and for an unknown partition. */
     public StoreStatus status(PartitionId id) {
-        @Nullable StoreKeeper keeper = keepers.get(id);
-        return keeper == null ? StoreStatus.unknown(id) : keeper.status();
+        @Nullable StoreProbe storeProbe = storeProbes.get(id);
+        return storeProbe == null ? StoreStatus.unknown(id) : storeProbe.status();
     }
 
     /** Makes the next probes measure a store anew, whose size could otherwise be a minute old. */
     public void expectGrowth(PartitionId id) {
-        Optional.ofNullable(keepers.get(id)).ifPresent(StoreKeeper::expectGrowth);
+        Optional.ofNullable(storeProbes.get(id)).ifPresent(StoreProbe::expectGrowth);
     }
 
     /** The stores by partition. One that was not reached yet refuses calls itself. */
     public Map<PartitionId, AsyncPartitionStore> byPartition() {
-        return keepers.values().stream()
-                .map(StoreKeeper::store)
+        return storeProbes.values().stream()
+                .map(StoreProbe::store)
                 .collect(Collectors.toUnmodifiableMap(AsyncPartitionStore::id, store -> store));
     }
 
     @Override
     public void close() {
-        keepers.values().forEach(keeper -> keeper.store().close());
+        storeProbes.values().forEach(storeProbe -> storeProbe.store().close());
     }
 }

@@ -46,7 +46,7 @@ final class TransitionReporter {
         rowBytes.add(bytes);
     }
 
-    void note(Limits.Hold hold) {
+    void note(MigrationThrottle.Hold hold) {
         if (hold.by().isPresent() && !heldBy.equals(hold.by())) {
             context.limits().held(hold.by().get());
             heldBy = hold.by();

@@ -57,12 +57,13 @@ class RequestRulesTest {
                 .setDeadline(NOW.plus(Duration.ofHours(1)).toEpochMilli());
     }
 
-    private Optional<Refusal.Cause> refusal(MigrationRequest.Builder request, RequestRules.Facts facts, Instant now) {
-        return rules.refusal(request.build(), ITEM, facts, now).map(Refusal::cause);
+    private Optional<RequestRefusal.Cause> refusal(
+            MigrationRequest.Builder request, RequestRules.Facts facts, Instant now) {
+        return rules.refusal(request.build(), ITEM, facts, now).map(RequestRefusal::cause);
     }
 
-    private Optional<Refusal.Cause> ofForm(MigrationRequest.Builder request) {
-        return rules.refusalOfForm(request.build()).map(Refusal::cause);
+    private Optional<RequestRefusal.Cause> ofForm(MigrationRequest.Builder request) {
+        return rules.refusalOfForm(request.build()).map(RequestRefusal::cause);
     }
 
     private static RequestRules.Facts under(
@@ -81,29 +82,34 @@ class RequestRulesTest {
     @Test
     void the_deadline_is_event_time() {
         assertEquals(Optional.empty(), refusal(request(), WELL, NOW.plusSeconds(59)));
-        assertEquals(Optional.of(Refusal.Cause.EXPIRED), refusal(request(), WELL, NOW.plusSeconds(60)));
+        assertEquals(Optional.of(RequestRefusal.Cause.EXPIRED), refusal(request(), WELL, NOW.plusSeconds(60)));
     }
 
     @Test
     void a_request_without_sense_is_refused_by_its_form() {
         assertEquals(
-                Optional.of(Refusal.Cause.INVALID_IDENTITY), ofForm(request().setCustomerId("a:b")));
+                Optional.of(RequestRefusal.Cause.INVALID_IDENTITY),
+                ofForm(request().setCustomerId("a:b")));
         assertEquals(
-                Optional.of(Refusal.Cause.UNKNOWN_PARTITION), ofForm(request().setSourcePartition("?")));
+                Optional.of(RequestRefusal.Cause.UNKNOWN_PARTITION),
+                ofForm(request().setSourcePartition("?")));
         assertEquals(
-                Optional.of(Refusal.Cause.UNKNOWN_PARTITION), ofForm(request().setTargetPartition("ap-1")));
+                Optional.of(RequestRefusal.Cause.UNKNOWN_PARTITION),
+                ofForm(request().setTargetPartition("ap-1")));
         assertEquals(
-                Optional.of(Refusal.Cause.INVALID_REQUEST), ofForm(request().setTargetPartition("eu-1")));
+                Optional.of(RequestRefusal.Cause.INVALID_REQUEST),
+                ofForm(request().setTargetPartition("eu-1")));
         assertEquals(
-                Optional.of(Refusal.Cause.INVALID_REQUEST), ofForm(request().setExpectedEpoch(0)));
+                Optional.of(RequestRefusal.Cause.INVALID_REQUEST),
+                ofForm(request().setExpectedEpoch(0)));
     }
 
     @Test
     void the_control_group_moves_for_operators_only() {
         RequestRules all = rules(1);
         assertEquals(
-                Optional.of(Refusal.Cause.CONTROL_GROUP),
-                all.refusal(request().build(), ITEM, WELL, NOW).map(Refusal::cause));
+                Optional.of(RequestRefusal.Cause.CONTROL_GROUP),
+                all.refusal(request().build(), ITEM, WELL, NOW).map(RequestRefusal::cause));
         MigrationRequest byOperator =
                 request().setTrigger(RequestTrigger.OPERATOR).build();
         assertEquals(Optional.empty(), all.refusal(byOperator, ITEM, WELL, NOW));
@@ -112,26 +118,30 @@ class RequestRulesTest {
     @Test
     void policies_hold_for_operators_too() {
         MigrationRequest.Builder byOperator = request().setTrigger(RequestTrigger.OPERATOR);
-        assertEquals(Optional.of(Refusal.Cause.POLICY_EXCLUDED), refusal(byOperator, under(null, null, true), NOW));
-        assertEquals(Optional.of(Refusal.Cause.POLICY_PINNED), refusal(byOperator, under(null, EU_1, false), NOW));
         assertEquals(
-                Optional.of(Refusal.Cause.POLICY_REGION), refusal(byOperator, under(Set.of(EU), null, false), NOW));
+                Optional.of(RequestRefusal.Cause.POLICY_EXCLUDED), refusal(byOperator, under(null, null, true), NOW));
+        assertEquals(
+                Optional.of(RequestRefusal.Cause.POLICY_PINNED), refusal(byOperator, under(null, EU_1, false), NOW));
+        assertEquals(
+                Optional.of(RequestRefusal.Cause.POLICY_REGION),
+                refusal(byOperator, under(Set.of(EU), null, false), NOW));
     }
 
     @Test
     void what_a_policy_demands_is_refused_only_where_it_forbids_the_target() {
         MigrationRequest.Builder byPolicy = request().setTrigger(RequestTrigger.POLICY);
         assertEquals(Optional.empty(), rules(1).refusal(byPolicy.build(), ITEM, under(Set.of(US), null, true), NOW));
-        assertEquals(Optional.of(Refusal.Cause.POLICY_PINNED), refusal(byPolicy, under(null, EU_1, true), NOW));
-        assertEquals(Optional.of(Refusal.Cause.POLICY_REGION), refusal(byPolicy, under(Set.of(EU), null, true), NOW));
+        assertEquals(Optional.of(RequestRefusal.Cause.POLICY_PINNED), refusal(byPolicy, under(null, EU_1, true), NOW));
+        assertEquals(
+                Optional.of(RequestRefusal.Cause.POLICY_REGION), refusal(byPolicy, under(Set.of(EU), null, true), NOW));
     }
 
     @Test
     void nothing_moves_to_where_it_cannot_be() {
         RequestRules.Facts draining = new RequestRules.Facts(Optional.empty(), US_1::equals, partition -> true);
         RequestRules.Facts unreachable = new RequestRules.Facts(Optional.empty(), partition -> false, EU_1::equals);
-        assertEquals(Optional.of(Refusal.Cause.TARGET_DRAINING), refusal(request(), draining, NOW));
-        assertEquals(Optional.of(Refusal.Cause.TARGET_UNREACHABLE), refusal(request(), unreachable, NOW));
+        assertEquals(Optional.of(RequestRefusal.Cause.TARGET_DRAINING), refusal(request(), draining, NOW));
+        assertEquals(Optional.of(RequestRefusal.Cause.TARGET_UNREACHABLE), refusal(request(), unreachable, NOW));
     }
 
     @Test

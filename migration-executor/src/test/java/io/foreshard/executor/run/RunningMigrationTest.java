@@ -12,7 +12,7 @@ import io.foreshard.controlplane.controls.ControlKeys;
 import io.foreshard.controlplane.controls.OperatorControls;
 import io.foreshard.controlplane.migrations.CleanUpObstacles;
 import io.foreshard.controlplane.migrations.LockClaims;
-import io.foreshard.controlplane.migrations.MigrationRecords;
+import io.foreshard.controlplane.migrations.MigrationRecordStore;
 import io.foreshard.controlplane.migrations.ParkedRecords;
 import io.foreshard.controlplane.shardmap.ShardMap;
 import io.foreshard.core.Home;
@@ -178,7 +178,7 @@ class RunningMigrationTest {
     private RunnerContext context(Map<PartitionId, AsyncPartitionStore> stores) {
         SessionLease lease = new SessionLease(etcd, Duration.ofSeconds(10), Duration.ofSeconds(2));
         ControlPlane plane = new ControlPlane(
-                new MigrationRecords(etcd),
+                new MigrationRecordStore(etcd),
                 new ParkedRecords(etcd),
                 new LockClaims(etcd, lease, "executor-2"),
                 lease,
@@ -202,11 +202,11 @@ class RunningMigrationTest {
         Topology topology = new Topology(
                 List.of(EU, US), Map.of(EU, Map.of(US, Duration.ofMillis(80))), Map.of(SOURCE, EU, TARGET, US));
         RunSettings settings = new RunSettings("executor-2.b", EU, topology, false, executor, limits);
-        Limits held = new Limits(settings, () -> OperatorControls.NONE, () -> 1);
+        MigrationThrottle held = new MigrationThrottle(settings, () -> OperatorControls.NONE, () -> 1);
         InstantSource clock = InstantSource.system();
         return new RunnerContext(
                 new MigrationProtocol(limits),
-                new Effects(plane, stores, held, new Unobserved(), clock),
+                new EffectRunner(plane, stores, held, new Unobserved(), clock),
                 held,
                 new Unobserved(),
                 settings,

@@ -8,8 +8,8 @@ import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.controlplane.client.EtcdClient;
 import io.foreshard.controlplane.controls.ControlKeys;
 import io.foreshard.controlplane.controls.OperatorControls;
-import io.foreshard.controlplane.homes.Evacuations;
-import io.foreshard.controlplane.homes.Evacuations.Progress;
+import io.foreshard.controlplane.homes.EvacuationRegister;
+import io.foreshard.controlplane.homes.EvacuationRegister.Progress;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.policy.AllowedHomes;
 import io.foreshard.core.policy.OperatorPolicy;
@@ -94,7 +94,7 @@ public final class DrainCommand extends DeploymentCommand {
             } else {
                 keys.drain(id, author.author().reason());
             }
-            new Evacuations(client).forgetProgress(id);
+            new EvacuationRegister(client).forgetProgress(id);
             out().println(
                             end
                                     ? "migrations into " + id + " are allowed"
@@ -121,7 +121,7 @@ public final class DrainCommand extends DeploymentCommand {
         OperatorControls controls = keys.read();
         if (!controls.evacuating().contains(id)) {
             requireOtherHomes(id, controls);
-            new Evacuations(client).forgetProgress(id);
+            new EvacuationRegister(client).forgetProgress(id);
             keys.evacuate(id, author.author().reason());
         }
         print("evacuating " + id + "; the executors continue if you interrupt this, until: foreshard drain " + id
@@ -174,7 +174,7 @@ public final class DrainCommand extends DeploymentCommand {
         if (!new ControlKeys(client).read().evacuating().contains(store.id())) {
             throw new CommandFailure("the evacuation of " + store.id() + " was ended by somebody else");
         }
-        Optional<Progress> progress = new Evacuations(client).progress(store.id());
+        Optional<Progress> progress = new EvacuationRegister(client).progress(store.id());
         if (progress.isEmpty()) {
             return Optional.of("waiting for an executor to take it out of the default rule");
         }

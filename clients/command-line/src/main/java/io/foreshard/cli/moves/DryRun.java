@@ -6,7 +6,7 @@ import io.foreshard.controlplane.client.EtcdClient;
 import io.foreshard.controlplane.controls.ControlKeys;
 import io.foreshard.controlplane.controls.OperatorControls;
 import io.foreshard.controlplane.migrations.CleanUpObstacles;
-import io.foreshard.controlplane.migrations.MigrationRecords;
+import io.foreshard.controlplane.migrations.MigrationRecordStore;
 import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
@@ -60,7 +60,7 @@ record DryRun(Deployment deployment, EtcdClient etcd, ItemId item, Home home, Pa
         controls(topology, obstacles);
         policy.flatMap(found -> new AllowedHomes(topology).refusalOfRequest(found, target))
                 .ifPresent(obstacles::add);
-        new MigrationRecords(etcd)
+        new MigrationRecordStore(etcd)
                 .get(item)
                 .flatMap(found -> obstacleBy(found.record()))
                 .ifPresent(obstacles::add);

@@ -6,7 +6,7 @@ import io.foreshard.cli.KeyNotes;
 import io.foreshard.cli.policy.PolicyRecords;
 import io.foreshard.configuration.PartitionConfiguration;
 import io.foreshard.controlplane.client.EtcdClient;
-import io.foreshard.controlplane.homes.Erasures;
+import io.foreshard.controlplane.homes.ErasureRegister;
 import io.foreshard.controlplane.members.Membership;
 import io.foreshard.controlplane.members.ProtocolLevel;
 import io.foreshard.controlplane.shardmap.ShardMap;
@@ -65,7 +65,7 @@ public final class MigrateCommand extends RequestCommand {
         ItemId id = item.contains(":") ? deployment.item(item) : new ItemId(item, ItemId.WHOLE_CUSTOMER);
         KeyNotes.of(deployment.configuration()).about(id).ifPresent(err()::println);
         PartitionId target = MoveTarget.named(deployment, to).partitionFor(id, client);
-        if (new Erasures(client).unfinished().containsKey(id.customerId())) {
+        if (new ErasureRegister(client).unfinished().containsKey(id.customerId())) {
             throw new CommandFailure("customer " + id.customerId() + " is being erased; see foreshard status");
         }
         return id.itemId().equals(ItemId.WHOLE_CUSTOMER)

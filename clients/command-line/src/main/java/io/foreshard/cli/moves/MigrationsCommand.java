@@ -5,7 +5,7 @@ import io.foreshard.controlplane.client.EtcdClient;
 import io.foreshard.controlplane.controls.ControlKeys;
 import io.foreshard.controlplane.migrations.CleanUpObstacles;
 import io.foreshard.controlplane.migrations.CustomerMoveRecords;
-import io.foreshard.controlplane.migrations.MigrationRecords;
+import io.foreshard.controlplane.migrations.MigrationRecordStore;
 import io.foreshard.controlplane.migrations.ParkedRecords;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.migration.MigrationState;
@@ -120,7 +120,7 @@ public final class MigrationsCommand extends DeploymentCommand {
     }
 
     private List<StoredRecord> records(EtcdClient client) {
-        MigrationRecords records = new MigrationRecords(client);
+        MigrationRecordStore records = new MigrationRecordStore(client);
         if (!of.isEmpty()) {
             return records.ofCustomer(of.split(":", 2)[0]);
         }

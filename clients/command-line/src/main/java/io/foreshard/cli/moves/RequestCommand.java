@@ -7,7 +7,7 @@ import io.foreshard.cli.policy.PolicyRecords;
 import io.foreshard.controlplane.client.EtcdClient;
 import io.foreshard.controlplane.controls.PolicyRegister;
 import io.foreshard.controlplane.migrations.CustomerMoveRecords;
-import io.foreshard.controlplane.migrations.MigrationRecords;
+import io.foreshard.controlplane.migrations.MigrationRecordStore;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.migration.MigrationState;
@@ -159,7 +159,7 @@ abstract class RequestCommand extends DeploymentCommand {
                     .filter(move -> move.target().name().equals(request.getTargetPartition()))
                     .map(CustomerMoveRecords.Move::id);
         }
-        return new MigrationRecords(client)
+        return new MigrationRecordStore(client)
                 .get(new ItemId(request.getCustomerId(), request.getItemId()))
                 .map(stored -> stored.record())
                 .filter(record -> record.target().name().equals(request.getTargetPartition())

@@ -4,7 +4,7 @@ import com.google.common.collect.Lists;
 import io.foreshard.cli.Deployment;
 import io.foreshard.controlplane.client.EtcdClient;
 import io.foreshard.controlplane.controls.ControlKeys;
-import io.foreshard.controlplane.migrations.MigrationRecords;
+import io.foreshard.controlplane.migrations.MigrationRecordStore;
 import io.foreshard.controlplane.migrations.ParkedRecords;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
@@ -16,9 +16,9 @@ import io.foreshard.runtime.VisibleText;
 import io.foreshard.schemas.MigrationEvent;
 import io.foreshard.schemas.MigrationState;
 import io.foreshard.schemas.codec.Topic;
-import io.foreshard.workflows.residency.Relocations;
-import io.foreshard.workflows.residency.Relocations.Space;
-import io.foreshard.workflows.residency.Violation;
+import io.foreshard.workflows.residency.RelocationTargets;
+import io.foreshard.workflows.residency.RelocationTargets.Space;
+import io.foreshard.workflows.residency.ResidencyViolation;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
@@ -31,25 +31,26 @@ final class ViolationStatus {
     /** The executors try again at least every minute. */
     private static final Duration RECENT = Duration.ofMinutes(10);
 
-    private final Relocations relocations;
+    private final RelocationTargets relocations;
     private final Map<ItemId, MigrationRecord> underWay = new HashMap<>();
     private final Map<ItemId, String> failures = new HashMap<>();
 
     /** As things are now. */
-    ViolationStatus(Deployment deployment, EtcdClient etcd, List<PartitionStore> stores, List<Violation> violations) {
+    ViolationStatus(
+            Deployment deployment, EtcdClient etcd, List<PartitionStore> stores, List<ResidencyViolation> violations) {
         Map<PartitionId, Space> spaces = new HashMap<>();
         stores.forEach(store -> spaces.put(store.id(), Space.of(store)));
-        relocations = new Relocations(
+        relocations = new RelocationTargets(
                 deployment.configuration(),
                 new ControlKeys(etcd).read(),
                 partition -> spaces.getOrDefault(partition, new Space(false, 0)));
         ParkedRecords parked = new ParkedRecords(etcd);
-        for (List<Violation> batch : Lists.partition(violations, ParkedRecords.MAX_BATCH)) {
-            parked.get(batch.stream().map(Violation::item).toList())
+        for (List<ResidencyViolation> batch : Lists.partition(violations, ParkedRecords.MAX_BATCH)) {
+            parked.get(batch.stream().map(ResidencyViolation::item).toList())
                     .forEach(one -> underWay.put(
                             one.stored().record().item(), one.stored().record()));
         }
-        new MigrationRecords(etcd)
+        new MigrationRecordStore(etcd)
                 .list()
                 .records()
                 .forEach(stored -> underWay.put(stored.record().item(), stored.record()));
@@ -70,7 +71,7 @@ final class ViolationStatus {
     }
 
     /** In words. */
-    String of(Violation violation) {
+    String of(ResidencyViolation violation) {
         MigrationRecord record = underWay.get(violation.item());
         if (record != null) {
             return "its migration to " + record.target() + " is in state " + record.state();

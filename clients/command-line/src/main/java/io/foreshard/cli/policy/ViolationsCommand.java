@@ -17,7 +17,7 @@ import io.foreshard.core.store.StoreException;
 import io.foreshard.operations.actions.PolicyConfirmation;
 import io.foreshard.partitions.redis.CachedCopies;
 import io.foreshard.runtime.VisibleText;
-import io.foreshard.workflows.residency.Violation;
+import io.foreshard.workflows.residency.ResidencyViolation;
 import io.foreshard.workflows.residency.ViolationScan;
 import io.foreshard.workflows.residency.ViolationScan.Count;
 import io.foreshard.workflows.residency.ViolationScan.Findings;
@@ -72,7 +72,7 @@ final class ViolationsCommand extends DeploymentCommand {
                 stores.add(deployment.store(partition));
             }
             Findings found = scan.run(stores, () -> true);
-            Function<Violation, String> status = found.violations().isEmpty()
+            Function<ResidencyViolation, String> status = found.violations().isEmpty()
                     ? violation -> ""
                     : new ViolationStatus(deployment, etcd, stores, found.violations())::of;
             List<String> unknown = new ArrayList<>(content.known().doubts());
@@ -135,7 +135,7 @@ final class ViolationsCommand extends DeploymentCommand {
             PolicyRecords.Content content,
             Findings found,
             List<CachedCopy> cached,
-            Function<Violation, String> status) {
+            Function<ResidencyViolation, String> status) {
         if (json) {
             ArrayNode all = PolicyText.JSON.createArrayNode();
             found.violations().forEach(violation -> all.add(json(violation, status.apply(violation))));
@@ -168,7 +168,7 @@ final class ViolationsCommand extends DeploymentCommand {
         content.known().unreadable().forEach(err()::println);
     }
 
-    private static ObjectNode json(Violation violation, String status) {
+    private static ObjectNode json(ResidencyViolation violation, String status) {
         return PolicyText.JSON
                 .createObjectNode()
                 .put("policy", violation.policy().residencyId())

@@ -6,7 +6,7 @@ import io.foreshard.controlplane.shardmap.EpochFloor;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.recovery.Discrepancy;
 import io.foreshard.operations.Servers;
-import io.foreshard.workflows.recovery.Reconcile;
+import io.foreshard.workflows.recovery.RepairRun;
 import java.io.PrintWriter;
 import java.util.Set;
 
@@ -18,17 +18,17 @@ public final class MapRestore {
     public static void run(Deployment deployment, PrintWriter out, PrintWriter err) {
         try (Servers servers = deployment.servers()) {
             Set<PartitionId> partitions = servers.configuration().partitions().keySet();
-            Reconcile reconcile = new Reconcile(
+            RepairRun repairRun = new RepairRun(
                     servers.configuration(),
                     servers.etcd(),
                     Maps.toMap(partitions, servers::openUnverified),
                     Set.of(),
                     Set.of());
-            reconcile.compare(ReconcileReport.silent(err));
-            reconcile.raiseEpochs();
+            repairRun.compare(ReconcileReport.silent(err));
+            repairRun.raiseEpochs();
             ReconcileReport report = ReconcileReport.silent(err);
-            reconcile.repair(Set.of(Discrepancy.Kind.MAP_BEHIND), report);
-            var unused = reconcile.confirmEtcd();
+            repairRun.repair(Set.of(Discrepancy.Kind.MAP_BEHIND), report);
+            var unused = repairRun.confirmEtcd();
             partitions.forEach(partition ->
                     out.println(partition + ": " + report.repairsIn(partition) + " entries were missing or outdated"));
             out.println("the lowest epoch to come is " + new EpochFloor(servers.etcd()).next());

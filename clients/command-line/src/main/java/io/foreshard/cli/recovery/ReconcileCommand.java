@@ -8,7 +8,7 @@ import io.foreshard.cli.Confirmation;
 import io.foreshard.cli.Deployment;
 import io.foreshard.cli.DeploymentCommand;
 import io.foreshard.cli.tables.TableOwner;
-import io.foreshard.controlplane.recovery.Setbacks;
+import io.foreshard.controlplane.recovery.StoreRollbacks;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.recovery.Discrepancy;
 import io.foreshard.core.store.StoreException;
@@ -16,7 +16,7 @@ import io.foreshard.operations.Servers;
 import io.foreshard.partitions.AsyncPartitionStore;
 import io.foreshard.partitions.postgres.PostgresFailures;
 import io.foreshard.partitions.redis.RedisFailures;
-import io.foreshard.workflows.recovery.Reconcile;
+import io.foreshard.workflows.recovery.RepairRun;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumSet;
@@ -89,13 +89,13 @@ public final class ReconcileCommand extends DeploymentCommand {
         }
     }
 
-    private static Reconcile examine(
+    private static RepairRun examine(
             Servers servers,
             Map<PartitionId, AsyncPartitionStore> stores,
             Set<PartitionId> gone,
             Set<PartitionId> replaced) {
         try {
-            return new Reconcile(servers.configuration(), servers.etcd(), stores, gone, replaced);
+            return new RepairRun(servers.configuration(), servers.etcd(), stores, gone, replaced);
         } catch (StoreException e) {
             String hint = isSilent(e) ? "\nIf that partition is gone for good, name it with --lost." : "";
             throw new CommandFailure("nothing was compared: " + e.getMessage() + hint, e);
@@ -130,16 +130,16 @@ public final class ReconcileCommand extends DeploymentCommand {
     }
 
     /** Returns whether nothing is left to do. */
-    private boolean reconcile(Reconcile reconcile, Set<PartitionId> partitions) {
-        Map<PartitionId, Setbacks.Setback> setbacks = reconcile.setbacks();
+    private boolean reconcile(RepairRun repairRun, Set<PartitionId> partitions) {
+        Map<PartitionId, StoreRollbacks.Setback> setbacks = repairRun.setbacks();
         setbacks.forEach(
                 (partition, setback) -> out().println("Partition " + partition + " " + setback.describe() + "."));
-        boolean isEtcdBehind = reconcile.isEtcdBehind();
+        boolean isEtcdBehind = repairRun.isEtcdBehind();
         if (isEtcdBehind) {
             out().println("etcd is older than the stores, so it was restored or lost.");
         }
         ReconcileReport found = yes ? ReconcileReport.silent(err()) : new ReconcileReport(out(), err());
-        reconcile.compare(found);
+        repairRun.compare(found);
         if (!yes) {
             out().println(found.summary());
             if (!found.hasLeft(kinds()) && setbacks.isEmpty() && !isEtcdBehind && lost.isEmpty()) {
@@ -149,7 +149,7 @@ public final class ReconcileCommand extends DeploymentCommand {
                 return false;
             }
         }
-        return repair(reconcile, partitions, Sets.union(setbacks.keySet(), found.behind()));
+        return repair(repairRun, partitions, Sets.union(setbacks.keySet(), found.behind()));
     }
 
     private boolean isConfirmed(ReconcileReport found) {
@@ -170,22 +170,22 @@ public final class ReconcileCommand extends DeploymentCommand {
         return true;
     }
 
-    private boolean repair(Reconcile reconcile, Set<PartitionId> partitions, Set<PartitionId> behind) {
+    private boolean repair(RepairRun repairRun, Set<PartitionId> partitions, Set<PartitionId> behind) {
         ReconcileReport done = new ReconcileReport(out(), err());
-        reconcile.repair(kinds(), done);
+        repairRun.repair(kinds(), done);
         out().println(done.summary());
         if (!done.hasOneHomeForAll()) {
             out().println("The repair is not complete. Remove the causes above, and run it again.");
             return false;
         }
-        reconcile.spreadRule();
+        repairRun.spreadRule();
         if (!Collections.disjoint(behind, partitions)) {
             var access = new TableOwner.Access(deployment.configuration(), deployment::optionsUnverified);
-            reconcile
+            repairRun
                     .tableGroups()
                     .forEach(group -> owner.advanceSequences(access, group, partitions, behind, LOST_NUMBERS, out()));
         }
-        reconcile.confirmStores();
+        repairRun.confirmStores();
         lost.forEach(
                 partition -> out().println(
                                 "Partition " + partition + " is given up, with the customers that only it knew."

@@ -4,7 +4,7 @@ import io.foreshard.core.PartitionId;
 import io.foreshard.core.recovery.Discrepancy;
 import io.foreshard.operations.Words;
 import io.foreshard.runtime.VisibleText;
-import io.foreshard.workflows.recovery.ReconcileListener;
+import io.foreshard.workflows.recovery.RepairListener;
 import java.io.PrintWriter;
 import java.io.Writer;
 import java.util.Collections;
@@ -18,7 +18,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /** Prints and counts what one pass of a reconciliation finds. For one thread. */
-final class ReconcileReport implements ReconcileListener {
+final class ReconcileReport implements RepairListener {
 
     /** After the loss of etcd or of a partition, most customers have one of these, and none of them has lost anything. */
     private static final Set<Discrepancy.Kind> ROUTINE =

@@ -14,7 +14,7 @@ import io.foreshard.configuration.PartitionConfiguration;
 import io.foreshard.controlplane.client.EtcdCheck;
 import io.foreshard.controlplane.client.EtcdClient;
 import io.foreshard.core.DefaultRule;
-import io.foreshard.core.recovery.Trust;
+import io.foreshard.core.recovery.StoreVerdict;
 import io.foreshard.core.store.PartitionStore;
 import io.foreshard.logs.AccessRecords;
 import io.foreshard.operations.NoAnswer;
@@ -207,7 +207,7 @@ public abstract class Checkup extends DeploymentCommand {
             examination.requireUsable();
         }
         setup.initialize(store, rule);
-        if (examination.trust() != Trust.CURRENT && examination.trust() != Trust.RESTARTED) {
+        if (examination.trust() != StoreVerdict.CURRENT && examination.trust() != StoreVerdict.RESTARTED) {
             out().println("WARNING partition " + store.id()
                     + ": it is older or newer than etcd assumes; run foreshard reconcile");
         }

@@ -7,7 +7,7 @@ import io.foreshard.cli.moves.SignUpCommand;
 import io.foreshard.configuration.PartitionConfiguration;
 import io.foreshard.controlplane.client.EtcdClient;
 import io.foreshard.controlplane.controls.PolicyRegister;
-import io.foreshard.controlplane.homes.Evacuations;
+import io.foreshard.controlplane.homes.EvacuationRegister;
 import io.foreshard.controlplane.shardmap.ShardMap;
 import io.foreshard.core.DefaultRule;
 import io.foreshard.core.PartitionId;
@@ -212,7 +212,7 @@ public final class TablesCommand extends CommandGroup {
         /** Where the group was adopted, if it was. */
         private Optional<PartitionId> home(String group) {
             try (EtcdClient client = deployment.etcd()) {
-                Set<PartitionId> handovers = new Evacuations(client).handovers();
+                Set<PartitionId> handovers = new EvacuationRegister(client).handovers();
                 if (!handovers.isEmpty()) {
                     // The installation would open a partition for new customers that the handover has closed.
                     throw new CommandFailure(handovers + " is leaving the default rule at this moment; try again");

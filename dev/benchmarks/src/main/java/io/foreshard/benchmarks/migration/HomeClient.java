@@ -3,7 +3,7 @@ package io.foreshard.benchmarks.migration;
 import static java.util.Objects.requireNonNull;
 
 import io.foreshard.configuration.ForeshardConfiguration;
-import io.foreshard.controlplane.migrations.MigrationRecords;
+import io.foreshard.controlplane.migrations.MigrationRecordStore;
 import io.foreshard.controlplane.migrations.ParkedRecords;
 import io.foreshard.controlplane.shardmap.Located;
 import io.foreshard.controlplane.shardmap.ShardMap;
@@ -66,7 +66,7 @@ final class HomeClient implements AutoCloseable {
 
     /** Whether an executor holds any migration. */
     boolean hasActiveRecords() {
-        return !new MigrationRecords(stores.etcd()).list().records().isEmpty();
+        return !new MigrationRecordStore(stores.etcd()).list().records().isEmpty();
     }
 
     /** Whether the item's customer has followed it, so that its later items would be created at the same home. */

@@ -2,7 +2,7 @@ package io.foreshard.stack.chaos;
 
 import io.foreshard.controlplane.client.ControlPlaneException;
 import io.foreshard.controlplane.migrations.CustomerMoveRecords;
-import io.foreshard.controlplane.migrations.MigrationRecords;
+import io.foreshard.controlplane.migrations.MigrationRecordStore;
 import io.foreshard.core.ItemId;
 import io.foreshard.stack.DirectStores;
 import java.time.Duration;
@@ -33,7 +33,7 @@ final class FinalAudit {
     private final Items items;
     private final SidecarConnection connection;
     private final DirectStores stores;
-    private final MigrationRecords records;
+    private final MigrationRecordStore records;
     private Duration patience = ANSWER;
 
     /** @param connection a strict one */
@@ -41,7 +41,7 @@ final class FinalAudit {
         this.items = items;
         this.connection = connection;
         this.stores = stores;
-        this.records = new MigrationRecords(stores.etcd());
+        this.records = new MigrationRecordStore(stores.etcd());
     }
 
     FinalState look() throws InterruptedException {

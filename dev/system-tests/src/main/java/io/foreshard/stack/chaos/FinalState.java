@@ -1,6 +1,6 @@
 package io.foreshard.stack.chaos;
 
-import io.foreshard.controlplane.migrations.MigrationRecords;
+import io.foreshard.controlplane.migrations.MigrationRecordStore;
 import io.foreshard.controlplane.shardmap.ShardMap;
 import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
@@ -66,7 +66,7 @@ record FinalState(Map<String, Item> items, List<String> migrations) {
 
         private static boolean hasYoungMigration(ItemId item, DirectStores stores) {
             Instant since = Instant.now().minus(FinalAudit.CONVERGENCE);
-            return new MigrationRecords(stores.etcd())
+            return new MigrationRecordStore(stores.etcd())
                     .getActive(item)
                     .filter(stored -> stored.record().createdAt().isAfter(since))
                     .isPresent();

@@ -1,7 +1,7 @@
 package io.foreshard.stack.upgrade;
 
-import io.foreshard.controlplane.recovery.Setbacks;
 import io.foreshard.controlplane.recovery.StoreRegister;
+import io.foreshard.controlplane.recovery.StoreRollbacks;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.recovery.KnownStores;
 import io.foreshard.schemas.MobilityScore;
@@ -115,7 +115,7 @@ final class UpgradeRun {
             KnownStores known = new StoreRegister(stores.etcd()).read().known();
             stack.configuration().partitions().keySet().stream()
                     .filter(partition -> known.of(partition).isEmpty()
-                            || new Setbacks(stores.etcd()).of(partition).isPresent())
+                            || new StoreRollbacks(stores.etcd()).of(partition).isPresent())
                     .forEach(partition -> violations.add(new Violation(
                             Violation.Kind.STUCK, partition.name(), "it has no stamp, or is said to have gone back")));
         }

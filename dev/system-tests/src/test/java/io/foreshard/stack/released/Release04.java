@@ -5,9 +5,9 @@ import static java.util.stream.Collectors.toMap;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.foreshard.controlplane.controls.PolicyRegister;
-import io.foreshard.controlplane.homes.Erasures;
-import io.foreshard.controlplane.recovery.Setbacks;
+import io.foreshard.controlplane.homes.ErasureRegister;
 import io.foreshard.controlplane.recovery.StoreRegister;
+import io.foreshard.controlplane.recovery.StoreRollbacks;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.Region;
 import io.foreshard.core.policy.PolicyVersion;
@@ -112,7 +112,7 @@ final class Release04 {
         try (DirectStores stores = DirectStores.open(deployment.configuration())) {
             requireRenewedStamps(deployment, stores);
             requirePolicyVersions(deployment, stores);
-            Erasures erasures = new Erasures(stores.etcd());
+            ErasureRegister erasures = new ErasureRegister(stores.etcd());
             assertEquals(288, erasures.erasedAt("gone", Optional.empty()));
             assertEquals(288, erasures.erasedAt("gone", Optional.of("shop")));
             assertEquals(303, erasures.erasedAt("again", Optional.empty()));
@@ -126,7 +126,7 @@ final class Release04 {
             deployment.await(
                     "a new stamp of " + partition,
                     () -> register.read().known().of(partition).orElseThrow().confirmed() > STAMP_EPOCH);
-            assertEquals(Optional.empty(), new Setbacks(stores.etcd()).of(partition));
+            assertEquals(Optional.empty(), new StoreRollbacks(stores.etcd()).of(partition));
         }
         assertEquals(DEPLOYMENT, register.read().known().deployment());
     }

@@ -11,9 +11,9 @@ import io.foreshard.configuration.Endpoint;
 import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.controlplane.client.ControlPlaneException;
 import io.foreshard.controlplane.client.SessionLease;
-import io.foreshard.controlplane.homes.Erasures;
+import io.foreshard.controlplane.homes.ErasureRegister;
 import io.foreshard.controlplane.migrations.LockClaims;
-import io.foreshard.controlplane.migrations.MigrationRecords;
+import io.foreshard.controlplane.migrations.MigrationRecordStore;
 import io.foreshard.controlplane.shardmap.ShardMap;
 import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
@@ -71,7 +71,7 @@ final class ErasureStepsIT {
     private final DirectStores direct = DirectStores.open(deployment.configuration());
     private final Map<PartitionId, AsyncPartitionStore> stores = new TreeMap<>();
     private final ShardMap map = new ShardMap(direct.etcd());
-    private final MigrationRecords records = new MigrationRecords(direct.etcd());
+    private final MigrationRecordStore records = new MigrationRecordStore(direct.etcd());
     private final SessionLease lease =
             new SessionLease(direct.etcd(), Duration.ofMinutes(5), Duration.ofSeconds(1)).start();
     private final LockClaims claims = new LockClaims(direct.etcd(), lease, "executor-1");
@@ -147,11 +147,11 @@ final class ErasureStepsIT {
             }
             assertEquals(
                     taken < stopped.size(),
-                    new Erasures(direct.etcd()).unfinished().containsKey(customer));
+                    new ErasureRegister(direct.etcd()).unfinished().containsKey(customer));
 
             erase(customer);
 
-            assertFalse(new Erasures(direct.etcd()).unfinished().containsKey(customer));
+            assertFalse(new ErasureRegister(direct.etcd()).unfinished().containsKey(customer));
             assertEquals(REDIS, map.homeOfCustomer(customer).partition());
             assertEquals(US, map.locate(new ItemId(customer, SHOP)).home().partition());
             for (ItemId item : items) {
@@ -213,7 +213,7 @@ final class ErasureStepsIT {
         erasure.get(0).take();
 
         for (SteppedMove move : planned) {
-            assertFalse(records.create(move.planned, claims).join() instanceof MigrationRecords.Creation.Created);
+            assertFalse(records.create(move.planned, claims).join() instanceof MigrationRecordStore.Creation.Created);
         }
         assertThrows(
                 StoreException.class,
@@ -222,7 +222,7 @@ final class ErasureStepsIT {
         for (Step step : erasure.subList(1, erasure.size())) {
             step.take();
         }
-        assertFalse(new Erasures(direct.etcd()).isBeingAssigned("closed"));
+        assertFalse(new ErasureRegister(direct.etcd()).isBeingAssigned("closed"));
         items.forEach(this::assertOneOwner);
     }
 
@@ -262,7 +262,7 @@ final class ErasureStepsIT {
             assertTrue(String.valueOf(refusal.getMessage()).contains("gifts"), refusal::getMessage);
             assertEquals(List.of("referenced"), deployment.sql("eu-1", "SELECT giver FROM public.gifts"));
             assertEquals(Optional.of("kept"), read(rows));
-            assertFalse(new Erasures(direct.etcd()).unfinished().containsKey("referenced"));
+            assertFalse(new ErasureRegister(direct.etcd()).unfinished().containsKey("referenced"));
         } finally {
             deployment.sql("eu-1", "DROP TABLE public.gifts");
         }

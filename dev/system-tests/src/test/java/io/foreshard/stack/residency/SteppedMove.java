@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.foreshard.controlplane.migrations.LockClaims;
-import io.foreshard.controlplane.migrations.MigrationRecords;
+import io.foreshard.controlplane.migrations.MigrationRecordStore;
 import io.foreshard.controlplane.shardmap.ShardMap;
 import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
@@ -37,7 +37,7 @@ final class SteppedMove {
     final ItemId item;
     final MigrationRecord planned;
     private final ShardMap map;
-    private final MigrationRecords records;
+    private final MigrationRecordStore records;
     private final LockClaims claims;
     private final PartitionStore source;
     private final PartitionStore target;
@@ -46,7 +46,7 @@ final class SteppedMove {
 
     SteppedMove(DirectStores direct, LockClaims claims, ItemId item, PartitionId target) {
         this.map = new ShardMap(direct.etcd());
-        this.records = new MigrationRecords(direct.etcd());
+        this.records = new MigrationRecordStore(direct.etcd());
         this.claims = claims;
         Home home = map.locate(item).home();
         Instant now = Instant.now();
@@ -81,7 +81,7 @@ final class SteppedMove {
     void advanceTo(int steps) {
         List<Runnable> all = List.of(
                 () -> {
-                    stored = ((MigrationRecords.Creation.Created)
+                    stored = ((MigrationRecordStore.Creation.Created)
                                     records.create(planned, claims).join())
                             .stored();
                     copy = source.inspect(item).snapshot().orElseThrow();
@@ -94,7 +94,7 @@ final class SteppedMove {
                             .orElseThrow();
                 },
                 () -> obey(target, new StoreCommand.Prepare(fence(), copy())),
-                () -> stored = ((MigrationRecords.Commit.Committed) commit()).stored(),
+                () -> stored = ((MigrationRecordStore.Commit.Committed) commit()).stored(),
                 () -> obey(target, new StoreCommand.Activate(fence())),
                 () -> {
                     obey(source, new StoreCommand.Release(fence(), target.id()));
@@ -109,7 +109,7 @@ final class SteppedMove {
 
     /** Sends every command of the migration, and of its abort, as an executor would that has noticed nothing. */
     void repeatEverything() {
-        assertFalse(commit() instanceof MigrationRecords.Commit.Committed, item::toString);
+        assertFalse(commit() instanceof MigrationRecordStore.Commit.Committed, item::toString);
         Fence fence = new Fence(stored().epoch(), 2);
         refuse(target, new StoreCommand.InstallShadow(fence, copy(), 1));
         refuse(source, new StoreCommand.Freeze(fence));
@@ -121,15 +121,16 @@ final class SteppedMove {
         refuse(target, new StoreCommand.Drop(fence));
     }
 
-    private MigrationRecords.Commit commit() {
+    private MigrationRecordStore.Commit commit() {
         Home next = new Home(target.id(), stored().epoch());
         return records.commit(in(MigrationState.COMMITTED), stored().revision(), next)
                 .join();
     }
 
     private void enter(MigrationState state) {
-        stored = ((MigrationRecords.Update.Updated) records.replace(in(state), stored().epoch(), stored().revision())
-                        .join())
+        stored = ((MigrationRecordStore.Update.Updated)
+                        records.replace(in(state), stored().epoch(), stored().revision())
+                                .join())
                 .stored();
     }
 

@@ -122,7 +122,7 @@ final class EtcdChannel implements AutoCloseable {
         password = currentPassword();
         options.credentials()
                 .ifPresent(credentials ->
-                        builder.user(Keys.bytes(credentials.user())).password(Keys.bytes(password)));
+                        builder.user(EtcdKeys.bytes(credentials.user())).password(EtcdKeys.bytes(password)));
         boolean https = options.endpoints().stream().anyMatch(endpoint -> "https".equals(endpoint.getScheme()));
         if (https) {
             secure(builder);

@@ -56,7 +56,7 @@ public final class EtcdClient implements AutoCloseable {
     private static final String THREAD_NAME = "foreshard-etcd-";
 
     private final EtcdOptions options;
-    private final Keys keys;
+    private final EtcdKeys keys;
     private final EtcdFailures failures;
     private final EtcdChannel channel;
     private final ScheduledExecutorService executor;
@@ -64,7 +64,7 @@ public final class EtcdClient implements AutoCloseable {
 
     private EtcdClient(EtcdOptions options) {
         this.options = options;
-        this.keys = new Keys(options.prefix());
+        this.keys = new EtcdKeys(options.prefix());
         this.failures = new EtcdFailures(
                 options.endpoints().stream().map(Object::toString).collect(Collectors.joining(",")));
         AtomicInteger threads = new AtomicInteger();
@@ -105,16 +105,16 @@ public final class EtcdClient implements AutoCloseable {
         return options;
     }
 
-    public Keys keys() {
+    public EtcdKeys keys() {
         return keys;
     }
 
     public CompletableFuture<GetResponse> get(String key, GetOption option) {
-        return get(Keys.bytes(key), option);
+        return get(EtcdKeys.bytes(key), option);
     }
 
     public CompletableFuture<GetResponse> get(ByteSequence key, GetOption option) {
-        return read("read " + Keys.text(key), client -> client.getKVClient().get(key, option));
+        return read("read " + EtcdKeys.text(key), client -> client.getKVClient().get(key, option));
     }
 
     /** Reads one key, and waits for the answer. */
@@ -180,7 +180,7 @@ public final class EtcdClient implements AutoCloseable {
 
     /** Starts a watch; the listener gets whatever ends it, on a thread that must not block. */
     Watch.Watcher watch(String key, WatchOption option, Watch.Listener listener) {
-        return channel.client().getWatchClient().watch(Keys.bytes(key), option, listener);
+        return channel.client().getWatchClient().watch(EtcdKeys.bytes(key), option, listener);
     }
 
     public ControlPlaneException failure(Throwable cause, String operation) {

@@ -55,7 +55,7 @@ public final class Json {
         } catch (IOException | IllegalArgumentException e) {
             throw new ControlPlaneException(
                     Code.BROKEN,
-                    "etcd key " + Keys.text(entry.getKey())
+                    "etcd key " + EtcdKeys.text(entry.getKey())
                             + " holds what this release cannot read: " + e.getMessage()
                             + "; if a newer release wrote it, run that one, and do not delete the key",
                     e);

@@ -19,20 +19,22 @@ public final class Ops {
     private Ops() {}
 
     public static Op get(String key) {
-        return Op.get(Keys.bytes(key), GetOption.DEFAULT);
+        return Op.get(EtcdKeys.bytes(key), GetOption.DEFAULT);
     }
 
     public static Op put(String key, ByteSequence value) {
-        return Op.put(Keys.bytes(key), value, PutOption.DEFAULT);
+        return Op.put(EtcdKeys.bytes(key), value, PutOption.DEFAULT);
     }
 
     public static Op putUnderLease(String key, ByteSequence value, long leaseId) {
         return Op.put(
-                Keys.bytes(key), value, PutOption.builder().withLeaseId(leaseId).build());
+                EtcdKeys.bytes(key),
+                value,
+                PutOption.builder().withLeaseId(leaseId).build());
     }
 
     public static Op delete(String key) {
-        return Op.delete(Keys.bytes(key), DeleteOption.DEFAULT);
+        return Op.delete(EtcdKeys.bytes(key), DeleteOption.DEFAULT);
     }
 
     /** A transaction within a transaction, which succeeds or fails by itself. */
@@ -46,7 +48,7 @@ public final class Ops {
 
     /** An absent key has the mod-revision 0. */
     public static Cmp unchanged(String key, long modRevision) {
-        return new Cmp(Keys.bytes(key), Cmp.Op.EQUAL, CmpTarget.modRevision(modRevision));
+        return new Cmp(EtcdKeys.bytes(key), Cmp.Op.EQUAL, CmpTarget.modRevision(modRevision));
     }
 
     /** @param read position among the reads of the transaction */

@@ -24,7 +24,7 @@ public record PagedRange(ByteSequence from, ByteSequence end, long revision) {
     public record Content(List<KeyValue> entries, long revision) {}
 
     public static PagedRange of(String prefix, long revision) {
-        return new PagedRange(Keys.bytes(prefix), OptionsUtil.prefixEndOf(Keys.bytes(prefix)), revision);
+        return new PagedRange(EtcdKeys.bytes(prefix), OptionsUtil.prefixEndOf(EtcdKeys.bytes(prefix)), revision);
     }
 
     public static CompletableFuture<Content> read(EtcdClient client, String prefix) {

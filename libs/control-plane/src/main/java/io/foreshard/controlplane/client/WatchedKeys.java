@@ -112,7 +112,7 @@ public final class WatchedKeys<T> implements AutoCloseable {
         }
 
         private void apply(KeyValue entry, boolean exists) {
-            String name = Keys.text(entry.getKey()).substring(prefix.length());
+            String name = EtcdKeys.text(entry.getKey()).substring(prefix.length());
             values.remove(name);
             try {
                 if (exists) {

@@ -5,8 +5,8 @@ import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.KeyValue;
 import io.foreshard.controlplane.client.ControlPlaneException;
 import io.foreshard.controlplane.client.EtcdClient;
+import io.foreshard.controlplane.client.EtcdKeys;
 import io.foreshard.controlplane.client.Json;
-import io.foreshard.controlplane.client.Keys;
 import io.foreshard.controlplane.client.Ops;
 import io.foreshard.controlplane.client.WatchedKeys;
 import io.foreshard.controlplane.controls.OperatorControls.Cancellation;
@@ -59,7 +59,7 @@ public final class ControlKeys {
             ControlEntry.Kind.HOLD,
             DRAIN,
             ControlEntry.Kind.DRAIN,
-            Keys.EVACUATE,
+            EtcdKeys.EVACUATE,
             ControlEntry.Kind.EVACUATION,
             LIMIT,
             ControlEntry.Kind.LIMIT);
@@ -136,7 +136,7 @@ public final class ControlKeys {
                 "drain " + partition,
                 List.of(),
                 Ops.put(prefix + DRAIN + partition, signed(Json.object().put("reason", reason))),
-                Ops.delete(prefix + Keys.EVACUATE + partition));
+                Ops.delete(prefix + EtcdKeys.EVACUATE + partition));
     }
 
     /** Drains a partition, and has the executors move everything out of it. Those of earlier releases see a drain only. */
@@ -146,7 +146,7 @@ public final class ControlKeys {
                 "evacuate " + partition,
                 List.of(),
                 Ops.put(prefix + DRAIN + partition, value),
-                Ops.put(prefix + Keys.EVACUATE + partition, value));
+                Ops.put(prefix + EtcdKeys.EVACUATE + partition, value));
     }
 
     public void endDrain(PartitionId partition) {
@@ -154,7 +154,7 @@ public final class ControlKeys {
                 "end the drain of " + partition,
                 List.of(),
                 Ops.delete(prefix + DRAIN + partition),
-                Ops.delete(prefix + Keys.EVACUATE + partition));
+                Ops.delete(prefix + EtcdKeys.EVACUATE + partition));
     }
 
     /** Ends the pause of everything that has no name. */
@@ -196,7 +196,7 @@ public final class ControlKeys {
     private Map<String, KeyValue> list() {
         Map<String, KeyValue> values = new HashMap<>();
         for (KeyValue stored : client.list(prefix)) {
-            values.put(Keys.text(stored.getKey()).substring(prefix.length()), stored);
+            values.put(EtcdKeys.text(stored.getKey()).substring(prefix.length()), stored);
         }
         return values;
     }
@@ -266,8 +266,8 @@ public final class ControlKeys {
                     cancelled.put(ItemId.parse(name.substring(CANCEL.length())), cancellation(stored));
                 } else if (name.startsWith(DRAIN)) {
                     draining.add(new PartitionId(name.substring(DRAIN.length())));
-                } else if (name.startsWith(Keys.EVACUATE)) {
-                    evacuating.add(new PartitionId(name.substring(Keys.EVACUATE.length())));
+                } else if (name.startsWith(EtcdKeys.EVACUATE)) {
+                    evacuating.add(new PartitionId(name.substring(EtcdKeys.EVACUATE.length())));
                 } else if (name.startsWith(LIMIT)) {
                     limits.put(name.substring(LIMIT.length()), Json.number(stored, "value"));
                 }
@@ -320,7 +320,7 @@ public final class ControlKeys {
     public List<String> keysOf(String customerId) {
         return Stream.of(PauseKeys.ITEM, HOLD, CANCEL)
                 .flatMap(kind -> client.list(prefix + kind + customerId + ":").stream())
-                .map(stored -> Keys.text(stored.getKey()))
+                .map(stored -> EtcdKeys.text(stored.getKey()))
                 .toList();
     }
 

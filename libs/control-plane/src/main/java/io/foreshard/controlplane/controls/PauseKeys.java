@@ -7,8 +7,8 @@ import io.etcd.jetcd.op.Cmp;
 import io.etcd.jetcd.op.Op;
 import io.foreshard.controlplane.client.ControlPlaneException;
 import io.foreshard.controlplane.client.EtcdClient;
+import io.foreshard.controlplane.client.EtcdKeys;
 import io.foreshard.controlplane.client.Json;
-import io.foreshard.controlplane.client.Keys;
 import io.foreshard.controlplane.client.Ops;
 import io.foreshard.core.Region;
 import java.util.ArrayList;
@@ -161,7 +161,7 @@ final class PauseKeys {
 
         Change() {
             for (KeyValue entry : client.list(prefix + "pause/")) {
-                stored.put(Keys.text(entry.getKey()).substring(prefix.length()), entry);
+                stored.put(EtcdKeys.text(entry.getKey()).substring(prefix.length()), entry);
             }
             requireUnchanged(NAMES_CHANGE);
         }

@@ -6,8 +6,8 @@ import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.KeyValue;
 import io.etcd.jetcd.op.Op;
 import io.foreshard.controlplane.client.EtcdClient;
+import io.foreshard.controlplane.client.EtcdKeys;
 import io.foreshard.controlplane.client.Json;
-import io.foreshard.controlplane.client.Keys;
 import io.foreshard.controlplane.client.Ops;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 public final class PolicyReceipts {
 
     private final EtcdClient client;
-    private final Keys keys;
+    private final EtcdKeys keys;
 
     /**
      * Identifies an executor or a sidecar.
@@ -92,7 +92,7 @@ public final class PolicyReceipts {
                 .flatMap(address -> client.find(keyOf(address)))
                 .filter(entry -> decode(entry).lease() == receipt.lease())
                 .ifPresent(entry -> {
-                    String key = Keys.text(entry.getKey());
+                    String key = EtcdKeys.text(entry.getKey());
                     client.change(
                             "forget " + receipt.signer().describe(),
                             List.of(Ops.unchanged(key, entry.getModRevision())),

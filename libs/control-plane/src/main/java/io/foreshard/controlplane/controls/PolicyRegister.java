@@ -7,8 +7,8 @@ import io.etcd.jetcd.op.Op;
 import io.foreshard.configuration.policies.PolicyJson;
 import io.foreshard.controlplane.client.ControlPlaneException;
 import io.foreshard.controlplane.client.EtcdClient;
+import io.foreshard.controlplane.client.EtcdKeys;
 import io.foreshard.controlplane.client.Json;
-import io.foreshard.controlplane.client.Keys;
 import io.foreshard.controlplane.client.Ops;
 import io.foreshard.core.policy.PolicyVersion;
 import io.foreshard.core.policy.PolicyVersions;
@@ -30,7 +30,7 @@ public final class PolicyRegister {
     private static final int MAX_ATTEMPTS = 10;
 
     private final EtcdClient client;
-    private final Keys keys;
+    private final EtcdKeys keys;
 
     /**
      * What etcd holds.
@@ -52,7 +52,7 @@ public final class PolicyRegister {
     public Set<String> names() {
         return client.list(keys.policies()).stream()
                 .map(entry ->
-                        Keys.text(entry.getKey()).substring(keys.policies().length()))
+                        EtcdKeys.text(entry.getKey()).substring(keys.policies().length()))
                 .collect(Collectors.toUnmodifiableSet());
     }
 
@@ -138,7 +138,7 @@ public final class PolicyRegister {
         return Json.read(
                 entry,
                 node -> new PolicyVersion(
-                        Keys.text(entry.getKey())
+                        EtcdKeys.text(entry.getKey())
                                 .substring(keys.policyVersions().length()),
                         Json.number(node, "number"),
                         Json.optionalText(node, "policy")

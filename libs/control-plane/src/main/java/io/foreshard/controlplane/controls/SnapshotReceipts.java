@@ -3,8 +3,8 @@ package io.foreshard.controlplane.controls;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.etcd.jetcd.KeyValue;
 import io.foreshard.controlplane.client.EtcdClient;
+import io.foreshard.controlplane.client.EtcdKeys;
 import io.foreshard.controlplane.client.Json;
-import io.foreshard.controlplane.client.Keys;
 import io.foreshard.controlplane.client.Ops;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.recovery.SnapshotReceipt;
@@ -14,7 +14,7 @@ import java.util.Optional;
 /** Records which stores may hold a snapshot of the policies and key rules, and how old it can be. Thread-safe; calls block. */
 public final class SnapshotReceipts {
     private final EtcdClient client;
-    private final Keys keys;
+    private final EtcdKeys keys;
 
     public SnapshotReceipts(EtcdClient client) {
         this.client = client;

@@ -8,7 +8,7 @@ import io.etcd.jetcd.kv.TxnResponse;
 import io.etcd.jetcd.op.Cmp;
 import io.etcd.jetcd.op.Op;
 import io.foreshard.controlplane.client.EtcdClient;
-import io.foreshard.controlplane.client.Keys;
+import io.foreshard.controlplane.client.EtcdKeys;
 import io.foreshard.controlplane.client.Ops;
 import io.foreshard.controlplane.client.PagedRange;
 import io.foreshard.controlplane.client.WatchedKeys;
@@ -49,7 +49,7 @@ public record Reservations(EtcdClient client) {
     }
 
     public static String customerOf(String watchedName) {
-        return Keys.afterBucket(watchedName, "");
+        return EtcdKeys.afterBucket(watchedName, "");
     }
 
     public List<HomeSignal> look(List<HomeEffect.Look> looks) {
@@ -57,7 +57,7 @@ public record Reservations(EtcdClient client) {
     }
 
     private CompletableFuture<List<HomeSignal>> read(List<String> customerIds) {
-        Keys keys = client.keys();
+        EtcdKeys keys = client.keys();
         List<Op> reads = new ArrayList<>(List.of(Ops.get(keys.rule()), Ops.get(keys.epochFloor())));
         int first = reads.size();
         for (String customerId : customerIds) {
@@ -82,7 +82,8 @@ public record Reservations(EtcdClient client) {
         long revision = own.map(MapEntry::modRevision).orElse(0L);
         int prefix = client.keys().itemsOf(customerId).length();
         boolean hasItems = reads.get(1).getKvs().stream()
-                .map(stored -> new ItemId(customerId, Keys.text(stored.getKey()).substring(prefix)))
+                .map(stored ->
+                        new ItemId(customerId, EtcdKeys.text(stored.getKey()).substring(prefix)))
                 .anyMatch(item -> !rule.isOfTables(item));
         Optional<Reservation> reservation =
                 Ops.first(reads.get(2)).map(stored -> ReservationCodec.decode(customerId, present, revision, stored));
@@ -109,7 +110,7 @@ public record Reservations(EtcdClient client) {
     }
 
     private Op reservation(HomeEffect.Reserve wanted) {
-        Keys keys = client.keys();
+        EtcdKeys keys = client.keys();
         CustomerView view = wanted.view();
         String key = keys.assignment(view.customerId());
         return Ops.nested(
@@ -186,7 +187,7 @@ public record Reservations(EtcdClient client) {
     public List<String> customers() {
         String prefix = client.keys().assignments();
         return client.list(prefix).stream()
-                .map(stored -> Keys.afterBucket(Keys.text(stored.getKey()), prefix))
+                .map(stored -> EtcdKeys.afterBucket(EtcdKeys.text(stored.getKey()), prefix))
                 .toList();
     }
 

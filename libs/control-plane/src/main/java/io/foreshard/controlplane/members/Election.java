@@ -5,8 +5,8 @@ import io.etcd.jetcd.kv.TxnResponse;
 import io.etcd.jetcd.op.Cmp;
 import io.etcd.jetcd.op.CmpTarget;
 import io.foreshard.controlplane.client.EtcdClient;
+import io.foreshard.controlplane.client.EtcdKeys;
 import io.foreshard.controlplane.client.Json;
-import io.foreshard.controlplane.client.Keys;
 import io.foreshard.controlplane.client.Ops;
 import io.foreshard.controlplane.client.SessionLease;
 import io.foreshard.runtime.Leadership;
@@ -109,6 +109,6 @@ public final class Election implements Leadership {
     }
 
     private Cmp holds(Term term) {
-        return new Cmp(Keys.bytes(key), Cmp.Op.EQUAL, CmpTarget.createRevision(Math.max(term.number(), 1)));
+        return new Cmp(EtcdKeys.bytes(key), Cmp.Op.EQUAL, CmpTarget.createRevision(Math.max(term.number(), 1)));
     }
 }

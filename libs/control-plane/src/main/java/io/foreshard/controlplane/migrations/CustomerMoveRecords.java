@@ -4,8 +4,8 @@ import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.KeyValue;
 import io.etcd.jetcd.kv.TxnResponse;
 import io.foreshard.controlplane.client.EtcdClient;
+import io.foreshard.controlplane.client.EtcdKeys;
 import io.foreshard.controlplane.client.Json;
-import io.foreshard.controlplane.client.Keys;
 import io.foreshard.controlplane.client.Ops;
 import io.foreshard.controlplane.client.WatchedKeys;
 import io.foreshard.core.PartitionId;
@@ -20,7 +20,7 @@ import java.util.Optional;
 public final class CustomerMoveRecords {
 
     private final EtcdClient client;
-    private final Keys keys;
+    private final EtcdKeys keys;
 
     /**
      * A request to move a customer. Immutable.

@@ -8,8 +8,8 @@ import io.etcd.jetcd.op.CmpTarget;
 import io.etcd.jetcd.op.Op;
 import io.foreshard.controlplane.client.ControlPlaneException;
 import io.foreshard.controlplane.client.EtcdClient;
+import io.foreshard.controlplane.client.EtcdKeys;
 import io.foreshard.controlplane.client.Json;
-import io.foreshard.controlplane.client.Keys;
 import io.foreshard.controlplane.client.Ops;
 import io.foreshard.controlplane.client.PagedRange;
 import io.foreshard.controlplane.client.SessionLease;
@@ -28,7 +28,7 @@ import java.util.stream.Collectors;
 public final class LockClaims {
 
     private final EtcdClient client;
-    private final Keys keys;
+    private final EtcdKeys keys;
     private final SessionLease lease;
     private final String executor;
 
@@ -102,7 +102,7 @@ public final class LockClaims {
 
     /** That this process holds the lock. */
     Cmp isOwn(ItemId item) {
-        return new Cmp(Keys.bytes(keys.lock(item)), Cmp.Op.EQUAL, CmpTarget.value(value()));
+        return new Cmp(EtcdKeys.bytes(keys.lock(item)), Cmp.Op.EQUAL, CmpTarget.value(value()));
     }
 
     /** Gives the lock back, where it {@link #isOwn}. */
@@ -124,7 +124,7 @@ public final class LockClaims {
         var locks = PagedRange.of(keys.locks(), revision).readInto(client, new ArrayList<>());
         return client.await(locks).entries().stream()
                 .collect(Collectors.toMap(
-                        stored -> ItemId.parse(Keys.afterBucket(Keys.text(stored.getKey()), keys.locks())),
+                        stored -> ItemId.parse(EtcdKeys.afterBucket(EtcdKeys.text(stored.getKey()), keys.locks())),
                         LockClaims::holderOrUnknown));
     }
 

@@ -11,8 +11,8 @@ import io.etcd.jetcd.options.GetOption;
 import io.etcd.jetcd.options.OptionsUtil;
 import io.foreshard.controlplane.client.ControlPlaneException;
 import io.foreshard.controlplane.client.EtcdClient;
+import io.foreshard.controlplane.client.EtcdKeys;
 import io.foreshard.controlplane.client.Json;
-import io.foreshard.controlplane.client.Keys;
 import io.foreshard.controlplane.client.Ops;
 import io.foreshard.controlplane.client.PagedRange;
 import io.foreshard.core.ItemId;
@@ -43,7 +43,7 @@ public final class ParkedRecords {
     private static final Logger LOG = LoggerFactory.getLogger(ParkedRecords.class);
 
     private final EtcdClient client;
-    private final Keys keys;
+    private final EtcdKeys keys;
 
     /**
      * Some of the migrations that have left an old copy in one partition, the latest first.
@@ -147,12 +147,12 @@ public final class ParkedRecords {
         return client.transact(what, List.of(), changes, List.of());
     }
 
-    public static Op noteChange(Keys keys) {
+    public static Op noteChange(EtcdKeys keys) {
         return Ops.put(keys.parkedChange(), Json.bytes(Json.object()));
     }
 
     /** Returns an operation that removes this record if it is parked at its revision. */
-    static Op removing(Keys keys, StoredRecord parked) {
+    static Op removing(EtcdKeys keys, StoredRecord parked) {
         String key = keys.parkedRecord(parked.record().item());
         List<Op> deletions = List.of(Ops.delete(key), Ops.delete(keys.oldCopy(parked.record())), noteChange(keys));
         return Ops.nested(List.of(Ops.unchanged(key, parked.revision())), deletions, List.of());
@@ -184,7 +184,7 @@ public final class ParkedRecords {
         int itemStart = keys.oldCopiesUpTo(source, time).length();
         for (List<KeyValue> batch : Lists.partition(entries.getKvs(), MAX_BATCH)) {
             List<ItemId> items = batch.stream()
-                    .map(entry -> ItemId.parse(Keys.text(entry.getKey()).substring(itemStart)))
+                    .map(entry -> ItemId.parse(EtcdKeys.text(entry.getKey()).substring(itemStart)))
                     .toList();
             List<GetResponse> found = client.await(readKeys(items)).getGetResponses();
             for (int i = 0; i < batch.size(); i++) {
@@ -199,7 +199,7 @@ public final class ParkedRecords {
         if (record.isPresent() && record.get().getModRevision() == entry.getModRevision()) {
             return decode(record.get());
         }
-        String key = Keys.text(entry.getKey());
+        String key = EtcdKeys.text(entry.getKey());
         client.change("remove " + key, List.of(Ops.unchanged(key, entry.getModRevision())), Ops.delete(key));
         return Optional.empty();
     }
@@ -237,7 +237,7 @@ public final class ParkedRecords {
     }
 
     private GetOption page(PartitionId source, int limit) {
-        ByteSequence end = OptionsUtil.prefixEndOf(Keys.bytes(keys.oldCopies(source)));
+        ByteSequence end = OptionsUtil.prefixEndOf(EtcdKeys.bytes(keys.oldCopies(source)));
         return GetOption.builder()
                 .withRange(end)
                 .withLimit(limit)

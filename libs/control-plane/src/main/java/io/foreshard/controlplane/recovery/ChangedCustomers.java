@@ -5,7 +5,7 @@ import io.etcd.jetcd.kv.GetResponse;
 import io.etcd.jetcd.op.Op;
 import io.etcd.jetcd.options.GetOption;
 import io.foreshard.controlplane.client.EtcdClient;
-import io.foreshard.controlplane.client.Keys;
+import io.foreshard.controlplane.client.EtcdKeys;
 import io.foreshard.controlplane.client.PagedRange;
 import io.foreshard.controlplane.shardmap.EpochBase;
 import io.foreshard.runtime.CurrentTask;
@@ -44,7 +44,7 @@ public record ChangedCustomers(EtcdClient client, List<MapSurvey> surveys, int p
                 shouldContinue,
                 entries -> found.forEach((survey, customers) -> {
                     entries.forEach(entry ->
-                            survey.customerOf(Keys.text(entry.getKey())).ifPresent(customers::add));
+                            survey.customerOf(EtcdKeys.text(entry.getKey())).ifPresent(customers::add));
                     if (customers.size() >= pageSize) {
                         pages.accept(survey, Set.copyOf(customers));
                         customers.clear();
@@ -55,7 +55,7 @@ public record ChangedCustomers(EtcdClient client, List<MapSurvey> surveys, int p
 
     private void readChanges(long epoch, BooleanSupplier shouldContinue, Consumer<List<KeyValue>> entries) {
         long revision = Math.max(0, epoch - EpochBase.read(client).value());
-        List<PagedRange> open = new ArrayList<>(IntStream.range(0, Keys.BUCKETS)
+        List<PagedRange> open = new ArrayList<>(IntStream.range(0, EtcdKeys.BUCKETS)
                 .mapToObj(bucket -> PagedRange.of(client.keys().mapBucket(bucket), 0))
                 .toList());
         long largestBucket = 0;

@@ -2,10 +2,10 @@ package io.foreshard.controlplane.recovery;
 
 import io.etcd.jetcd.op.Op;
 import io.foreshard.controlplane.client.EtcdClient;
+import io.foreshard.controlplane.client.EtcdKeys;
 import io.foreshard.controlplane.client.Json;
-import io.foreshard.controlplane.client.Keys;
 import io.foreshard.controlplane.client.Ops;
-import io.foreshard.controlplane.migrations.MigrationRecords;
+import io.foreshard.controlplane.migrations.MigrationRecordStore;
 import io.foreshard.controlplane.shardmap.EpochBase;
 import io.foreshard.controlplane.shardmap.MapCodec;
 import io.foreshard.controlplane.shardmap.MapEntry;
@@ -61,11 +61,11 @@ public record MapRepairs(EtcdClient client) {
 
     /** Removes a migration, active or parked, and with it the lock, so that its executor lets go of it. */
     public boolean remove(StoredRecord migration) {
-        if (!client.await(new MigrationRecords(client).removeCooling(migration))) {
+        if (!client.await(new MigrationRecordStore(client).removeCooling(migration))) {
             return false;
         }
         ItemId item = migration.record().item();
-        Keys keys = client.keys();
+        EtcdKeys keys = client.keys();
         client.change(
                 "unlock " + item,
                 List.of(Ops.unchanged(keys.record(item), 0)),

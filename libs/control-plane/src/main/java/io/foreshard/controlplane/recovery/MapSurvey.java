@@ -6,8 +6,8 @@ import io.etcd.jetcd.kv.GetResponse;
 import io.etcd.jetcd.kv.TxnResponse;
 import io.etcd.jetcd.op.Op;
 import io.foreshard.controlplane.client.EtcdClient;
+import io.foreshard.controlplane.client.EtcdKeys;
 import io.foreshard.controlplane.client.Json;
-import io.foreshard.controlplane.client.Keys;
 import io.foreshard.controlplane.client.Ops;
 import io.foreshard.controlplane.client.PagedRange;
 import io.foreshard.controlplane.migrations.MigrationCodec;
@@ -101,7 +101,8 @@ public record MapSurvey(EtcdClient client, DefaultRule rule, Optional<String> gr
         Map<ItemId, MapRecords.Entry> items = new HashMap<>();
         answers.range(prefix)
                 .forEach(stored -> items.put(
-                        new ItemId(customer, Keys.text(stored.getKey()).substring(prefix.length())), entry(stored)));
+                        new ItemId(customer, EtcdKeys.text(stored.getKey()).substring(prefix.length())),
+                        entry(stored)));
         items.keySet().removeIf(item -> !covers(item));
         return new MapRecords(customer, group, own, items, Map.of(), 0, MapRecords.Change.NONE);
     }
@@ -160,7 +161,7 @@ public record MapSurvey(EtcdClient client, DefaultRule rule, Optional<String> gr
     }
 
     Optional<String> customerOf(String key) {
-        String scoped = Keys.afterBucket(key, keys().map());
+        String scoped = EtcdKeys.afterBucket(key, keys().map());
         String name = scoped.substring("i/".length());
         return scoped.startsWith("i/")
                 ? Optional.of(ItemId.parse(name)).filter(this::covers).map(ItemId::customerId)
@@ -181,7 +182,7 @@ public record MapSurvey(EtcdClient client, DefaultRule rule, Optional<String> gr
                 .toList();
     }
 
-    private Keys keys() {
+    private EtcdKeys keys() {
         return client.keys();
     }
 }

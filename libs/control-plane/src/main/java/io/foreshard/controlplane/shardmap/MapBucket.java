@@ -5,7 +5,7 @@ import io.etcd.jetcd.KeyValue;
 import io.etcd.jetcd.watch.WatchEvent;
 import io.foreshard.controlplane.client.ControlPlaneException;
 import io.foreshard.controlplane.client.EtcdClient;
-import io.foreshard.controlplane.client.Keys;
+import io.foreshard.controlplane.client.EtcdKeys;
 import io.foreshard.controlplane.client.PagedRange;
 import io.foreshard.controlplane.client.PrefixWatch;
 import io.foreshard.core.ItemId;
@@ -258,7 +258,7 @@ final class MapBucket implements PrefixWatch.Follower, AutoCloseable {
 
     private Set<String> held() {
         return customers.asMap().keySet().stream()
-                .filter(customerId -> Keys.bucket(customerId) == number)
+                .filter(customerId -> EtcdKeys.bucket(customerId) == number)
                 .collect(Collectors.toSet());
     }
 

@@ -7,8 +7,8 @@ import io.etcd.jetcd.KeyValue;
 import io.etcd.jetcd.watch.WatchEvent;
 import io.etcd.jetcd.watch.WatchEvent.EventType;
 import io.foreshard.controlplane.client.ControlPlaneException;
+import io.foreshard.controlplane.client.EtcdKeys;
 import io.foreshard.controlplane.client.Json;
-import io.foreshard.controlplane.client.Keys;
 import io.foreshard.core.DefaultRule;
 import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
@@ -20,7 +20,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /** Keys and values of the shard map. */
-public record MapCodec(Keys keys) {
+public record MapCodec(EtcdKeys keys) {
 
     public static ByteSequence encode(MapEntry entry) {
         ObjectNode node = Json.object()
@@ -76,13 +76,13 @@ public record MapCodec(Keys keys) {
 
     /** Empty for a removed rule: the last known one stays in force. */
     ShardMapChange change(KeyValue stored, boolean removed) {
-        String key = Keys.text(stored.getKey());
+        String key = EtcdKeys.text(stored.getKey());
         long revision = stored.getModRevision();
         if (key.equals(keys.rule())) {
             return new ShardMapChange.OfRule(rule(stored), revision);
         }
         Optional<MapEntry> entry = removed ? Optional.empty() : Optional.of(entry(stored));
-        String scoped = Keys.afterBucket(key, keys.map());
+        String scoped = EtcdKeys.afterBucket(key, keys.map());
         return switch (scoped.substring(0, 2)) {
             case "i/" -> new ShardMapChange.OfItem(ItemId.parse(scoped.substring(2)), entry, revision);
             case "c/" -> new ShardMapChange.OfCustomer(scoped.substring(2), entry, revision);

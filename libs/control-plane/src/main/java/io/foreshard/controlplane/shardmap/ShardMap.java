@@ -9,7 +9,7 @@ import io.etcd.jetcd.options.GetOption;
 import io.foreshard.controlplane.client.ControlPlaneException;
 import io.foreshard.controlplane.client.ControlPlaneException.Code;
 import io.foreshard.controlplane.client.EtcdClient;
-import io.foreshard.controlplane.client.Keys;
+import io.foreshard.controlplane.client.EtcdKeys;
 import io.foreshard.controlplane.client.Ops;
 import io.foreshard.controlplane.client.PagedRange;
 import io.foreshard.core.DefaultRule;
@@ -35,7 +35,7 @@ public final class ShardMap {
     private static final int MAX_WRITES = 200;
 
     private final EtcdClient client;
-    private final Keys keys;
+    private final EtcdKeys keys;
 
     public ShardMap(EtcdClient client) {
         this.client = client;
@@ -226,7 +226,7 @@ public final class ShardMap {
                 answer.getHeader().getRevision());
     }
 
-    public static List<Op> lookups(Keys keys, ItemId item) {
+    public static List<Op> lookups(EtcdKeys keys, ItemId item) {
         return List.of(Ops.get(keys.mapItem(item)), Ops.get(keys.mapCustomer(item.customerId())), Ops.get(keys.rule()));
     }
 
@@ -250,7 +250,7 @@ public final class ShardMap {
             return new Located(byRule, Located.Level.RULE, ruleRevision, revision);
         }
 
-        public List<Cmp> unchanged(Keys keys, ItemId id) {
+        public List<Cmp> unchanged(EtcdKeys keys, ItemId id) {
             List<Cmp> compares = new ArrayList<>();
             compares.add(Ops.unchanged(
                     keys.mapItem(id), item.map(MapEntry::modRevision).orElse(0L)));

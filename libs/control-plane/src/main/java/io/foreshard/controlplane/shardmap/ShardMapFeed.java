@@ -7,8 +7,8 @@ import io.etcd.jetcd.watch.WatchEvent;
 import io.foreshard.controlplane.client.ControlPlaneException;
 import io.foreshard.controlplane.client.ControlPlaneException.Code;
 import io.foreshard.controlplane.client.EtcdClient;
+import io.foreshard.controlplane.client.EtcdKeys;
 import io.foreshard.controlplane.client.Json;
-import io.foreshard.controlplane.client.Keys;
 import io.foreshard.controlplane.client.Ops;
 import io.foreshard.controlplane.client.PagedRange;
 import io.foreshard.controlplane.client.PrefixWatch;
@@ -37,7 +37,7 @@ public final class ShardMapFeed implements AutoCloseable {
     private static final int QUEUED_BATCHES = 1_000;
 
     private final EtcdClient client;
-    private final Keys keys;
+    private final EtcdKeys keys;
     private final MapCodec codec;
     private final BlockingQueue<Batch> queue = new ArrayBlockingQueue<>(QUEUED_BATCHES);
 

@@ -4,7 +4,7 @@ import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.etcd.jetcd.options.GetOption;
 import io.foreshard.controlplane.client.EtcdClient;
-import io.foreshard.controlplane.client.Keys;
+import io.foreshard.controlplane.client.EtcdKeys;
 import io.foreshard.controlplane.client.Ops;
 import io.foreshard.controlplane.client.WatchedKeys;
 import io.foreshard.core.DefaultRule;
@@ -44,7 +44,7 @@ public final class ShardMapReader implements AutoCloseable {
     private final EtcdClient client;
     private final Semaphore loadPermits = new Semaphore(MAX_LOADS);
     private final Cache<String, CustomerEntries> customers;
-    private final AtomicReferenceArray<@Nullable MapBucket> buckets = new AtomicReferenceArray<>(Keys.BUCKETS);
+    private final AtomicReferenceArray<@Nullable MapBucket> buckets = new AtomicReferenceArray<>(EtcdKeys.BUCKETS);
     private final List<Consumer<ShardMapChange>> listeners = new CopyOnWriteArrayList<>();
     private final AwaitedHomes awaited = new AwaitedHomes();
     private final WatchedKeys<DefaultRule> rules;
@@ -177,7 +177,7 @@ public final class ShardMapReader implements AutoCloseable {
     }
 
     private MapBucket bucket(ItemId item) {
-        int number = Keys.bucket(item.customerId());
+        int number = EtcdKeys.bucket(item.customerId());
         MapBucket bucket = buckets.get(number);
         if (bucket != null) {
             return bucket;
@@ -235,7 +235,7 @@ public final class ShardMapReader implements AutoCloseable {
                     "etcd went back from revision {} to {}, as after a restore from a backup; the shard map is read anew",
                     lastRevision,
                     revision);
-            for (int i = 0; i < Keys.BUCKETS; i++) {
+            for (int i = 0; i < EtcdKeys.BUCKETS; i++) {
                 MapBucket before = buckets.getAndSet(i, null);
                 if (before != null) {
                     before.close();
@@ -252,7 +252,7 @@ public final class ShardMapReader implements AutoCloseable {
     }
 
     private Stream<MapBucket> bucketsInUse() {
-        return IntStream.range(0, Keys.BUCKETS).mapToObj(buckets::get).filter(Objects::nonNull);
+        return IntStream.range(0, EtcdKeys.BUCKETS).mapToObj(buckets::get).filter(Objects::nonNull);
     }
 
     private void later(Duration delay) {

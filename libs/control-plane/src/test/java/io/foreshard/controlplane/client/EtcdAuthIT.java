@@ -1,6 +1,6 @@
 package io.foreshard.controlplane.client;
 
-import static io.foreshard.controlplane.client.Keys.bytes;
+import static io.foreshard.controlplane.client.EtcdKeys.bytes;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;

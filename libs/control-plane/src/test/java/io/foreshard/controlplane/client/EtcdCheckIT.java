@@ -59,7 +59,7 @@ class EtcdCheckIT {
         Fixtures.now(client.transact(
                 "a change",
                 List.of(),
-                List.of(Op.put(Keys.bytes("/foreshard/x"), value, PutOption.DEFAULT)),
+                List.of(Op.put(EtcdKeys.bytes("/foreshard/x"), value, PutOption.DEFAULT)),
                 List.of()));
     }
 }

@@ -62,7 +62,7 @@ class EtcdErrorIT {
     }
 
     private static Code failureOfPut(EtcdClient client, PutOption option) {
-        List<Op> put = List.of(Op.put(Keys.bytes(KEY), Keys.bytes("x"), option));
+        List<Op> put = List.of(Op.put(EtcdKeys.bytes(KEY), EtcdKeys.bytes("x"), option));
         return failure(client, client.transact("a change", List.of(), put, List.of()));
     }
 

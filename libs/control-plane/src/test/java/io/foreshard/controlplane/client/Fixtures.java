@@ -3,7 +3,7 @@ package io.foreshard.controlplane.client;
 import static org.junit.jupiter.api.Assertions.fail;
 
 import io.foreshard.controlplane.migrations.LockClaims;
-import io.foreshard.controlplane.migrations.MigrationRecords;
+import io.foreshard.controlplane.migrations.MigrationRecordStore;
 import io.foreshard.controlplane.shardmap.ShardMap;
 import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
@@ -98,22 +98,22 @@ public final class Fixtures {
         return new LockClaims(client, lease, "executor-1");
     }
 
-    public static StoredRecord register(MigrationRecords records, LockClaims claims, MigrationRecord record) {
-        MigrationRecords.Creation creation = now(records.create(record, claims));
-        return creation instanceof MigrationRecords.Creation.Created created
+    public static StoredRecord register(MigrationRecordStore records, LockClaims claims, MigrationRecord record) {
+        MigrationRecordStore.Creation creation = now(records.create(record, claims));
+        return creation instanceof MigrationRecordStore.Creation.Created created
                 ? created.stored()
                 : fail("not created: " + creation);
     }
 
-    public static StoredRecord update(MigrationRecords records, StoredRecord stored, MigrationState state) {
-        MigrationRecords.Update update =
+    public static StoredRecord update(MigrationRecordStore records, StoredRecord stored, MigrationState state) {
+        MigrationRecordStore.Update update =
                 now(records.replace(in(state, stored.record()), stored.epoch(), stored.revision()));
-        return update instanceof MigrationRecords.Update.Updated updated
+        return update instanceof MigrationRecordStore.Update.Updated updated
                 ? updated.stored()
                 : fail("not updated: " + update);
     }
 
-    public static MigrationRecords.Commit commit(MigrationRecords records, StoredRecord frozen) {
+    public static MigrationRecordStore.Commit commit(MigrationRecordStore records, StoredRecord frozen) {
         return records.commit(
                         in(MigrationState.COMMITTED, frozen.record()),
                         frozen.revision(),
@@ -123,16 +123,16 @@ public final class Fixtures {
 
     /** A whole move of one item to another partition, as far as etcd sees it. */
     public static Home move(EtcdClient client, ItemId item) {
-        MigrationRecords records = new MigrationRecords(client);
+        MigrationRecordStore records = new MigrationRecordStore(client);
         Home source = new ShardMap(client).locate(item).home();
         StoredRecord created = register(records, claims(client), planned("move-of-" + item, item, source));
         StoredRecord frozen = update(records, created, MigrationState.FROZEN);
-        MigrationRecords.Commit commit = commit(records, frozen);
-        if (!(commit instanceof MigrationRecords.Commit.Committed committed)) {
+        MigrationRecordStore.Commit commit = commit(records, frozen);
+        if (!(commit instanceof MigrationRecordStore.Commit.Committed committed)) {
             return fail("not committed: " + commit);
         }
         if (now(records.remove(item, committed.stored().revision()))
-                instanceof MigrationRecords.Removal.Conflict conflict) {
+                instanceof MigrationRecordStore.Removal.Conflict conflict) {
             return fail("not removed: " + conflict);
         }
         return committed.home();

@@ -79,7 +79,7 @@ class HangingMemberIT {
         return client.transact(
                 "a change",
                 List.of(),
-                List.of(Op.put(Keys.bytes("/foreshard/" + i), Keys.bytes("x"), PutOption.DEFAULT)),
+                List.of(Op.put(EtcdKeys.bytes("/foreshard/" + i), EtcdKeys.bytes("x"), PutOption.DEFAULT)),
                 List.of());
     }
 

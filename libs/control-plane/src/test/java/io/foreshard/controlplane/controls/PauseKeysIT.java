@@ -7,9 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcd.jetcd.ByteSequence;
 import io.foreshard.controlplane.client.EtcdClient;
+import io.foreshard.controlplane.client.EtcdKeys;
 import io.foreshard.controlplane.client.Fixtures;
 import io.foreshard.controlplane.client.Json;
-import io.foreshard.controlplane.client.Keys;
 import io.foreshard.controlplane.client.Ops;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.Region;
@@ -110,7 +110,7 @@ class PauseKeysIT {
 
     @Test
     void whatCannotBeReadOrHasLostItsNameStillHoldsAndCanBeEnded() {
-        put("pause/named/backup", Keys.bytes("damaged"));
+        put("pause/named/backup", EtcdKeys.bytes("damaged"));
         assertTrue(keys.read().allPaused());
         assertTrue(keys.resume(BACKUP));
 
@@ -164,7 +164,7 @@ class PauseKeysIT {
     private List<String> stored() {
         String prefix = client.keys().controls();
         return client.list(prefix).stream()
-                .map(entry -> Keys.text(entry.getKey()).substring(prefix.length()))
+                .map(entry -> EtcdKeys.text(entry.getKey()).substring(prefix.length()))
                 .toList();
     }
 

@@ -2,7 +2,7 @@ package io.foreshard.controlplane.homes;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.foreshard.controlplane.client.Keys;
+import io.foreshard.controlplane.client.EtcdKeys;
 import io.foreshard.core.Home;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.homes.CustomerView;
@@ -29,6 +29,6 @@ class ReservationCodecTest {
         Home present = new Home(new PartitionId("us-1"), 2);
         var view =
                 new CustomerView("anna", present, 0, false, new CustomerView.EpochOffset(1_000, 1), Optional.empty());
-        return Keys.text(ReservationCodec.encode(new HomeEffect.Reserve(view, new PartitionId("eu-1"), handover)));
+        return EtcdKeys.text(ReservationCodec.encode(new HomeEffect.Reserve(view, new PartitionId("eu-1"), handover)));
     }
 }

@@ -15,9 +15,9 @@ import io.foreshard.controlplane.client.ControlPlaneException;
 import io.foreshard.controlplane.client.EtcdClient;
 import io.foreshard.controlplane.client.Fixtures;
 import io.foreshard.controlplane.client.SessionLease;
-import io.foreshard.controlplane.migrations.MigrationRecords.Commit;
-import io.foreshard.controlplane.migrations.MigrationRecords.Creation;
-import io.foreshard.controlplane.migrations.MigrationRecords.Removal;
+import io.foreshard.controlplane.migrations.MigrationRecordStore.Commit;
+import io.foreshard.controlplane.migrations.MigrationRecordStore.Creation;
+import io.foreshard.controlplane.migrations.MigrationRecordStore.Removal;
 import io.foreshard.controlplane.shardmap.ShardMap;
 import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
@@ -47,7 +47,7 @@ class MigrationBeginningIT {
 
     private EtcdClient client;
     private ShardMap map;
-    private MigrationRecords records;
+    private MigrationRecordStore records;
     private SessionLease lease;
     private LockClaims claims;
 
@@ -68,7 +68,7 @@ class MigrationBeginningIT {
         client = EtcdClient.connect(Fixtures.options(etcd, "/test-" + TESTS.incrementAndGet()));
         map = new ShardMap(client);
         map.initializeRule(PARTITIONS);
-        records = new MigrationRecords(client);
+        records = new MigrationRecordStore(client);
         lease = new SessionLease(client, Duration.ofSeconds(10), MARGIN).start();
         claims = new LockClaims(client, lease, "executor-1");
     }
@@ -138,7 +138,7 @@ class MigrationBeginningIT {
     @Test
     void aCommitOfATakenOverMigrationReadsTheMapFirst() {
         Home first = Fixtures.move(client, ITEM);
-        StoredRecord created = register(new MigrationRecords(client), claims, planned("m2", ITEM, first));
+        StoredRecord created = register(new MigrationRecordStore(client), claims, planned("m2", ITEM, first));
         StoredRecord frozen = update(records, created, MigrationState.FROZEN);
         assertInstanceOf(Commit.Committed.class, Fixtures.commit(records, frozen));
         // It happened once: asked again it finds what it has written.

@@ -7,8 +7,8 @@ import io.etcd.jetcd.kv.TxnResponse;
 import io.etcd.jetcd.op.Op;
 import io.etcd.jetcd.options.PutOption;
 import io.foreshard.controlplane.client.EtcdClient;
+import io.foreshard.controlplane.client.EtcdKeys;
 import io.foreshard.controlplane.client.Fixtures;
-import io.foreshard.controlplane.client.Keys;
 import io.foreshard.controlplane.client.PagedRange;
 import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
@@ -83,7 +83,9 @@ class MapSizeIT {
             List<Op> puts = new ArrayList<>();
             IntStream.range(first, Math.min(ENTRIES, first + PUTS_PER_TRANSACTION))
                     .forEach(i -> puts.add(Op.put(
-                            Keys.bytes(client.keys().mapItem(item(i))), MapCodec.encode(entry(i)), PutOption.DEFAULT)));
+                            EtcdKeys.bytes(client.keys().mapItem(item(i))),
+                            MapCodec.encode(entry(i)),
+                            PutOption.DEFAULT)));
             writing.add(client.transact("fill the map", List.of(), puts, List.of()));
             if (writing.size() >= IN_FLIGHT) {
                 client.await(writing.remove());
@@ -102,7 +104,7 @@ class MapSizeIT {
     }
 
     private static int list(EtcdClient client) {
-        return IntStream.range(0, Keys.BUCKETS)
+        return IntStream.range(0, EtcdKeys.BUCKETS)
                 .map(bucket -> client.await(
                                 PagedRange.read(client, client.keys().mapBucket(bucket)))
                         .entries()

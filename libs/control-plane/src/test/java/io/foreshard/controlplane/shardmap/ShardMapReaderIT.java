@@ -14,9 +14,9 @@ import io.etcd.jetcd.options.CompactOption;
 import io.foreshard.controlplane.client.ControlPlaneException;
 import io.foreshard.controlplane.client.ControlPlaneException.Code;
 import io.foreshard.controlplane.client.EtcdClient;
+import io.foreshard.controlplane.client.EtcdKeys;
 import io.foreshard.controlplane.client.EtcdOptions;
 import io.foreshard.controlplane.client.Fixtures;
-import io.foreshard.controlplane.client.Keys;
 import io.foreshard.controlplane.client.SessionLease;
 import io.foreshard.controlplane.members.Election;
 import io.foreshard.core.DefaultRule;
@@ -166,7 +166,7 @@ class ShardMapReaderIT {
     void whoAsksForACustomerDoesNotWaitForAListing() {
         Cache<String, CustomerEntries> customers = Caffeine.newBuilder().build();
         try (MapBucket bucket =
-                new MapBucket(Keys.bucket(ITEM.customerId()), client, new Semaphore(1), customers, changes -> {})) {
+                new MapBucket(EtcdKeys.bucket(ITEM.customerId()), client, new Semaphore(1), customers, changes -> {})) {
             CompletableFuture<CustomerEntries> loaded;
             synchronized (bucket) {
                 loaded = assertTimeoutPreemptively(SOON, () -> bucket.load(ITEM.customerId()));

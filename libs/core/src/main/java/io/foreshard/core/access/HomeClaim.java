@@ -4,7 +4,7 @@ import io.foreshard.core.Home;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.recovery.SnapshotHead;
 import io.foreshard.core.recovery.StoreProof;
-import io.foreshard.core.recovery.Trust;
+import io.foreshard.core.recovery.StoreVerdict;
 import io.foreshard.core.store.Holding;
 import io.foreshard.core.store.Role;
 import java.util.Optional;
@@ -34,9 +34,9 @@ public record HomeClaim(Home home, boolean isInherited, boolean hasData) {
      * @param admitted the proof with which the process uses the store
      * @param examined the result of the process's latest comparison of the store with etcd
      */
-    public static boolean isCredible(StoreProof admitted, Optional<Trust> examined) {
+    public static boolean isCredible(StoreProof admitted, Optional<StoreVerdict> examined) {
         boolean showsRestarts = admitted.stamp().isPresent() && SnapshotHead.canBeKeptBy(admitted);
-        return !admitted.hasChangedServer() && (showsRestarts || examined.equals(Optional.of(Trust.CURRENT)));
+        return !admitted.hasChangedServer() && (showsRestarts || examined.equals(Optional.of(StoreVerdict.CURRENT)));
     }
 
     /**

@@ -6,11 +6,11 @@ package io.foreshard.core.recovery;
  * @param proof with which the audit began
  * @param trust what the process has concluded so far
  */
-public record RunningAudit(StoreProof proof, Trust trust) {
+public record RunningAudit(StoreProof proof, StoreVerdict trust) {
 
     /** Returns the audit after this process or another one has found that the store has gone back. */
     public RunningAudit afterSetback() {
-        return new RunningAudit(proof, Trust.BEHIND);
+        return new RunningAudit(proof, StoreVerdict.BEHIND);
     }
 
     /**
@@ -19,12 +19,12 @@ public record RunningAudit(StoreProof proof, Trust trust) {
      * @param admitted the proof with which the process has opened the store
      */
     public boolean allowsServing(StoreProof admitted) {
-        return trust == Trust.RESTARTED && proof.equals(admitted);
+        return trust == StoreVerdict.RESTARTED && proof.equals(admitted);
     }
 
     /**
      * Returns whether the audit has become pointless, because another process has completed one or the server has changed again. It then proves nothing: the
-     * process writes no stamp, and judges the new proof by {@link Trust#of}.
+     * process writes no stamp, and judges the new proof by {@link StoreVerdict#of}.
      */
     public boolean isSupersededBy(StoreProof latest) {
         return !latest.equals(proof);

@@ -1,7 +1,7 @@
 package io.foreshard.operations.actions;
 
 import io.foreshard.controlplane.controls.ControlKeys;
-import io.foreshard.controlplane.migrations.MigrationRecords;
+import io.foreshard.controlplane.migrations.MigrationRecordStore;
 import io.foreshard.controlplane.shardmap.ShardMap;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.migration.MigrationRecord;
@@ -29,7 +29,7 @@ public record MoveActions(Servers servers) {
     private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(3);
 
     public String cancel(ItemId item, Author author, Duration timeout) {
-        MigrationRecords records = new MigrationRecords(servers.etcd());
+        MigrationRecordStore records = new MigrationRecordStore(servers.etcd());
         MigrationRecord found = records.get(item)
                 .map(StoredRecord::record)
                 .orElseThrow(() -> OperationException.refused("no migration of " + item + " is under way"));
@@ -50,7 +50,7 @@ public record MoveActions(Servers servers) {
         return "migration " + found.migrationId() + " of " + item + " is aborted";
     }
 
-    private static void awaitEnd(MigrationRecords records, MigrationRecord cancelled, Duration timeout)
+    private static void awaitEnd(MigrationRecordStore records, MigrationRecord cancelled, Duration timeout)
             throws InterruptedException {
         long deadline = System.nanoTime() + timeout.toNanos();
         while (true) {

@@ -1,8 +1,8 @@
 package io.foreshard.operations.explain;
 
-import io.foreshard.controlplane.homes.Erasures;
+import io.foreshard.controlplane.homes.ErasureRegister;
 import io.foreshard.controlplane.migrations.CustomerMoveRecords;
-import io.foreshard.controlplane.migrations.MigrationRecords;
+import io.foreshard.controlplane.migrations.MigrationRecordStore;
 import io.foreshard.controlplane.shardmap.Located;
 import io.foreshard.controlplane.shardmap.MapEntry;
 import io.foreshard.controlplane.shardmap.ShardMap;
@@ -76,7 +76,7 @@ public final class CustomerSurvey {
         Answer<Map<ReportingJob, CustomerReport>> ofJobs = Answer.ask(threads, () -> queries.ask(customer, wantedItem));
         Answer<KnownPolicies.Content> ofPolicies = Answer.ask(threads, knownPolicies::read);
         PartitionId newItems = map.homeOfCustomer(customer).partition();
-        if (new Erasures(servers.etcd()).unfinished().containsKey(customer)) {
+        if (new ErasureRegister(servers.etcd()).unfinished().containsKey(customer)) {
             warnings.add("The customer is being erased, and is refused until a run of foreshard erase ends.");
             allStoresAnswered = false;
         }
@@ -203,7 +203,7 @@ public final class CustomerSurvey {
     /** A customer of a table group that was erased or has only signed up has a record, but no rows. */
     private boolean hasData(ItemId item) {
         PartitionId home = map.locate(item).home().partition();
-        return !home.equals(Erasures.CLOSED)
+        return !home.equals(ErasureRegister.CLOSED)
                 && servers.ask(home, store -> store.inspect(item, PartitionStore.NO_OPERATIONS))
                         .snapshot()
                         .flatMap(ItemSnapshot::value)
@@ -231,7 +231,7 @@ public final class CustomerSurvey {
                 located.level() == Located.Level.ITEM
                         ? map.entryOf(item).flatMap(MapEntry::migrationId)
                         : Optional.empty(),
-                new MigrationRecords(servers.etcd()).get(item).map(StoredRecord::record));
+                new MigrationRecordStore(servers.etcd()).get(item).map(StoredRecord::record));
     }
 
     /** The planner reports the latest moves. The topic is searched only for those that it does not know. */

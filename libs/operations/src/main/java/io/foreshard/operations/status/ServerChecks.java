@@ -5,12 +5,12 @@ import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.configuration.PartitionConfiguration;
 import io.foreshard.controlplane.client.ControlPlaneException;
 import io.foreshard.controlplane.client.EtcdCheck;
-import io.foreshard.controlplane.recovery.Setbacks;
+import io.foreshard.controlplane.recovery.StoreRollbacks;
 import io.foreshard.controlplane.shardmap.ShardMap;
 import io.foreshard.core.DefaultRule;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.recovery.KnownStores;
-import io.foreshard.core.recovery.Trust;
+import io.foreshard.core.recovery.StoreVerdict;
 import io.foreshard.core.store.PartitionStore;
 import io.foreshard.operations.NoAnswer;
 import io.foreshard.operations.OperationException;
@@ -160,15 +160,15 @@ public final class ServerChecks {
     private void requireTrusted(PartitionConfiguration partition, AsyncPartitionStore store) {
         Examination examination = Examination.of(servers.etcd(), partition, store);
         examination.requireUsable();
-        if (examination.trust() == Trust.AHEAD_OF_ETCD) {
+        if (examination.trust() == StoreVerdict.AHEAD_OF_ETCD) {
             throw OperationException.refused("is newer than etcd, which was restored or lost; run foreshard reconcile");
         }
         // The services note a setback before they correct it, so the note is read last.
         boolean isUnnoticed =
                 examination.trust().needsAudit() && Auditor.hasLostMoves(servers.etcd(), store, examination);
-        Optional<Setbacks.Setback> setback = isUnnoticed
+        Optional<StoreRollbacks.Setback> setback = isUnnoticed
                 ? Optional.of(examination.setback(Instant.now(), true))
-                : new Setbacks(servers.etcd()).of(partition.id()).filter(Setbacks.Setback::hasLostMoves);
+                : new StoreRollbacks(servers.etcd()).of(partition.id()).filter(StoreRollbacks.Setback::hasLostMoves);
         if (setback.isPresent()) {
             throw OperationException.refused(setback.get().describe() + ", moves among them; run foreshard reconcile");
         }
@@ -176,7 +176,7 @@ public final class ServerChecks {
 
     /** Returns a warning if the store has lost writes and no move, so that all its customers are served. */
     public Optional<String> lostWrites(PartitionId partition) {
-        return unlessEtcdFails(() -> new Setbacks(servers.etcd()).of(partition))
+        return unlessEtcdFails(() -> new StoreRollbacks(servers.etcd()).of(partition))
                 .filter(setback -> !setback.hasLostMoves())
                 .map(setback -> setback.describe()
                         + "; it has lost no move, and foreshard reconcile --repair ends this warning");

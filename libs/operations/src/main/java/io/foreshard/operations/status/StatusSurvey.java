@@ -4,7 +4,7 @@ import io.foreshard.configuration.CacheConfiguration;
 import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.configuration.PartitionConfiguration;
 import io.foreshard.controlplane.controls.PolicyRegister;
-import io.foreshard.controlplane.homes.Erasures;
+import io.foreshard.controlplane.homes.ErasureRegister;
 import io.foreshard.controlplane.members.KeyRuleRegister;
 import io.foreshard.controlplane.members.Membership;
 import io.foreshard.core.Region;
@@ -244,7 +244,7 @@ public record StatusSurvey(
 
     private List<Part> erasures() {
         Instant now = Instant.now();
-        return new Erasures(servers.etcd())
+        return new ErasureRegister(servers.etcd())
                 .unfinished().entrySet().stream()
                         .map(erasure -> new Part(
                                 Kind.MOVES,

@@ -24,9 +24,9 @@ final class RedisArguments {
 
     private RedisArguments() {}
 
-    static Arguments apply(PartitionId self, DefaultRule rule, PartitionStore.Write write) {
+    static ScriptArguments apply(PartitionId self, DefaultRule rule, PartitionStore.Write write) {
         FlatMutation flat = FlatMutation.of(write.mutation());
-        Arguments arguments = item(self, rule, write.item())
+        ScriptArguments arguments = item(self, rule, write.item())
                 .number(write.epoch())
                 .operation(write.operation())
                 .number(MutationRules.MAX_VALUE_BYTES)
@@ -47,17 +47,17 @@ final class RedisArguments {
         return arguments;
     }
 
-    static Arguments applyAll(PartitionId self, DefaultRule rule, List<PartitionStore.Write> writes) {
-        Arguments arguments = new Arguments();
+    static ScriptArguments applyAll(PartitionId self, DefaultRule rule, List<PartitionStore.Write> writes) {
+        ScriptArguments arguments = new ScriptArguments();
         writes.forEach(write -> arguments.all(apply(self, rule, write)));
         return arguments;
     }
 
     /** @param most how large a copy may be that the answer brings along, bytes */
-    static Arguments execute(PartitionId self, DefaultRule rule, ItemId item, StoreCommand command, long most) {
+    static ScriptArguments execute(PartitionId self, DefaultRule rule, ItemId item, StoreCommand command, long most) {
         Optional<ItemSnapshot> snapshot = command.carried();
         Optional<ItemValue> value = snapshot.flatMap(ItemSnapshot::value);
-        Arguments arguments = item(self, rule, item)
+        ScriptArguments arguments = item(self, rule, item)
                 .text(command.kind().name())
                 .number(command.fence().epoch())
                 .number(command.fence().claim())
@@ -90,21 +90,21 @@ final class RedisArguments {
         return arguments;
     }
 
-    private static Arguments item(PartitionId self, DefaultRule rule, ItemId item) {
-        return new Arguments()
+    private static ScriptArguments item(PartitionId self, DefaultRule rule, ItemId item) {
+        return new ScriptArguments()
                 .item(item)
                 .text(self.name())
                 .number(rule.epoch())
                 .text(rule.homeOf(item.customerId()).partition().name());
     }
 
-    private static Arguments value(Arguments arguments, Optional<ItemValue> value) {
+    private static ScriptArguments value(ScriptArguments arguments, Optional<ItemValue> value) {
         return arguments
                 .text(value.map(given -> given.type().name()).orElse(""))
                 .bytes(value.orElse(null) instanceof StringValue string ? string.bytes() : Bytes.EMPTY);
     }
 
-    private static void fields(Arguments arguments, Optional<ItemValue> value) {
+    private static void fields(ScriptArguments arguments, Optional<ItemValue> value) {
         if (value.orElse(null) instanceof HashValue hash) {
             hash.fields().forEach((name, content) -> arguments.bytes(name).bytes(content));
         }

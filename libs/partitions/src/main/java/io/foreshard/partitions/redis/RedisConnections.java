@@ -47,17 +47,17 @@ final class RedisConnections implements AutoCloseable {
      * @param reads whether it has no effect
      * @param urgent whether clients may be waiting for it
      */
-    record Call(RedisScripts script, Arguments arguments, boolean reads, boolean urgent) {
+    record Call(RedisScripts script, ScriptArguments arguments, boolean reads, boolean urgent) {
 
-        static Call read(RedisScripts script, Arguments arguments) {
+        static Call read(RedisScripts script, ScriptArguments arguments) {
             return new Call(script, arguments, /* reads= */ true, /* urgent= */ false);
         }
 
-        static Call write(RedisScripts script, Arguments arguments) {
+        static Call write(RedisScripts script, ScriptArguments arguments) {
             return new Call(script, arguments, /* reads= */ false, /* urgent= */ false);
         }
 
-        static Call command(Arguments arguments, boolean urgent) {
+        static Call command(ScriptArguments arguments, boolean urgent) {
             return new Call(RedisScripts.EXECUTE, arguments, /* reads= */ false, urgent);
         }
     }
@@ -99,12 +99,12 @@ final class RedisConnections implements AutoCloseable {
         return new Jedis(new HostAndPort(options.host(), options.port()), clientConfig(options));
     }
 
-    RedisRows read(RedisScripts script, Arguments arguments) {
+    RedisRows read(RedisScripts script, ScriptArguments arguments) {
         return RedisRows.of(run(Call.read(script, arguments)));
     }
 
     /** Work that may be repeated without harm, on a second connection if the first is dead. */
-    Object write(RedisScripts script, Arguments arguments) {
+    Object write(RedisScripts script, ScriptArguments arguments) {
         return run(Call.write(script, arguments));
     }
 
@@ -113,7 +113,7 @@ final class RedisConnections implements AutoCloseable {
      *
      * @return an answer for each, or a {@link StoreException} in its place
      */
-    List<Object> writeAll(RedisScripts script, List<Arguments> arguments) {
+    List<Object> writeAll(RedisScripts script, List<ScriptArguments> arguments) {
         List<Call> calls =
                 arguments.stream().map(each -> Call.write(script, each)).toList();
         List<Object> answers = withSecondAttempt(false, () -> pipeline(calls));
@@ -245,7 +245,7 @@ final class RedisConnections implements AutoCloseable {
         return reads ? second : new StoreException(Code.OUTCOME_UNKNOWN, String.valueOf(second.getMessage()), second);
     }
 
-    private Object once(RedisScripts script, Arguments arguments) {
+    private Object once(RedisScripts script, ScriptArguments arguments) {
         try {
             return client.evalsha(script.digest(), 0, arguments.toArray());
         } catch (JedisNoScriptException notLoadedYet) {

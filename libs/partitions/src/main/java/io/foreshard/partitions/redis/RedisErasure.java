@@ -54,7 +54,7 @@ record RedisErasure(PartitionOptions options, RedisConnections connections) impl
     }
 
     private Erased erase(String customerId, Home closed, Collection<String> items, Collection<String> operations) {
-        Arguments arguments = arguments(customerId, closed).number(items.size());
+        ScriptArguments arguments = arguments(customerId, closed).number(items.size());
         items.forEach(arguments::text);
         operations.forEach(arguments::text);
         RedisRows counts = RedisRows.of(connections.write(RedisScripts.ERASE_ITEMS, arguments));
@@ -65,8 +65,11 @@ record RedisErasure(PartitionOptions options, RedisConnections connections) impl
                 counts.number(0), counts.number(1), counts.number(2), counts.number(3), counts.optionalLong(4));
     }
 
-    private static Arguments arguments(String customerId, Home home) {
-        return new Arguments().text(customerId).text(home.partition().name()).number(home.epoch());
+    private static ScriptArguments arguments(String customerId, Home home) {
+        return new ScriptArguments()
+                .text(customerId)
+                .text(home.partition().name())
+                .number(home.epoch());
     }
 
     /** Returns everything that a scan finds, once each. */

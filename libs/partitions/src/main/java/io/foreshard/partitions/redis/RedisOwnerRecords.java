@@ -33,7 +33,9 @@ record RedisOwnerRecords(RedisConnections connections) implements OwnerRecords {
     public AsyncPartitionStore.CustomerPage customers(String cursor, int limit) {
         RedisRows rows = connections.read(
                 RedisScripts.LIST_OWNERS,
-                new Arguments().text(cursor.isEmpty() ? SCAN_BOUND : cursor).number(limit));
+                new ScriptArguments()
+                        .text(cursor.isEmpty() ? SCAN_BOUND : cursor)
+                        .number(limit));
         return new AsyncPartitionStore.CustomerPage(
                 IntStream.range(1, rows.size()).mapToObj(rows::text).distinct().toList(),
                 rows.text(0).equals(SCAN_BOUND) ? PartitionStore.ItemPage.END : rows.text(0));
@@ -73,8 +75,9 @@ record RedisOwnerRecords(RedisConnections connections) implements OwnerRecords {
             this.unread = new LinkedHashSet<>(named);
         }
 
-        Arguments question() {
-            Arguments arguments = new Arguments().text(customer).text(after).number(ITEMS_PER_SCRIPT);
+        ScriptArguments question() {
+            ScriptArguments arguments =
+                    new ScriptArguments().text(customer).text(after).number(ITEMS_PER_SCRIPT);
             if (isListed) {
                 unread.stream().limit(ITEMS_PER_SCRIPT).forEach(item -> arguments.text(item.itemId()));
             }
@@ -107,8 +110,8 @@ record RedisOwnerRecords(RedisConnections connections) implements OwnerRecords {
 
     @Override
     public boolean replace(ItemId item, ItemRecord seen, OwnerRecord next, Data data) {
-        Arguments arguments =
-                new Arguments().item(item).flag(data != Data.KEEP).number(OwnerRecords.lastOutdatedEpoch(next));
+        ScriptArguments arguments =
+                new ScriptArguments().item(item).flag(data != Data.KEEP).number(OwnerRecords.lastOutdatedEpoch(next));
         for (OwnerRecord record : List.of(seen.own(), next)) {
             arguments
                     .text(record.role().name())

@@ -91,7 +91,7 @@ public final class RedisPartitionStore implements AsyncPartitionStore {
         String partitions = RuleText.partitions(given);
         RedisRows held = RedisRows.of(connections.write(
                 RedisScripts.INITIALIZE,
-                new Arguments()
+                new ScriptArguments()
                         .text(id().name())
                         .text(SCHEMA)
                         .number(given.epoch())
@@ -140,7 +140,7 @@ public final class RedisPartitionStore implements AsyncPartitionStore {
     /** Returns empty if the store holds another rule. */
     private Optional<List<WriteOutcome>> applyAll(DefaultRule known, List<Write> given) {
         List<List<Integer>> calls = WriteCalls.of(given);
-        List<Arguments> arguments = calls.stream()
+        List<ScriptArguments> arguments = calls.stream()
                 .map(call -> RedisArguments.applyAll(
                         id(), known, call.stream().map(given::get).toList()))
                 .toList();
@@ -179,7 +179,7 @@ public final class RedisPartitionStore implements AsyncPartitionStore {
         if (!isSmall(command)) {
             return executeAlone(known, item, command, urgent);
         }
-        Arguments arguments = RedisArguments.execute(id(), known, item, command, BatchQueue.MAX_SHARED_BYTES);
+        ScriptArguments arguments = RedisArguments.execute(id(), known, item, command, BatchQueue.MAX_SHARED_BYTES);
         return connections
                 .shared(Call.command(arguments, urgent))
                 .thenCompose(answer -> RedisAnswers.lacksCopy(answer, command)
@@ -189,7 +189,7 @@ public final class RedisPartitionStore implements AsyncPartitionStore {
 
     private CompletableFuture<Optional<CommandOutcome>> executeAlone(
             DefaultRule known, ItemId item, StoreCommand command, boolean urgent) {
-        Arguments arguments = RedisArguments.execute(id(), known, item, command, ANY_SIZE);
+        ScriptArguments arguments = RedisArguments.execute(id(), known, item, command, ANY_SIZE);
         return connections
                 .single(Call.command(arguments, urgent))
                 .thenApply(answer -> answers.outcome(answer, command));
@@ -210,7 +210,7 @@ public final class RedisPartitionStore implements AsyncPartitionStore {
             throw new IllegalArgumentException(items.size() + " reads in one call: at most " + MAX_READS);
         }
         var unused = rule.get();
-        Arguments arguments = new Arguments();
+        ScriptArguments arguments = new ScriptArguments();
         items.forEach(located -> arguments.item(located.item()));
         arguments.number(maxBytes);
         long sentNanos = System.nanoTime();
@@ -227,7 +227,7 @@ public final class RedisPartitionStore implements AsyncPartitionStore {
 
     @Override
     public CompletableFuture<Held> inspectAsync(ItemId item, long operationsAfter) {
-        Arguments small = reading("OPERATIONS", operationsAfter, BatchQueue.MAX_SHARED_BYTES)
+        ScriptArguments small = reading("OPERATIONS", operationsAfter, BatchQueue.MAX_SHARED_BYTES)
                 .item(item);
         long sentNanos = System.nanoTime();
         return connections.shared(Call.read(RedisScripts.READ, small)).thenCompose(rows -> {
@@ -251,7 +251,7 @@ public final class RedisPartitionStore implements AsyncPartitionStore {
     }
 
     private CompletableFuture<Held> inspectLarge(ItemId item, long operationsAfter) {
-        Arguments large = reading("OPERATIONS", operationsAfter, ANY_SIZE).item(item);
+        ScriptArguments large = reading("OPERATIONS", operationsAfter, ANY_SIZE).item(item);
         return connections
                 .single(Call.read(RedisScripts.READ, large))
                 .thenApply(answer -> answers.held(answer, item, operationsAfter).orElseThrow());
@@ -265,7 +265,7 @@ public final class RedisPartitionStore implements AsyncPartitionStore {
     @Override
     public Set<String> assignCustomers(Map<String, Home> homes) {
         var unused = rule.get();
-        Arguments arguments = new Arguments();
+        ScriptArguments arguments = new ScriptArguments();
         homes.forEach((customerId, home) ->
                 arguments.text(customerId).text(home.partition().name()).number(home.epoch()));
         RedisRows assigned = RedisRows.of(connections.write(RedisScripts.ASSIGN, arguments));
@@ -274,7 +274,7 @@ public final class RedisPartitionStore implements AsyncPartitionStore {
 
     @Override
     public boolean handOverCustomer(String customerId, Home next) {
-        Arguments arguments = new Arguments()
+        ScriptArguments arguments = new ScriptArguments()
                 .text(customerId)
                 .text(id().name())
                 .text(rule.read().homeOf(customerId).partition().name())
@@ -285,15 +285,17 @@ public final class RedisPartitionStore implements AsyncPartitionStore {
 
     @Override
     public void keepItems(List<ItemId> items, long epoch, Home next) {
-        Arguments arguments =
-                new Arguments().number(epoch).text(next.partition().name()).number(next.epoch());
+        ScriptArguments arguments = new ScriptArguments()
+                .number(epoch)
+                .text(next.partition().name())
+                .number(next.epoch());
         items.forEach(arguments::item);
         var unused = connections.write(RedisScripts.KEEP, arguments);
     }
 
     @Override
     public void disownItems(List<ItemId> items, Home next) {
-        Arguments arguments = new Arguments().number(next.epoch());
+        ScriptArguments arguments = new ScriptArguments().number(next.epoch());
         items.forEach(arguments::item);
         var unused = connections.write(RedisScripts.DISOWN, arguments);
     }
@@ -302,7 +304,7 @@ public final class RedisPartitionStore implements AsyncPartitionStore {
     public void completeKnown() {
         String cursor = SCAN_BOUND;
         do {
-            Arguments page = new Arguments().text(cursor).number(KEYS_PER_REPAIR);
+            ScriptArguments page = new ScriptArguments().text(cursor).number(KEYS_PER_REPAIR);
             cursor = RedisRows.of(connections.write(RedisScripts.COMPLETE_LISTS, page))
                     .text(0);
         } while (!cursor.equals(SCAN_BOUND));
@@ -311,8 +313,10 @@ public final class RedisPartitionStore implements AsyncPartitionStore {
     @Override
     public List<ItemId> listKnown(String customerId, Optional<String> afterItemId, int limit) {
         PartitionStore.requirePage(limit);
-        Arguments page =
-                new Arguments().text(customerId).text(afterItemId.orElse("")).number(limit);
+        ScriptArguments page = new ScriptArguments()
+                .text(customerId)
+                .text(afterItemId.orElse(""))
+                .number(limit);
         RedisRows rows = connections.read(RedisScripts.LIST_KNOWN, page);
         return IntStream.range(0, rows.size())
                 .mapToObj(row -> new ItemId(customerId, rows.text(row)))
@@ -322,8 +326,10 @@ public final class RedisPartitionStore implements AsyncPartitionStore {
     @Override
     public List<Listed> list(String customerId, Optional<String> afterItemId, int limit) {
         PartitionStore.requirePage(limit);
-        Arguments page =
-                new Arguments().text(customerId).text(afterItemId.orElse("")).number(limit);
+        ScriptArguments page = new ScriptArguments()
+                .text(customerId)
+                .text(afterItemId.orElse(""))
+                .number(limit);
         return RedisAnswers.listed(connections.read(RedisScripts.LIST, page), 0, key -> new ItemId(customerId, key));
     }
 
@@ -332,7 +338,7 @@ public final class RedisPartitionStore implements AsyncPartitionStore {
         PartitionStore.requirePage(limit);
         String from = cursor.equals(ItemPage.START) ? SCAN_BOUND : cursor;
         RedisRows rows = connections.read(
-                RedisScripts.LIST_ALL, new Arguments().text(from).number(limit));
+                RedisScripts.LIST_ALL, new ScriptArguments().text(from).number(limit));
         String next = rows.text(0).equals(SCAN_BOUND) ? ItemPage.END : rows.text(0);
         return new ItemPage(RedisAnswers.listed(rows, 1, ItemId::parse), next);
     }
@@ -342,7 +348,7 @@ public final class RedisPartitionStore implements AsyncPartitionStore {
         PartitionStore.requirePage(limit);
         String from = cursor.equals(ItemPage.START) ? SCAN_BOUND : cursor;
         RedisRows rows = connections.read(
-                RedisScripts.LIST_CUSTOMERS, new Arguments().text(from).number(limit));
+                RedisScripts.LIST_CUSTOMERS, new ScriptArguments().text(from).number(limit));
         return new CustomerPage(
                 IntStream.range(1, rows.size()).mapToObj(rows::text).distinct().toList(),
                 rows.text(0).equals(SCAN_BOUND) ? ItemPage.END : rows.text(0));
@@ -350,7 +356,7 @@ public final class RedisPartitionStore implements AsyncPartitionStore {
 
     @Override
     public Map<String, Home> noteHomes(Map<String, Home> homes, long ruleEpoch) {
-        Arguments arguments = new Arguments().number(ruleEpoch);
+        ScriptArguments arguments = new ScriptArguments().number(ruleEpoch);
         homes.forEach((customer, home) ->
                 arguments.text(customer).text(home.partition().name()).number(home.epoch()));
         RedisRows rows = RedisRows.of(connections.write(RedisScripts.NOTE_HOMES, arguments));
@@ -367,19 +373,20 @@ public final class RedisPartitionStore implements AsyncPartitionStore {
     @Override
     public ChangeLogPage changesSince(long sequence, int limit) {
         PartitionStore.requirePage(limit);
-        Arguments page = new Arguments().number(Math.max(0, sequence)).number(limit + 1L);
+        ScriptArguments page =
+                new ScriptArguments().number(Math.max(0, sequence)).number(limit + 1L);
         return RedisAnswers.page(connections.read(RedisScripts.CHANGES, page), sequence, limit);
     }
 
     @Override
     public long endOfChangeLog() {
-        Arguments noEntries = new Arguments().number(Long.MAX_VALUE).number(1);
+        ScriptArguments noEntries = new ScriptArguments().number(Long.MAX_VALUE).number(1);
         return connections.read(RedisScripts.CHANGES, noEntries).number(1) + 1;
     }
 
     @Override
     public void trim(long belowSequence) {
-        Arguments arguments = new Arguments()
+        ScriptArguments arguments = new ScriptArguments()
                 .number(Math.max(0, belowSequence))
                 .number(options.retryWindow().toMillis())
                 .number(TRIM_BATCH);
@@ -394,7 +401,7 @@ public final class RedisPartitionStore implements AsyncPartitionStore {
         PartitionStore.requirePage(limit);
         String from = cursor.equals(ItemPage.START) ? SCAN_BOUND : cursor;
         RedisRows answer = RedisRows.of(connections.write(
-                RedisScripts.ERASE_EXPIRED, new Arguments().text(from).number(limit)));
+                RedisScripts.ERASE_EXPIRED, new ScriptArguments().text(from).number(limit)));
         return new Sweep(
                 (int) answer.number(1),
                 answer.text(0).equals(SCAN_BOUND) ? ItemPage.END : answer.text(0),
@@ -461,7 +468,7 @@ public final class RedisPartitionStore implements AsyncPartitionStore {
     }
 
     /** Returns the first arguments of the reading script, to which the caller appends the items. */
-    private static Arguments reading(String mode, long operationsAfter, long most) {
-        return new Arguments().text(mode).number(operationsAfter).number(most);
+    private static ScriptArguments reading(String mode, long operationsAfter, long most) {
+        return new ScriptArguments().text(mode).number(operationsAfter).number(most);
     }
 }

@@ -10,18 +10,18 @@ import java.util.Optional;
 record RedisSnapshotSlot(RedisConnections connections) implements SnapshotSlot {
     @Override
     public Optional<SnapshotHead> head() {
-        return SnapshotHead.parse(read(new Arguments().text("head")).text(0));
+        return SnapshotHead.parse(read(new ScriptArguments().text("head")).text(0));
     }
 
     @Override
     public Optional<Bytes> body(SnapshotHead head) {
-        RedisRows answer = read(new Arguments().text("body").text(head.text()));
+        RedisRows answer = read(new ScriptArguments().text("body").text(head.text()));
         return answer.isNil(0) ? Optional.empty() : Optional.of(answer.bytes(0));
     }
 
     @Override
     public boolean replace(Optional<SnapshotHead> seen, SnapshotHead next, Bytes body) {
-        Arguments arguments = new Arguments()
+        ScriptArguments arguments = new ScriptArguments()
                 .text("replace")
                 .text(seen.map(SnapshotHead::text).orElse(""))
                 .text(next.text())
@@ -33,15 +33,15 @@ record RedisSnapshotSlot(RedisConnections connections) implements SnapshotSlot {
     @Override
     public void lend(Duration period) {
         var unused = connections.write(
-                RedisScripts.SNAPSHOT, new Arguments().text("lend").number(period.toMillis()));
+                RedisScripts.SNAPSHOT, new ScriptArguments().text("lend").number(period.toMillis()));
     }
 
     @Override
     public Duration remainingLoan() {
-        return Duration.ofMillis(read(new Arguments().text("loan")).number(0));
+        return Duration.ofMillis(read(new ScriptArguments().text("loan")).number(0));
     }
 
-    private RedisRows read(Arguments arguments) {
+    private RedisRows read(ScriptArguments arguments) {
         return connections.read(RedisScripts.SNAPSHOT, arguments);
     }
 }

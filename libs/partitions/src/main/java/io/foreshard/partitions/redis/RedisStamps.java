@@ -13,7 +13,7 @@ record RedisStamps(RedisConnections connections) implements Stamps {
 
     @Override
     public StoreProof prove() {
-        return proof(connections.read(RedisScripts.STAMP, new Arguments()));
+        return proof(connections.read(RedisScripts.STAMP, new ScriptArguments()));
     }
 
     @Override
@@ -33,7 +33,7 @@ record RedisStamps(RedisConnections connections) implements Stamps {
 
     @Override
     public boolean write(StoreProof seen, StoreStamp stamp) {
-        Arguments arguments = new Arguments()
+        ScriptArguments arguments = new ScriptArguments()
                 .text(stamp.deployment())
                 .number(stamp.epoch())
                 .number(stamp.time().toEpochMilli())

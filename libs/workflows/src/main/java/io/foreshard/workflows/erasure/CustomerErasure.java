@@ -2,10 +2,10 @@ package io.foreshard.workflows.erasure;
 
 import io.foreshard.controlplane.client.EtcdClient;
 import io.foreshard.controlplane.controls.ControlKeys;
-import io.foreshard.controlplane.homes.Erasures;
-import io.foreshard.controlplane.homes.Erasures.Closure;
-import io.foreshard.controlplane.homes.Erasures.Scope;
-import io.foreshard.controlplane.migrations.MigrationRecords;
+import io.foreshard.controlplane.homes.ErasureRegister;
+import io.foreshard.controlplane.homes.ErasureRegister.Closure;
+import io.foreshard.controlplane.homes.ErasureRegister.Scope;
+import io.foreshard.controlplane.migrations.MigrationRecordStore;
 import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
@@ -67,7 +67,8 @@ public final class CustomerErasure {
                 .keySet()
                 .forEach(group ->
                         tables.put(new ItemId(scope.customerId(), group), ErasurePlan.installations(group, stores)));
-        this.closure = new Erasures(etcd).close(scope, item -> !plan.rule().isOfTables(item), now);
+        this.closure =
+                new ErasureRegister(etcd).close(scope, item -> !plan.rule().isOfTables(item), now);
     }
 
     /**
@@ -145,7 +146,7 @@ public final class CustomerErasure {
 
     /** Removes the customer's migrations, pauses and holds. An executor stops a migration when it finds its record gone. */
     public RemovedKeys removeKeys() {
-        Erasures erasures = new Erasures(etcd);
+        ErasureRegister erasures = new ErasureRegister(etcd);
         List<MigrationRecord> moving = migrations();
         erasures.removeMigrations(closure, moving);
         return new RemovedKeys(closure.removedEntries(), moving.size(), erasures.removeControls(closure));
@@ -180,7 +181,7 @@ public final class CustomerErasure {
 
     /** Enters that home in the map, which ends the erasure. */
     public void finish() {
-        new Erasures(etcd).finish(closure);
+        new ErasureRegister(etcd).finish(closure);
     }
 
     /** Every store gets the record, since a late assignment could otherwise make any of them a second home. */
@@ -193,7 +194,7 @@ public final class CustomerErasure {
     }
 
     private List<MigrationRecord> migrations() {
-        return new MigrationRecords(etcd)
+        return new MigrationRecordStore(etcd)
                 .ofCustomer(scope.customerId()).stream()
                         .map(StoredRecord::record)
                         .filter(record -> plan.covers(record.item()))

@@ -2,10 +2,10 @@ package io.foreshard.workflows.erasure;
 
 import io.foreshard.controlplane.client.EtcdClient;
 import io.foreshard.controlplane.controls.ControlKeys;
-import io.foreshard.controlplane.homes.Erasures;
-import io.foreshard.controlplane.homes.Erasures.Scope;
-import io.foreshard.controlplane.homes.Evacuations;
-import io.foreshard.controlplane.migrations.MigrationRecords;
+import io.foreshard.controlplane.homes.ErasureRegister;
+import io.foreshard.controlplane.homes.ErasureRegister.Scope;
+import io.foreshard.controlplane.homes.EvacuationRegister;
+import io.foreshard.controlplane.migrations.MigrationRecordStore;
 import io.foreshard.controlplane.shardmap.MapEntry;
 import io.foreshard.controlplane.shardmap.ShardMap;
 import io.foreshard.core.DefaultRule;
@@ -95,14 +95,14 @@ public record ErasurePlan(
         }
 
         ErasurePlan plan() {
-            if (stores.containsKey(Erasures.CLOSED)) {
-                throw refused("no partition may have the name " + Erasures.CLOSED);
+            if (stores.containsKey(ErasureRegister.CLOSED)) {
+                throw refused("no partition may have the name " + ErasureRegister.CLOSED);
             }
-            if (!new Evacuations(etcd).handovers().isEmpty()) {
+            if (!new EvacuationRegister(etcd).handovers().isEmpty()) {
                 throw refused("a partition is leaving the default rule; try again when its evacuation moves customers");
             }
             Set<PartitionId> named = readEtcd();
-            named.remove(Erasures.CLOSED);
+            named.remove(ErasureRegister.CLOSED);
             named.removeAll(stores.keySet());
             if (!named.isEmpty()) {
                 throw refused("the configuration lacks " + named + ", where the customer may have data");
@@ -120,7 +120,7 @@ public record ErasurePlan(
                     rule,
                     List.copyOf(otherSpellings),
                     Collections.unmodifiableMap(remnants),
-                    Optional.ofNullable(new Erasures(etcd).unfinished().get(customerId)));
+                    Optional.ofNullable(new ErasureRegister(etcd).unfinished().get(customerId)));
         }
 
         /** Returns the partitions that the rule, the customer's entries and its migrations name. */
@@ -131,7 +131,7 @@ public record ErasurePlan(
             map.items(customerId).forEach(one -> one.entry().ifPresent(entry -> entries.put(one.item(), entry)));
             entries.values().forEach(entry -> named.add(entry.home().partition()));
             inEtcd.addAll(entries.keySet());
-            new MigrationRecords(etcd).ofCustomer(customerId).forEach(stored -> {
+            new MigrationRecordStore(etcd).ofCustomer(customerId).forEach(stored -> {
                 inEtcd.add(stored.record().item());
                 named.addAll(List.of(
                         stored.record().sourceHome().partition(),
@@ -144,7 +144,7 @@ public record ErasurePlan(
             Optional<MapEntry> entry = map.customer(customerId);
             boolean isKnown = entry.isPresent()
                     || inEtcd.stream().anyMatch(item -> !rule.isOfTables(item))
-                    || new Erasures(etcd).isBeingAssigned(customerId)
+                    || new ErasureRegister(etcd).isBeingAssigned(customerId)
                     || stores.values().stream()
                             .anyMatch(store -> !store.listKnown(customerId, Optional.empty(), 1)
                                     .isEmpty());
@@ -175,7 +175,7 @@ public record ErasurePlan(
 
         private PartitionId nextHome(Optional<MapEntry> entry, PartitionId byRule, Set<PartitionId> able) {
             Optional<PartitionId> present =
-                    entry.flatMap(one -> one.home().partition().equals(Erasures.CLOSED)
+                    entry.flatMap(one -> one.home().partition().equals(ErasureRegister.CLOSED)
                             ? one.previous()
                             : Optional.of(one.home().partition()));
             return HomeChoice.afterErasure(present, byRule, able, evacuating)

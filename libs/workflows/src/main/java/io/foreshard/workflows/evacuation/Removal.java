@@ -2,8 +2,8 @@ package io.foreshard.workflows.evacuation;
 
 import io.foreshard.controlplane.client.EtcdClient;
 import io.foreshard.controlplane.controls.ControlKeys;
-import io.foreshard.controlplane.homes.Evacuations;
-import io.foreshard.controlplane.migrations.MigrationRecords;
+import io.foreshard.controlplane.homes.EvacuationRegister;
+import io.foreshard.controlplane.migrations.MigrationRecordStore;
 import io.foreshard.controlplane.migrations.ParkedRecords;
 import io.foreshard.controlplane.shardmap.ShardMap;
 import io.foreshard.core.PartitionId;
@@ -26,7 +26,7 @@ public final class Removal {
      */
     public static Optional<String> obstacle(EtcdClient etcd, AsyncPartitionStore store) {
         PartitionId partition = store.id();
-        Evacuations evacuations = new Evacuations(etcd);
+        EvacuationRegister evacuations = new EvacuationRegister(etcd);
         if (!new ControlKeys(etcd).read().evacuating().contains(partition)) {
             return Optional.of("it is not being evacuated");
         }
@@ -43,10 +43,10 @@ public final class Removal {
     }
 
     private static Optional<String> underWay(EtcdClient etcd, PartitionId partition) {
-        if (new Evacuations(etcd).isBeingAssigned(partition)) {
+        if (new EvacuationRegister(etcd).isBeingAssigned(partition)) {
             return Optional.of("the home of a customer is being changed");
         }
-        MigrationRecords.Listing listing = new MigrationRecords(etcd).list();
+        MigrationRecordStore.Listing listing = new MigrationRecordStore(etcd).list();
         long migrations = listing.unreadable().size()
                 + listing.records().stream()
                         .map(StoredRecord::record)

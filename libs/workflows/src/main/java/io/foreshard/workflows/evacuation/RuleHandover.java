@@ -2,7 +2,7 @@ package io.foreshard.workflows.evacuation;
 
 import com.google.common.collect.Maps;
 import io.foreshard.controlplane.client.EtcdClient;
-import io.foreshard.controlplane.homes.Evacuations;
+import io.foreshard.controlplane.homes.EvacuationRegister;
 import io.foreshard.controlplane.shardmap.ShardMap;
 import io.foreshard.core.DefaultRule;
 import io.foreshard.core.Home;
@@ -54,7 +54,7 @@ public final class RuleHandover {
 
     private final EtcdClient etcd;
     private final ShardMap map;
-    private final Evacuations evacuations;
+    private final EvacuationRegister evacuations;
     private final Map<PartitionId, ? extends AsyncPartitionStore> stores;
     private final PartitionId leaving;
     private final BooleanSupplier continues;
@@ -70,7 +70,7 @@ public final class RuleHandover {
             BooleanSupplier continues) {
         this.etcd = etcd;
         this.map = new ShardMap(etcd);
-        this.evacuations = new Evacuations(etcd);
+        this.evacuations = new EvacuationRegister(etcd);
         this.stores = stores;
         this.leaving = leaving;
         this.continues = continues;

@@ -2,7 +2,7 @@ package io.foreshard.workflows.homes;
 
 import io.foreshard.controlplane.client.ControlPlaneException;
 import io.foreshard.controlplane.client.EtcdClient;
-import io.foreshard.controlplane.homes.Erasures;
+import io.foreshard.controlplane.homes.ErasureRegister;
 import io.foreshard.controlplane.homes.Reservations;
 import io.foreshard.core.Home;
 import io.foreshard.core.PartitionId;
@@ -35,14 +35,14 @@ public final class CustomerAssignments {
     public static final int MAX_CUSTOMERS = 500;
 
     private final Reservations reservations;
-    private final HomeEffects effects;
-    private final Erasures erasures;
+    private final HomeEffectRunner effects;
+    private final ErasureRegister erasures;
 
     /** @param stores all partitions; they stay the caller's to close */
     public CustomerAssignments(EtcdClient client, Map<PartitionId, ? extends PartitionStore> stores) {
         this.reservations = new Reservations(client);
-        this.erasures = new Erasures(client);
-        this.effects = new HomeEffects(reservations, stores);
+        this.erasures = new ErasureRegister(client);
+        this.effects = new HomeEffectRunner(reservations, stores);
     }
 
     /**

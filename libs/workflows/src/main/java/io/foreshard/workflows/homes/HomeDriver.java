@@ -41,7 +41,7 @@ final class HomeDriver {
             .setDaemon(true)
             .build();
 
-    private final HomeEffects effects;
+    private final HomeEffectRunner effects;
     private final List<Customer> customers;
     private final BiConsumer<String, Home> settled;
     private final Queue<StoreException> failures = new ConcurrentLinkedQueue<>();
@@ -56,7 +56,7 @@ final class HomeDriver {
     }
 
     /** @param settled is called on the caller's thread, at most once per customer, with the home that accepts its writes */
-    HomeDriver(HomeEffects effects, List<HomeChange> changes, BiConsumer<String, Home> settled) {
+    HomeDriver(HomeEffectRunner effects, List<HomeChange> changes, BiConsumer<String, Home> settled) {
         this.effects = effects;
         this.customers = changes.stream().map(Customer::new).toList();
         this.settled = settled;

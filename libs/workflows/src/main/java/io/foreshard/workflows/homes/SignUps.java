@@ -18,7 +18,7 @@ import io.foreshard.core.relocation.Targets;
 import io.foreshard.core.store.StoreException;
 import io.foreshard.partitions.AsyncPartitionStore;
 import io.foreshard.partitions.SignUpRefusedException;
-import io.foreshard.workflows.residency.Relocations;
+import io.foreshard.workflows.residency.RelocationTargets;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -36,7 +36,7 @@ public final class SignUps {
     private final ShardMap map;
     private final ControlKeys controls;
     private final Map<PartitionId, ? extends AsyncPartitionStore> stores;
-    private final LoadingCache<PartitionId, Relocations.Space> spaces;
+    private final LoadingCache<PartitionId, RelocationTargets.Space> spaces;
 
     /**
      * What is left to do for a customer.
@@ -56,8 +56,9 @@ public final class SignUps {
         this.map = new ShardMap(etcd);
         this.controls = new ControlKeys(etcd);
         this.stores = stores;
-        this.spaces =
-                Caffeine.newBuilder().expireAfterWrite(REMEMBER_SPACE).build(id -> Relocations.Space.of(store(id)));
+        this.spaces = Caffeine.newBuilder()
+                .expireAfterWrite(REMEMBER_SPACE)
+                .build(id -> RelocationTargets.Space.of(store(id)));
     }
 
     /**
@@ -81,8 +82,8 @@ public final class SignUps {
         if (hasEntry && isAllowed) {
             return new Step(home, Optional.empty());
         }
-        Targets places =
-                new Targets(new Relocations(configuration, controls.read(), spaces::get).chooser(), any -> policy);
+        Targets places = new Targets(
+                new RelocationTargets(configuration, controls.read(), spaces::get).chooser(), any -> policy);
         PartitionId nearest = HomeChoice.ofSignUp(item, home.partition(), Optional.empty(), here, places);
         Optional<PartitionId> target = store(home.partition())
                 .tables()

@@ -4,10 +4,10 @@ import static java.util.Objects.requireNonNull;
 
 import com.google.common.collect.Lists;
 import io.foreshard.controlplane.client.EtcdClient;
-import io.foreshard.controlplane.migrations.MigrationRecords;
+import io.foreshard.controlplane.migrations.MigrationRecordStore;
 import io.foreshard.controlplane.recovery.ChangedCustomers;
 import io.foreshard.controlplane.recovery.MapSurvey;
-import io.foreshard.controlplane.recovery.Setbacks;
+import io.foreshard.controlplane.recovery.StoreRollbacks;
 import io.foreshard.controlplane.shardmap.ShardMap;
 import io.foreshard.core.DefaultRule;
 import io.foreshard.core.ItemId;
@@ -19,7 +19,7 @@ import io.foreshard.core.recovery.Correction;
 import io.foreshard.core.recovery.MapRecords;
 import io.foreshard.core.recovery.StoreAudit;
 import io.foreshard.core.recovery.StoreRecords;
-import io.foreshard.core.recovery.Trust;
+import io.foreshard.core.recovery.StoreVerdict;
 import io.foreshard.core.store.StoreException;
 import io.foreshard.partitions.AsyncPartitionStore;
 import io.foreshard.partitions.OwnerRecords;
@@ -83,8 +83,8 @@ public final class Auditor {
     /** Fences what the store has missed, notes the setback in etcd, and returns the number of corrections. */
     static long fence(EtcdClient etcd, AsyncPartitionStore store, Examination examination, AuditControl control) {
         long corrections = new Auditor(etcd, store, examination, true, control).run();
-        if (examination.trust() == Trust.BEHIND) {
-            new Setbacks(etcd).note(store.id(), examination.setback(Instant.now(), false));
+        if (examination.trust() == StoreVerdict.BEHIND) {
+            new StoreRollbacks(etcd).note(store.id(), examination.setback(Instant.now(), false));
         }
         return corrections;
     }
@@ -100,7 +100,8 @@ public final class Auditor {
             store.records(survey.group()).ifPresent(records -> surveys.put(survey, records));
         }
         if (corrects) {
-            List<StoredRecord> migrations = new MigrationRecords(etcd).list().records();
+            List<StoredRecord> migrations =
+                    new MigrationRecordStore(etcd).list().records();
             surveys.forEach((survey, records) -> abortUndecided(migrations, survey, records));
         }
         if (!lacksRule && control.mayOpenEarly()) {
@@ -119,7 +120,7 @@ public final class Auditor {
 
     /** A higher claim stops the migration's executor, and any executor then completes the abort. */
     private void abortUndecided(List<StoredRecord> all, MapSurvey survey, OwnerRecords records) {
-        MigrationRecords migrations = new MigrationRecords(etcd);
+        MigrationRecordStore migrations = new MigrationRecordStore(etcd);
         List<StoredRecord> undecided = all.stream()
                 .filter(stored ->
                         survey.covers(stored.record().item()) && StoreAudit.mayHaveReached(stored.record(), store.id()))
@@ -143,12 +144,12 @@ public final class Auditor {
         }
     }
 
-    private void abort(MigrationRecords migrations, StoredRecord stored) {
+    private void abort(MigrationRecordStore migrations, StoredRecord stored) {
         MigrationRecord record = stored.record();
         MigrationRecord aborting = record.claimedBy(record.executor())
                 .moved(MigrationState.ABORTING, Cause.STORE_FAILED.name(), Instant.now());
         if (etcd.await(migrations.replace(aborting, stored.epoch(), stored.revision()))
-                instanceof MigrationRecords.Update.Conflict) {
+                instanceof MigrationRecordStore.Update.Conflict) {
             throw interrupted();
         }
     }
@@ -196,7 +197,7 @@ public final class Auditor {
     private void correct(OwnerRecords records, List<Correction> corrections) {
         if (findings == 0) {
             control.onSetback();
-            new Setbacks(etcd).note(store.id(), examination.setback(Instant.now(), true));
+            new StoreRollbacks(etcd).note(store.id(), examination.setback(Instant.now(), true));
         }
         corrections.forEach(new Corrector(etcd, Map.of(store.id(), store), Map.of(store.id(), records))::apply);
     }

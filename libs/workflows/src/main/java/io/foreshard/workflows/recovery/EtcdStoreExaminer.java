@@ -2,7 +2,7 @@ package io.foreshard.workflows.recovery;
 
 import io.foreshard.configuration.PartitionConfiguration;
 import io.foreshard.controlplane.client.EtcdClient;
-import io.foreshard.controlplane.recovery.Setbacks;
+import io.foreshard.controlplane.recovery.StoreRollbacks;
 import io.foreshard.core.recovery.StoreProof;
 import io.foreshard.partitions.AsyncPartitionStore;
 import io.foreshard.partitions.PartitionOptions;
@@ -55,7 +55,7 @@ final class EtcdStoreExaminer implements StoreExaminer {
 
     @Override
     public boolean isSetbackNoted() {
-        return new Setbacks(etcd.get()).of(partition.id()).isPresent();
+        return new StoreRollbacks(etcd.get()).of(partition.id()).isPresent();
     }
 
     @Override

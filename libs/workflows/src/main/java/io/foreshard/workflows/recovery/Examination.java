@@ -2,12 +2,12 @@ package io.foreshard.workflows.recovery;
 
 import io.foreshard.configuration.PartitionConfiguration;
 import io.foreshard.controlplane.client.EtcdClient;
-import io.foreshard.controlplane.recovery.Setbacks;
 import io.foreshard.controlplane.recovery.StoreRegister;
+import io.foreshard.controlplane.recovery.StoreRollbacks;
 import io.foreshard.core.recovery.KnownStores;
 import io.foreshard.core.recovery.StoreProof;
 import io.foreshard.core.recovery.StoreStamp;
-import io.foreshard.core.recovery.Trust;
+import io.foreshard.core.recovery.StoreVerdict;
 import io.foreshard.core.store.StoreException;
 import io.foreshard.partitions.AsyncPartitionStore;
 import java.time.Instant;
@@ -32,8 +32,8 @@ public record Examination(PartitionConfiguration partition, StoreProof proof, Kn
         return new Examination(partition, proof, known);
     }
 
-    public Trust trust() {
-        return Trust.of(partition.id(), address(), proof, known);
+    public StoreVerdict trust() {
+        return StoreVerdict.of(partition.id(), address(), proof, known);
     }
 
     /** The default address is the same for the processes of all regions. */
@@ -52,8 +52,8 @@ public record Examination(PartitionConfiguration partition, StoreProof proof, Kn
     }
 
     /** Describes that the store has come back with this proof. */
-    public Setbacks.Setback setback(Instant now, boolean hasLostMoves) {
-        return new Setbacks.Setback(now, proof.stamp().map(StoreStamp::time), hasLostMoves);
+    public StoreRollbacks.Setback setback(Instant now, boolean hasLostMoves) {
+        return new StoreRollbacks.Setback(now, proof.stamp().map(StoreStamp::time), hasLostMoves);
     }
 
     /** Returns why no process uses the store, and the way out. The text continues a sentence that begins with the partition, and names no address. */

@@ -5,7 +5,7 @@ import io.foreshard.controlplane.client.ControlPlaneException;
 import io.foreshard.controlplane.client.EtcdClient;
 import io.foreshard.core.recovery.KnownStores;
 import io.foreshard.core.recovery.StoreProof;
-import io.foreshard.core.recovery.Trust;
+import io.foreshard.core.recovery.StoreVerdict;
 import io.foreshard.core.store.StoreException;
 import io.foreshard.partitions.PartitionOptions;
 import io.foreshard.partitions.StoreGate;
@@ -102,7 +102,7 @@ public final class OnDemandGuard implements AutoCloseable {
                 examination.refusal().or(() -> hasLostMoves(examination) ? Optional.of(UNFENCED) : Optional.empty());
         if (refusal.isEmpty()) {
             gate.admit(examination.proof(), gate.changes());
-        } else if (tolerance == Tolerance.IF_NOT_ACCEPTED && examination.trust() != Trust.OTHER_PARTITION) {
+        } else if (tolerance == Tolerance.IF_NOT_ACCEPTED && examination.trust() != StoreVerdict.OTHER_PARTITION) {
             tolerate(refusal.get());
         } else {
             gate.refuse(refusal.get());

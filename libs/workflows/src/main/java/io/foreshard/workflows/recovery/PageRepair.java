@@ -4,8 +4,8 @@ import com.google.common.util.concurrent.Uninterruptibles;
 import io.foreshard.controlplane.recovery.MapRepairs;
 import io.foreshard.core.recovery.Correction;
 import io.foreshard.core.recovery.Discrepancy;
-import io.foreshard.core.recovery.Evidence;
-import io.foreshard.core.recovery.Reconciliation;
+import io.foreshard.core.recovery.RepairEvidence;
+import io.foreshard.core.recovery.RepairPlanner;
 import io.foreshard.core.store.StoreException;
 import io.foreshard.partitions.AsyncPartitionStore;
 import io.foreshard.runtime.Backoff;
@@ -29,7 +29,7 @@ import java.util.function.Predicate;
  * @param threads repair different customers side by side
  */
 record PageRepair(
-        Comparison comparison,
+        RepairEvidenceReader comparison,
         Corrector corrector,
         Set<Discrepancy.Kind> repairs,
         Predicate<Correction.Delete> isPaused,
@@ -48,10 +48,10 @@ record PageRepair(
             boolean hasChanged) {}
 
     /** Returns the customers that never stood still for long enough. */
-    Set<String> run(Set<String> customers, ReconcileListener listener) {
+    Set<String> run(Set<String> customers, RepairListener listener) {
         Set<String> open = customers;
         for (int pass = 1; pass <= MAX_PASSES && !open.isEmpty(); pass++) {
-            Comparison.Result result = comparison.compare(open);
+            RepairEvidenceReader.Result result = comparison.compare(open);
             open = new TreeSet<>(result.changing());
             for (Outcome outcome : repair(result.faulty())) {
                 outcome.repaired().forEach(listener::repaired);
@@ -68,7 +68,7 @@ record PageRepair(
         return open;
     }
 
-    private List<Outcome> repair(List<Evidence> faulty) {
+    private List<Outcome> repair(List<RepairEvidence> faulty) {
         long epoch =
                 faulty.isEmpty() || repairs.isEmpty() ? Long.MAX_VALUE : new MapRepairs(corrector.etcd()).freshEpoch();
         List<CompletableFuture<Outcome>> running = faulty.stream()
@@ -78,11 +78,11 @@ record PageRepair(
     }
 
     /** Each step may rely on those before it, except on deletions. */
-    private Outcome repair(Evidence evidence, long epoch) {
+    private Outcome repair(RepairEvidence evidence, long epoch) {
         String customerId = evidence.map().customerId();
         List<Discrepancy> repaired = new ArrayList<>();
         Map<Discrepancy, Optional<String>> obstacles = new LinkedHashMap<>();
-        for (Discrepancy one : new Reconciliation(evidence, epoch).discrepancies()) {
+        for (Discrepancy one : new RepairPlanner(evidence, epoch).discrepancies()) {
             boolean mustWait = one.kind() != Discrepancy.Kind.MAP_BEHIND
                     && obstacles.keySet().stream()
                             .anyMatch(earlier -> !earlier.kind().isSpareCopy());

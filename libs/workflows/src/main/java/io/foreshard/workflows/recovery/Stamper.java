@@ -9,7 +9,7 @@ import io.foreshard.controlplane.shardmap.ShardMap;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.recovery.KnownStores;
 import io.foreshard.core.recovery.StoreProof;
-import io.foreshard.core.recovery.Trust;
+import io.foreshard.core.recovery.StoreVerdict;
 import io.foreshard.core.store.StoreException;
 import io.foreshard.partitions.AsyncPartitionStore;
 import io.foreshard.runtime.DeferredFailure;
@@ -129,7 +129,7 @@ public final class Stamper {
 
     /** A new stamp would hide that etcd has gone back. */
     private static void requireNotAhead(Examination examination) {
-        if (examination.trust() == Trust.AHEAD_OF_ETCD) {
+        if (examination.trust() == StoreVerdict.AHEAD_OF_ETCD) {
             throw new ControlPlaneException(
                     ControlPlaneException.Code.BROKEN,
                     "partition " + examination.partition().id()
@@ -166,7 +166,8 @@ public final class Stamper {
         KnownStores confirmed = issuer;
         for (Examination examination : examined) {
             try {
-                if (examination.trust() == Trust.CURRENT && servers.stamp(examination, issuer, clock.instant())) {
+                if (examination.trust() == StoreVerdict.CURRENT
+                        && servers.stamp(examination, issuer, clock.instant())) {
                     confirmed = confirmed.with(examination.partition().id(), examination.entryAt(issuer.issued()));
                 }
             } catch (StoreException e) {

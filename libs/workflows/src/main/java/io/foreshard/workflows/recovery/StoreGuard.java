@@ -9,7 +9,7 @@ import io.foreshard.core.Region;
 import io.foreshard.core.access.HomeClaim;
 import io.foreshard.core.recovery.RunningAudit;
 import io.foreshard.core.recovery.StoreProof;
-import io.foreshard.core.recovery.Trust;
+import io.foreshard.core.recovery.StoreVerdict;
 import io.foreshard.core.store.StoreException;
 import io.foreshard.partitions.AsyncPartitionStore;
 import io.foreshard.partitions.ConfiguredPartitions;
@@ -50,7 +50,7 @@ public final class StoreGuard implements AutoCloseable {
     private final StoreExaminer examiner;
     private final InstantSource clock;
     private volatile @Nullable RunningTask task;
-    private volatile @Nullable Trust trust;
+    private volatile @Nullable StoreVerdict verdict;
     private volatile int etcdFailures;
     private volatile boolean servesDuringAudit;
 
@@ -135,7 +135,7 @@ public final class StoreGuard implements AutoCloseable {
 
     /** Initializes the store. It is examined first unless etcd is away, because the store of another deployment must not get this one's rule. */
     public void initialize(DefaultRule rule) {
-        if (trust == null && etcdFailures == 0) {
+        if (verdict == null && etcdFailures == 0) {
             try {
                 look();
             } catch (ControlPlaneException e) {
@@ -161,7 +161,7 @@ public final class StoreGuard implements AutoCloseable {
     }
 
     private Examination audited(Examination before, long changes) {
-        trust = before.trust();
+        verdict = before.trust();
         Audit audit = new Audit(new RunningAudit(before.proof(), before.trust()), changes);
         closeUnlessAllowed(audit.running);
         try {
@@ -180,7 +180,7 @@ public final class StoreGuard implements AutoCloseable {
     }
 
     private void closeUnlessAllowed(RunningAudit audit) {
-        if (audit.trust() == Trust.BEHIND) {
+        if (audit.trust() == StoreVerdict.BEHIND) {
             hasGoneBack = true;
         }
         boolean staysOpen = servesDuringAudit
@@ -245,7 +245,7 @@ public final class StoreGuard implements AutoCloseable {
     }
 
     private void decide(Examination examination, long changes) {
-        trust = examination.trust();
+        verdict = examination.trust();
         if (examination.trust().needsAudit()) {
             closeUnlessAllowed(new RunningAudit(examination.proof(), examination.trust()));
         } else {
@@ -272,12 +272,12 @@ public final class StoreGuard implements AutoCloseable {
 
     /** Returns whether the address in this process's configuration leads to somebody else's store. */
     public boolean isMisaddressed() {
-        return trust == Trust.OTHER_PARTITION || trust == Trust.OTHER_DEPLOYMENT;
+        return verdict == StoreVerdict.OTHER_PARTITION || verdict == StoreVerdict.OTHER_DEPLOYMENT;
     }
 
     /** Returns whether the store has been compared with etcd since this process started. Until then, the lack of an objection means nothing. */
     public boolean hasExamined() {
-        return trust != null;
+        return verdict != null;
     }
 
     /** Returns whether the lack of an objection is a consent. While etcd does not answer, a stamp of the present incarnation is enough for that. */
@@ -291,7 +291,7 @@ public final class StoreGuard implements AutoCloseable {
             return Optional.empty();
         }
         return gate.admitted()
-                .filter(proof -> HomeClaim.isCredible(proof, Optional.ofNullable(trust)))
+                .filter(proof -> HomeClaim.isCredible(proof, Optional.ofNullable(verdict)))
                 .map(StoreProof::server);
     }
 

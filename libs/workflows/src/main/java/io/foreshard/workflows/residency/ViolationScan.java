@@ -32,7 +32,7 @@ public final class ViolationScan {
     private final Function<ItemId, Optional<OperatorPolicy>> policyOf;
     private final int maxViolations;
     private final Map<String, Count> counts = new TreeMap<>();
-    private final Set<Violation> violations = new LinkedHashSet<>();
+    private final Set<ResidencyViolation> violations = new LinkedHashSet<>();
     private final List<String> unread = new ArrayList<>();
 
     /**
@@ -75,7 +75,7 @@ public final class ViolationScan {
      * @param violations the first ones, homes and copies
      * @param unread why the items of a partition are not known, for each that did not answer
      */
-    public record Findings(Map<String, Count> counts, List<Violation> violations, List<String> unread) {
+    public record Findings(Map<String, Count> counts, List<ResidencyViolation> violations, List<String> unread) {
 
         public boolean isClean() {
             return violations.isEmpty() && unread.isEmpty();
@@ -126,7 +126,7 @@ public final class ViolationScan {
         if (policy.isEmpty()) {
             return;
         }
-        Violation suspect = new Violation(policy.get(), listed.item(), store.id(), listed.role());
+        ResidencyViolation suspect = new ResidencyViolation(policy.get(), listed.item(), store.id(), listed.role());
         boolean home = suspect.isHome();
         boolean allowed = home ? homes.allows(policy.get(), store.id()) : allowsCopy(policy.get(), store);
         if (!allowed && violations.size() < maxViolations && !violations.add(suspect)) {

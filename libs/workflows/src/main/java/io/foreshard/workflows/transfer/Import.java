@@ -3,7 +3,7 @@ package io.foreshard.workflows.transfer;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
 import io.foreshard.controlplane.client.EtcdClient;
-import io.foreshard.controlplane.homes.Erasures;
+import io.foreshard.controlplane.homes.ErasureRegister;
 import io.foreshard.controlplane.recovery.StoreRegister;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
@@ -52,7 +52,7 @@ public final class Import {
     private final Path folder;
     private final Manifest manifest;
     private final Settings settings;
-    private final Erasures erasures;
+    private final ErasureRegister erasures;
     private final boolean sharesEpochs;
     private final TransferListener listener;
     private final List<KeyFile.Entry> batch = new ArrayList<>();
@@ -65,7 +65,7 @@ public final class Import {
         this.folder = folder;
         this.manifest = manifest;
         this.settings = settings;
-        this.erasures = new Erasures(etcd);
+        this.erasures = new ErasureRegister(etcd);
         this.sharesEpochs = manifest.deployment()
                 .equals(new StoreRegister(etcd).read().known().deployment());
         this.listener = listener;

@@ -9,7 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.foreshard.controlplane.client.EtcdClient;
 import io.foreshard.controlplane.client.EtcdOptions;
 import io.foreshard.controlplane.controls.ControlKeys;
-import io.foreshard.controlplane.homes.Erasures;
+import io.foreshard.controlplane.homes.ErasureRegister;
 import io.foreshard.controlplane.shardmap.ShardMap;
 import io.foreshard.core.DefaultRule;
 import io.foreshard.core.ItemId;
@@ -61,7 +61,7 @@ class ErasureDuringEvacuationIT {
             assertThrows(
                     StoreException.class,
                     () -> new CustomerAssignments(etcd, stores).handOver(CART.customerId(), US, "late"));
-            assertTrue(new Erasures(etcd).isBeingAssigned(CART.customerId()));
+            assertTrue(new ErasureRegister(etcd).isBeingAssigned(CART.customerId()));
             new ControlKeys(etcd).evacuate(EU, "test");
             new RuleHandover(etcd, stores, EU, () -> true)
                     .perform(old -> new DefaultRule(List.of(US), old.epoch()).withTableGroups(Map.of("shop", US)));

@@ -11,7 +11,7 @@ import io.foreshard.controlplane.client.ControlPlaneException;
 import io.foreshard.controlplane.client.EtcdClient;
 import io.foreshard.controlplane.client.EtcdOptions;
 import io.foreshard.controlplane.controls.ControlKeys;
-import io.foreshard.controlplane.homes.Evacuations;
+import io.foreshard.controlplane.homes.EvacuationRegister;
 import io.foreshard.controlplane.shardmap.ShardMap;
 import io.foreshard.core.DefaultRule;
 import io.foreshard.core.Home;
@@ -108,7 +108,7 @@ class RuleHandoverIT {
 
             new RuleHandover(etcd, stores, EU, () -> true).perform(successor);
             assertFalse(map.rule().orElseThrow().names(EU));
-            assertEquals(Set.of(), new Evacuations(etcd).handovers());
+            assertEquals(Set.of(), new EvacuationRegister(etcd).handovers());
             assertTrue(accepts(shops.store(US), HALF_ASSIGNED));
             assignments.completeAll(); // A sidecar looks for assignments that were left behind.
             Map.of(EARLY, EU, MOVED, EU, LATE, EU, ASSIGNED, US, HALF_ASSIGNED, US, NEW, US)

@@ -10,8 +10,8 @@ import io.foreshard.configuration.PartitionConfiguration;
 import io.foreshard.configuration.document.ConfigurationDocument;
 import io.foreshard.controlplane.client.EtcdClient;
 import io.foreshard.controlplane.client.EtcdOptions;
-import io.foreshard.controlplane.recovery.Setbacks;
 import io.foreshard.controlplane.recovery.StoreRegister;
+import io.foreshard.controlplane.recovery.StoreRollbacks;
 import io.foreshard.controlplane.shardmap.ShardMap;
 import io.foreshard.core.DefaultRule;
 import io.foreshard.core.Home;
@@ -229,6 +229,6 @@ class AuditIT {
 
     private String describe(StoreGate gate) {
         return (gate.closed().isEmpty() ? "open" : "closed")
-                + (new Setbacks(etcd).of(EU).isPresent() ? " after the finding" : "");
+                + (new StoreRollbacks(etcd).of(EU).isPresent() ? " after the finding" : "");
     }
 }

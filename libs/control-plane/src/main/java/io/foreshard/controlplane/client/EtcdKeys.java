@@ -1,0 +1,249 @@
+package io.foreshard.controlplane.client;
+
+import com.google.common.base.Strings;
+import com.google.common.hash.Hashing;
+import io.etcd.jetcd.ByteSequence;
+import io.foreshard.core.ItemId;
+import io.foreshard.core.PartitionId;
+import io.foreshard.core.StableHash;
+import io.foreshard.core.migration.MigrationRecord;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.stream.IntStream;
+
+/** Names of the keys. An item or customer is the rest of its key, verbatim, so any UTF-8 survives. */
+public record EtcdKeys(String prefix) {
+
+    /** The key of an evacuation begins with this, below {@link #controls}. */
+    public static final String EVACUATE = "evacuate/";
+
+    public static final int BUCKETS = 256;
+
+    private static final String[] NAMES = IntStream.range(0, BUCKETS)
+            .mapToObj(bucket -> String.format(Locale.ROOT, "%03d", bucket))
+            .toArray(String[]::new);
+
+    public static ByteSequence bytes(String key) {
+        return ByteSequence.from(key, StandardCharsets.UTF_8);
+    }
+
+    public static String text(ByteSequence key) {
+        return key.toString(StandardCharsets.UTF_8);
+    }
+
+    public static int bucket(String customerId) {
+        return StableHash.bucket(customerId, BUCKETS);
+    }
+
+    public String map() {
+        return prefix + "/map/";
+    }
+
+    public String rule() {
+        return map() + "rule";
+    }
+
+    public String mapBucket(int bucket) {
+        return map() + name(bucket) + "/";
+    }
+
+    public String mapItem(ItemId item) {
+        return itemsOf(item.customerId()) + item.itemId();
+    }
+
+    /** What the keys of all item entries of a customer start with: no customer holds a colon. */
+    public String itemsOf(String customerId) {
+        return mapBucket(bucket(customerId)) + "i/" + customerId + ":";
+    }
+
+    public String mapCustomer(String customerId) {
+        return mapBucket(bucket(customerId)) + "c/" + customerId;
+    }
+
+    public String assignments() {
+        return prefix + "/assign/";
+    }
+
+    public String assignment(String customerId) {
+        return assignments() + name(bucket(customerId)) + "/" + customerId;
+    }
+
+    public String customerMoves() {
+        return prefix + "/customer-move/";
+    }
+
+    public String customerMove(String customerId) {
+        return customerMoves() + customerId;
+    }
+
+    public String erasures() {
+        return prefix + "/erasure/";
+    }
+
+    public String erasure(String customerId) {
+        return erasures() + customerId;
+    }
+
+    /**
+     * Marks a complete erasure, so that it can be repeated in a store that returns from a backup. The key holds a digest, since it stays for good.
+     *
+     * @param group is empty for the customer's keys
+     */
+    public String erased(String customerId, Optional<String> group) {
+        return prefix + "/erased/"
+                + Hashing.sha256().hashString(customerId + ":" + group.orElse(""), StandardCharsets.UTF_8);
+    }
+
+    public String stamps() {
+        return prefix + "/stamps";
+    }
+
+    public String setbacks() {
+        return prefix + "/setback/";
+    }
+
+    /** Is written whenever a repair needs an epoch. */
+    public String repair() {
+        return prefix + "/repair";
+    }
+
+    public String ruleHandovers() {
+        return prefix + "/rule-handover/";
+    }
+
+    public String evacuation(PartitionId partition) {
+        return prefix + "/evacuation/" + partition;
+    }
+
+    public String policies() {
+        return prefix + "/policy/";
+    }
+
+    public String policyVersions() {
+        return prefix + "/policy-version/";
+    }
+
+    /** Is written with every change of a policy. */
+    public String policyRevision() {
+        return prefix + "/policy-revision";
+    }
+
+    public String policyReceipts() {
+        return prefix + "/policy-receipt/";
+    }
+
+    /** These receipts say which policies and key rules each store has. */
+    public String snapshotReceipts() {
+        return prefix + "/snapshot-receipt/";
+    }
+
+    /** These receipts outlive the lease of their sidecar. */
+    public String sidecarReceipts() {
+        return policyReceipts() + "sidecar/";
+    }
+
+    public String keyRules() {
+        return prefix + "/key-rules";
+    }
+
+    public String sidecars() {
+        return prefix + "/sidecar/";
+    }
+
+    public String records() {
+        return prefix + "/mig/";
+    }
+
+    public String record(ItemId item) {
+        return records() + name(bucket(item.customerId())) + "/" + item.key();
+    }
+
+    public String recordsOf(String customerId) {
+        return records() + name(bucket(customerId)) + "/" + customerId + ":";
+    }
+
+    public String parkedRecords() {
+        return prefix + "/parked/";
+    }
+
+    public String parkedRecord(ItemId item) {
+        return parkedRecords() + name(bucket(item.customerId())) + "/" + item.key();
+    }
+
+    public String parkedRecordsOf(String customerId) {
+        return parkedRecords() + name(bucket(customerId)) + "/" + customerId + ":";
+    }
+
+    /** What the keys of the old copies in one partition start with. */
+    public String oldCopies(PartitionId source) {
+        return prefix + "/old-copy/" + source + "/";
+    }
+
+    /** The first key of the old copies that were left at this time or earlier. The newest come first, because etcd reads cheaply only forwards. */
+    public String oldCopiesUpTo(PartitionId source, Instant time) {
+        return oldCopies(source)
+                + Strings.padStart(Long.toString(Long.MAX_VALUE - Math.max(0, time.toEpochMilli())), 19, '0') + "/";
+    }
+
+    public String oldCopy(MigrationRecord parked) {
+        return oldCopiesUpTo(parked.sourceHome().partition(), parked.stateSince())
+                + parked.item().key();
+    }
+
+    /** Is written whenever the number of parked records changes. */
+    public String parkedChange() {
+        return prefix + "/parked-change";
+    }
+
+    public String locks() {
+        return prefix + "/lock/";
+    }
+
+    public String lock(ItemId item) {
+        return locks() + name(bucket(item.customerId())) + "/" + item.key();
+    }
+
+    public String obstacles() {
+        return prefix + "/obstacle/";
+    }
+
+    public String obstacle(ItemId item) {
+        return obstacles() + name(bucket(item.customerId())) + "/" + item.key();
+    }
+
+    public String members() {
+        return prefix + "/exec/";
+    }
+
+    public String election(String name) {
+        return prefix + "/election/" + name;
+    }
+
+    public String published(String publisher) {
+        return prefix + "/publisher/" + publisher;
+    }
+
+    public String controls() {
+        return prefix + "/ctl/";
+    }
+
+    /** Present while a partition is being evacuated. */
+    public String evacuate(PartitionId partition) {
+        return controls() + EVACUATE + partition;
+    }
+
+    public String epochFloor() {
+        return controls() + "epoch-floor";
+    }
+
+    /** What follows the bucket in a key under one of the bucketed prefixes. */
+    public static String afterBucket(String key, String prefix) {
+        return key.substring(prefix.length() + name(0).length() + 1);
+    }
+
+    private static String name(int bucket) {
+        return NAMES[bucket];
+    }
+}
