@@ -18,7 +18,7 @@ import org.apache.flink.util.OutputTag;
  * one window are one segment; the order of segments is kept. Nothing is pending between two batches, so there is no state.
  */
 @SuppressWarnings("NullAway.Init") // transient fields are set when Flink starts the function
-final class AccessCounting extends ProcessFunction<Received<AccessEvent>, Signal> {
+final class AccessCounting extends ProcessFunction<Received<AccessEvent>, CustomerInput> {
 
     /** Ticks come about once per second, also while there are no accesses. */
     static final OutputTag<Directive> TICKS = new OutputTag<>("ticks", DirectiveCodec.TYPE);
@@ -49,7 +49,7 @@ final class AccessCounting extends ProcessFunction<Received<AccessEvent>, Signal
     }
 
     @Override
-    public void processElement(Received<AccessEvent> access, Context context, Collector<Signal> out) {
+    public void processElement(Received<AccessEvent> access, Context context, Collector<CustomerInput> out) {
         if (!access.isEndOfBatch()) {
             AccessEvent event = access.value();
             count(new ItemAccesses(access, windowEndOf(event.getTimestamp())));

@@ -65,8 +65,8 @@ public final class AnalyzerGraph {
             JobWiring wiring,
             AnalyzerSettings settings) {
         SingleOutputStreamOperator<CustomerQuery> queries = Queries.read(wiring);
-        SingleOutputStreamOperator<Signal> accesses = received.process(new AccessCounting(settings.windowSize()))
-                .returns(SignalCodec.TYPE)
+        SingleOutputStreamOperator<CustomerInput> accesses = received.process(new AccessCounting(settings.windowSize()))
+                .returns(CustomerInputCodec.TYPE)
                 .name("accesses")
                 .setParallelism(received.getParallelism())
                 .uid("accesses");
@@ -74,9 +74,9 @@ public final class AnalyzerGraph {
         DataStream<Directive> ticks = accesses.getSideOutput(AccessCounting.TICKS);
         SingleOutputStreamOperator<Outgoing<MobilityScore>> scores = accesses.union(
                         wiring.unbuffered(entries(map)), wiring.unbuffered(signals(queries)))
-                .keyBy(Signal::customerId, Types.STRING)
+                .keyBy(CustomerInput::customerId, Types.STRING)
                 .connect(ticks.union(wiring.unbuffered(rules(map)), wiring.unbuffered(published(parameters)))
-                        .broadcast(Directives.states()))
+                        .broadcast(DirectiveState.states()))
                 .process(
                         new ItemAnalysis(settings, HomeSource.of(wiring.configuration())),
                         OutgoingCodec.typeOf(MobilityScore.class))
@@ -158,22 +158,24 @@ public final class AnalyzerGraph {
     }
 
     /** Returns the map entries of items and customers. Tombstones are dropped, since they only clear an entry whose removal was published before. */
-    private static SingleOutputStreamOperator<Signal> entries(
+    private static SingleOutputStreamOperator<CustomerInput> entries(
             SingleOutputStreamOperator<Received<ShardMapChange>> map) {
         return map.filter(change -> !change.tombstone() && isEntry(change.value()))
                 .name("map entries")
                 .setParallelism(map.getParallelism())
                 .uid("map-entries")
                 .map(
-                        change -> (Signal) new Signal.MapChange(change.value().getCustomerId(), change.value()),
-                        SignalCodec.TYPE)
+                        change -> (CustomerInput)
+                                new CustomerInput.MapChange(change.value().getCustomerId(), change.value()),
+                        CustomerInputCodec.TYPE)
                 .name("map changes")
                 .setParallelism(map.getParallelism())
                 .uid("map-changes");
     }
 
-    private static SingleOutputStreamOperator<Signal> signals(SingleOutputStreamOperator<CustomerQuery> queries) {
-        return queries.map(query -> (Signal) new Signal.Query(query), SignalCodec.TYPE)
+    private static SingleOutputStreamOperator<CustomerInput> signals(
+            SingleOutputStreamOperator<CustomerQuery> queries) {
+        return queries.map(query -> (CustomerInput) new CustomerInput.Query(query), CustomerInputCodec.TYPE)
                 .name("query signals")
                 .setParallelism(queries.getParallelism())
                 .uid("query-signals");

@@ -66,7 +66,7 @@ final class Customer {
         private final CachedValueState<CustomerAgenda> agendas;
         private final StateLayout layout;
         private final IndexedDueTimes.IndexState index;
-        private final StoredItems items;
+        private final TrackedItemStore items;
 
         /**
          * The shard map's entries, of items and of the customer. Kept as long as the map keeps them, since they are the exceptions. A removed
@@ -81,7 +81,7 @@ final class Customer {
             agendas = cache.valueState(AGENDA);
             this.layout = layout;
             index = new IndexedDueTimes.IndexState(context, cache);
-            items = new StoredItems(context, cache, layout);
+            items = new TrackedItemStore(context, cache, layout);
             RecordType<ShardMapChange> change = RecordType.ofRecord(ShardMapChange.class);
             itemEntries = context.getMapState(new MapStateDescriptor<>("item-entries", Types.STRING, change));
             entry = cache.valueState(new ValueStateDescriptor<>("customer-entry", change));

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * What is known of a customer without reading the items. Every access reads it, so its size is bounded. Immutable.
  *
  * @param timerMillis what the customer's one timer is set for; {@link #NO_TIMER} if there is none
- * @param delayMillis how much later that timer fires; see {@link Stagger}
+ * @param delayMillis how much later that timer fires; see {@link TimerSpread}
  * @param mapped whether the shard map has, or had, entries of the customer
  * @param commonHome the home in the customer's entry, if no item has an entry of its own; null if the entries have to be read
  * @param items when each one is due

@@ -7,7 +7,7 @@ import io.foreshard.analysis.Due;
 import io.foreshard.analysis.FirstUseHomes;
 import io.foreshard.analysis.ItemContext;
 import io.foreshard.analysis.ItemEvaluation;
-import io.foreshard.analysis.Moment;
+import io.foreshard.analysis.OperatorTime;
 import io.foreshard.analysis.TrackedItem;
 import io.foreshard.core.DefaultRule;
 import io.foreshard.core.Home;
@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
 /** One call of {@link ItemAnalysis} for one customer: accesses are counted, or kept for the ends of their windows, and items that are due are looked at. */
 record CustomerVisit(
         Customer customer,
-        Moment moment,
-        Results results,
+        OperatorTime moment,
+        ResultEmitter results,
         ItemEvaluation evaluation,
         HomeSource homes,
         DefaultRule rule,
@@ -37,7 +37,7 @@ record CustomerVisit(
     /** An item that begins anew under a longer window has no first use. This home is in no region, so the item gets no score before its next access. */
     private static final Home NOT_USED_YET = new Home(new PartitionId("not-used-yet"), 1);
 
-    void onAccesses(Signal.Accesses accesses) throws Exception {
+    void onAccesses(CustomerInput.Accesses accesses) throws Exception {
         if (Lifetimes.isDead(accesses)) {
             onEnd(accesses);
             return;
@@ -62,7 +62,7 @@ record CustomerVisit(
     }
 
     /** An item that is not known gets no state. One that is known is forgotten earlier, and further misses do not put that off. */
-    private void onEnd(Signal.Accesses accesses) throws Exception {
+    private void onEnd(CustomerInput.Accesses accesses) throws Exception {
         results.metrics().deadAccesses.inc(accesses.count());
         Due due = customer.dueOf(accesses.itemId());
         if (due != null && accesses.lastMillis() >= due.lastAccessMillis()) {
@@ -71,7 +71,7 @@ record CustomerVisit(
         }
     }
 
-    private long forgetAt(Signal.Accesses latest, TrackedItem item) {
+    private long forgetAt(CustomerInput.Accesses latest, TrackedItem item) {
         return Lifetimes.of(evaluation.settings())
                 .forgetAtMillis(latest, item.state.accesses() + item.pending().size());
     }

@@ -2,8 +2,8 @@ package io.foreshard.flink.analyzer;
 
 import io.foreshard.analysis.AccessSegment;
 import io.foreshard.core.mobility.AnswerCounts;
-import io.foreshard.flink.wire.Origin;
 import io.foreshard.flink.wire.Received;
+import io.foreshard.flink.wire.RecordPosition;
 import io.foreshard.schemas.AccessEvent;
 import io.foreshard.schemas.Operation;
 import io.foreshard.schemas.ServedBy;
@@ -49,7 +49,7 @@ final class ItemAccesses {
     /** A single access. */
     ItemAccesses(Received<AccessEvent> received, long windowEndMillis) {
         AccessEvent access = received.value();
-        Origin origin = received.origin();
+        RecordPosition origin = received.origin();
         customerId = access.getCustomerId();
         itemId = access.getItemId();
         region = access.getRegion();
@@ -133,7 +133,7 @@ final class ItemAccesses {
     }
 
     /** Removes and returns all accesses, at least one. */
-    Signal.Accesses take() {
+    CustomerInput.Accesses take() {
         List<AccessSegment> segments = earlier;
         if (segments.isEmpty()) {
             segments = List.of(last());
@@ -143,7 +143,7 @@ final class ItemAccesses {
         earlier = List.of();
         reads = 0;
         writes = 0;
-        return new Signal.Accesses(customerId, itemId, segments, timeToLiveMillis);
+        return new CustomerInput.Accesses(customerId, itemId, segments, timeToLiveMillis);
     }
 
     @Override

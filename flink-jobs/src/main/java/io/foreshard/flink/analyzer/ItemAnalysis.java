@@ -3,9 +3,9 @@ package io.foreshard.flink.analyzer;
 import io.foreshard.analysis.AccessSegment;
 import io.foreshard.analysis.AnalyzerSettings;
 import io.foreshard.analysis.ItemEvaluation;
-import io.foreshard.analysis.Moment;
+import io.foreshard.analysis.OperatorTime;
 import io.foreshard.core.DefaultRule;
-import io.foreshard.flink.queries.Erasures;
+import io.foreshard.flink.queries.ErasureMemory;
 import io.foreshard.flink.queries.Queries;
 import io.foreshard.flink.state.StateCache;
 import io.foreshard.flink.wire.Outgoing;
@@ -39,7 +39,8 @@ import org.apache.flink.util.OutputTag;
  * partitions, and is published again as soon as the true home is known.
  */
 @SuppressWarnings("NullAway.Init") // transient fields are set when Flink starts the function
-final class ItemAnalysis extends KeyedBroadcastProcessFunction<String, Signal, Directive, Outgoing<MobilityScore>>
+final class ItemAnalysis
+        extends KeyedBroadcastProcessFunction<String, CustomerInput, Directive, Outgoing<MobilityScore>>
         implements CheckpointedFunction {
 
     static final OutputTag<AccessRun> RUNS = new OutputTag<>("runs", RecordType.ofRecord(AccessRun.class));
@@ -52,12 +53,12 @@ final class ItemAnalysis extends KeyedBroadcastProcessFunction<String, Signal, D
     private final int cacheCapacity;
     private transient ListState<RegionSnapshot> profileState;
     private transient RegionProfiles profiles;
-    private transient Directives directives;
+    private transient DirectiveState directives;
     private transient ItemEvaluation evaluation;
     private transient Customer.Store customers;
     private transient AnalyzerMetrics metrics;
-    private transient Erasures erasures;
-    private transient Stagger stagger;
+    private transient ErasureMemory erasures;
+    private transient TimerSpread timerSpread;
 
     /** Customers without a timer were last looked for at the end of this window. It is {@link Long#MAX_VALUE} once there are none. */
     private transient long searchedUpTo;
@@ -79,9 +80,9 @@ final class ItemAnalysis extends KeyedBroadcastProcessFunction<String, Signal, D
         profileState = context.getOperatorStateStore()
                 .getUnionListState(new ListStateDescriptor<>("profiles", RegionSnapshot.TYPE));
         profiles = RegionProfiles.restore(profileState.get(), instance());
-        directives = new Directives(context.getOperatorStateStore(), settings, homes);
+        directives = new DirectiveState(context.getOperatorStateStore(), settings, homes);
         evaluation = new ItemEvaluation(directives.settings(), profiles);
-        erasures = new Erasures(context.getOperatorStateStore(), settings.takesAccessesFor());
+        erasures = new ErasureMemory(context.getOperatorStateStore(), settings.takesAccessesFor());
     }
 
     @Override
@@ -98,39 +99,39 @@ final class ItemAnalysis extends KeyedBroadcastProcessFunction<String, Signal, D
     public void open(OpenContext context) {
         customers = new Customer.Store(getRuntimeContext(), layout, cacheCapacity);
         metrics = new AnalyzerMetrics(getRuntimeContext().getMetricGroup());
-        stagger = new Stagger(settings);
+        timerSpread = new TimerSpread(settings);
         searchedUpTo = Long.MIN_VALUE;
     }
 
     @Override
-    public void processElement(Signal signal, ReadOnlyContext context, Collector<Outgoing<MobilityScore>> out)
+    public void processElement(CustomerInput signal, ReadOnlyContext context, Collector<Outgoing<MobilityScore>> out)
             throws Exception {
         CustomerVisit visit = visit(signal.customerId(), context, out);
         visit.closeWindows(); // of a customer whose timer is delayed, or who has none
-        if (signal instanceof Signal.Accesses accesses) {
+        if (signal instanceof CustomerInput.Accesses accesses) {
             metrics.accesses.inc(accesses.count());
             List<AccessSegment> segments = sinceErasure(accesses);
             if (!segments.isEmpty()) {
-                visit.onAccesses(new Signal.Accesses(
+                visit.onAccesses(new CustomerInput.Accesses(
                         accesses.customerId(), accesses.itemId(), segments, accesses.timeToLiveMillis()));
             }
-        } else if (signal instanceof Signal.MapChange change) {
+        } else if (signal instanceof CustomerInput.MapChange change) {
             visit.onMapChange(change.change());
             if (erasures.contains(change.customerId())) {
                 visit.customer().forgetIfRemoved(change.change());
             }
-        } else if (signal instanceof Signal.Query query) {
+        } else if (signal instanceof CustomerInput.Query query) {
             answer(query.query(), visit, context);
         }
         save(visit, context.timerService());
     }
 
     private void save(CustomerVisit visit, TimerService timers) throws Exception {
-        visit.customer().save(timers, windowEnd -> stagger.nextDelayMillis(windowEnd, visit.moment()));
+        visit.customer().save(timers, windowEnd -> timerSpread.nextDelayMillis(windowEnd, visit.moment()));
     }
 
     /** Accesses from before and after the erasure may have been counted together. They are all dropped then. */
-    private List<AccessSegment> sinceErasure(Signal.Accesses accesses) {
+    private List<AccessSegment> sinceErasure(CustomerInput.Accesses accesses) {
         long erased = erasures.erasedUpTo(accesses.customerId());
         return erased == Long.MIN_VALUE
                 ? accesses.segments()
@@ -189,7 +190,7 @@ final class ItemAnalysis extends KeyedBroadcastProcessFunction<String, Signal, D
      * their customer's timer. So after a start all customers are visited at each window's end until each has one.
      */
     private void closeWindowsWithoutTimer(Context context, Collector<Outgoing<MobilityScore>> out) throws Exception {
-        Moment moment = moment(context.currentWatermark(), context.currentProcessingTime());
+        OperatorTime moment = moment(context.currentWatermark(), context.currentProcessingTime());
         long windowEnd = evaluation.endOfOpenWindow(moment);
         if (!moment.watermarkKnown() || windowEnd <= searchedUpTo) {
             return;
@@ -211,24 +212,24 @@ final class ItemAnalysis extends KeyedBroadcastProcessFunction<String, Signal, D
 
     /** Visits every customer. Flink allows no timers to be set during this visit. */
     private void forEachCustomer(Context context, Collector<Outgoing<MobilityScore>> out, Work work) throws Exception {
-        Results results = new Results(out, context::output, metrics);
-        Moment moment = moment(context.currentWatermark(), context.currentProcessingTime());
+        ResultEmitter results = new ResultEmitter(out, context::output, metrics);
+        OperatorTime moment = moment(context.currentWatermark(), context.currentProcessingTime());
         context.applyToKeyedState(Customer.AGENDA, (customerId, agenda) -> work.on(visit(customerId, moment, results)));
     }
 
     private CustomerVisit visit(String customerId, ReadOnlyContext context, Collector<Outgoing<MobilityScore>> out)
             throws Exception {
-        Moment moment = moment(context.currentWatermark(), context.currentProcessingTime());
-        return visit(customerId, moment, new Results(out, context::output, metrics));
+        OperatorTime moment = moment(context.currentWatermark(), context.currentProcessingTime());
+        return visit(customerId, moment, new ResultEmitter(out, context::output, metrics));
     }
 
-    private CustomerVisit visit(String customerId, Moment moment, Results results) throws Exception {
+    private CustomerVisit visit(String customerId, OperatorTime moment, ResultEmitter results) throws Exception {
         int maximumItems = settings.analyzer().maximumItemsPerCustomer();
         Customer customer = customers.get(customerId);
         return new CustomerVisit(customer, moment, results, evaluation, homes, directives.rule(), maximumItems);
     }
 
-    private Moment moment(long watermark, long processingTime) {
-        return new Moment(watermark, settings.timeScale().toEventMillis(processingTime));
+    private OperatorTime moment(long watermark, long processingTime) {
+        return new OperatorTime(watermark, settings.timeScale().toEventMillis(processingTime));
     }
 }

@@ -24,7 +24,7 @@ record Lifetimes(TimeScale timeScale, WindowSize windows, Duration stateTimeToLi
     }
 
     /** Returns whether these accesses leave their item absent, deleted or about to expire. They are no demand then. */
-    static boolean isDead(Signal.Accesses accesses) {
+    static boolean isDead(CustomerInput.Accesses accesses) {
         return accesses.timeToLiveMillis() <= MAX_SHORT_LIFE_MILLIS;
     }
 
@@ -34,7 +34,7 @@ record Lifetimes(TimeScale timeScale, WindowSize windows, Duration stateTimeToLi
      *
      * @param accessCount how many accesses of the item have been counted
      */
-    long forgetAtMillis(Signal.Accesses latest, long accessCount) {
+    long forgetAtMillis(CustomerInput.Accesses latest, long accessCount) {
         if (latest.timeToLiveMillis() == TimeToLiveHeader.UNLIMITED) {
             return Due.NO_END;
         }

@@ -2,7 +2,7 @@ package io.foreshard.flink.analyzer;
 
 import io.foreshard.analysis.AnalyzerSettings;
 import io.foreshard.analysis.AnomalyGrouping;
-import io.foreshard.analysis.Moment;
+import io.foreshard.analysis.OperatorTime;
 import io.foreshard.core.Region;
 import io.foreshard.flink.wire.Outgoing;
 import io.foreshard.flink.wire.OutgoingCodec;
@@ -85,7 +85,8 @@ final class RegionWatch extends CoProcessFunction<Outgoing<AccessAnomaly>, Direc
     @Override
     public void processElement2(Directive tick, Context context, Collector<Outgoing<AccessAnomaly>> out) {
         long now = settings.timeScale().toEventMillis(context.timerService().currentProcessingTime());
-        grouping.advance(new Moment(context.timerService().currentWatermark(), now), alarm -> publish(alarm, context));
+        grouping.advance(
+                new OperatorTime(context.timerService().currentWatermark(), now), alarm -> publish(alarm, context));
     }
 
     private void publish(RegionAlarm alarm, Context context) {

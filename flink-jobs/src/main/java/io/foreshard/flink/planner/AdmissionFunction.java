@@ -37,7 +37,7 @@ final class AdmissionFunction
 
     private final PlannerSettings settings;
 
-    private transient AdmissionDesk desk;
+    private transient AdmissionQueue queue;
     private transient ListState<byte[]> credits;
     private transient ListState<MigrationRequest> waiting;
     private transient Counter admitted;
@@ -62,14 +62,14 @@ final class AdmissionFunction
         credits = state.getListState(
                 new ListStateDescriptor<>("credits", PrimitiveArrayTypeInfo.BYTE_PRIMITIVE_ARRAY_TYPE_INFO));
         waiting = state.getListState(new ListStateDescriptor<>("waiting", RecordType.ofRecord(MigrationRequest.class)));
-        desk = new AdmissionDesk(settings);
-        desk.restore(credits.get(), waiting.get());
+        queue = new AdmissionQueue(settings);
+        queue.restore(credits.get(), waiting.get());
     }
 
     @Override
     public void snapshotState(FunctionSnapshotContext context) throws Exception {
-        credits.update(List.of(desk.creditBytes()));
-        waiting.update(List.copyOf(desk.waiting()));
+        credits.update(List.of(queue.creditBytes()));
+        waiting.update(List.copyOf(queue.waiting()));
     }
 
     @Override
@@ -77,21 +77,21 @@ final class AdmissionFunction
         MetricGroup metrics = getRuntimeContext().getMetricGroup();
         admitted = metrics.counter("plannerRequestsAdmitted");
         refused = metrics.counter("plannerRequestsRefused");
-        metrics.gauge("plannerRequestsWaiting", () -> desk.waiting().size());
-        metrics.addGroup("limit", AdmissionDesk.LIMIT).gauge("plannerRequestsHeldBack", () -> heldBack);
+        metrics.gauge("plannerRequestsWaiting", () -> queue.waiting().size());
+        metrics.addGroup("limit", AdmissionQueue.LIMIT).gauge("plannerRequestsHeldBack", () -> heldBack);
     }
 
     @Override
     public void processElement1(MigrationRequest request, Context context, Collector<MigrationRequest> out) {
         Instant clock = Instant.ofEpochMilli(context.timerService().currentProcessingTime());
-        refuse(desk.offer(request, clock), context);
+        refuse(queue.offer(request, clock), context);
         scheduleAdmission(context.timerService());
     }
 
     @Override
     public void processElement2(MigrationEvent event, Context context, Collector<MigrationRequest> out) {
-        desk.onEvent(event);
-        if (!desk.waiting().isEmpty()) {
+        queue.onEvent(event);
+        if (!queue.waiting().isEmpty()) {
             scheduleAdmission(context.timerService());
         }
     }
@@ -100,11 +100,11 @@ final class AdmissionFunction
     public void onTimer(long timestamp, OnTimerContext context, Collector<MigrationRequest> out) {
         // Not the timer's own time: after a stall it lies in the past.
         Instant clock = Instant.ofEpochMilli(context.timerService().currentProcessingTime());
-        AdmissionDesk.Outcome outcome = desk.admit(clock);
+        AdmissionQueue.Outcome outcome = queue.admit(clock);
         outcome.admitted().forEach(out::collect);
         admitted.inc(outcome.admitted().size());
         refuse(outcome.refused(), context);
-        heldBack = desk.waiting().size();
+        heldBack = queue.waiting().size();
         if (heldBack > 0) {
             scheduleAdmission(context.timerService());
         }

@@ -22,7 +22,7 @@ import org.apache.flink.streaming.api.TimerService;
 /**
  * The items of the customer at hand, in keyed state, with the event-time timers that wake them.
  *
- * <p>Only a <em>sweep</em> reads all items, at most twice per time to live. An item that is due before the next sweep has an entry in {@link Appointments}.
+ * <p>Only a <em>sweep</em> reads all items, at most twice per time to live. An item that is due before the next sweep has an entry in {@link ItemTimers}.
  * All others need none, and these include the residents in use. The state of release 0.4 or earlier has one timer for its earliest item, which serves as the
  * first sweep. A customer without items leaves neither state nor timer. Not thread-safe.
  */
@@ -35,7 +35,7 @@ final class CustomerItems {
     private final CachedMapState<String, StoredItem> items;
     private final ValueState<Integer> count;
     private final CachedValueState<Long> nextSweep;
-    private final Appointments appointments;
+    private final ItemTimers itemTimers;
     private final RecentIds recentIds;
     private final Duration timeToLive;
     private final int maximumItems;
@@ -44,7 +44,7 @@ final class CustomerItems {
         this.items = cache.mapState(
                 new MapStateDescriptor<>("items", context.createSerializer(Types.STRING), new PlannedItemSerializer()));
         this.count = context.getState(countDescriptor());
-        this.appointments = new Appointments(context);
+        this.itemTimers = new ItemTimers(context);
         this.nextSweep = cache.valueState(new ValueStateDescriptor<>("timer", Types.LONG));
         this.recentIds = new RecentIds(cache);
         this.timeToLive = timeToLive;
@@ -98,7 +98,7 @@ final class CustomerItems {
             sweepAt(sweepMillis, timers);
         }
         if (item.wakeAt(timeToLive) < sweepMillis) {
-            appointments.book(item.placement().item().itemId(), item.wakeAt(timeToLive), timers);
+            itemTimers.book(item.placement().item().itemId(), item.wakeAt(timeToLive), timers);
         }
     }
 
@@ -121,7 +121,7 @@ final class CustomerItems {
     void remove(String itemId, TimerService timers) throws Exception {
         if (items.get(itemId) != null) {
             items.remove(itemId);
-            appointments.cancel(itemId, timers);
+            itemTimers.cancel(itemId, timers);
             count.update(size() - 1);
         }
         if (size() == 0) {
@@ -135,7 +135,7 @@ final class CustomerItems {
             timers.deleteEventTimeTimer(set);
         }
         nextSweep.clear();
-        appointments.clear(timers);
+        itemTimers.clear(timers);
         count.clear();
         recentIds.clear();
         items.clear();
@@ -169,7 +169,7 @@ final class CustomerItems {
     List<String> wokenAt(long eventMillis, TimerService timers) throws Exception {
         Long sweepMillis = nextSweep.value();
         boolean sweeps = sweepMillis != null && sweepMillis <= eventMillis;
-        List<String> woken = sweeps ? sweep(eventMillis, timers) : appointments.take(eventMillis);
+        List<String> woken = sweeps ? sweep(eventMillis, timers) : itemTimers.take(eventMillis);
         return woken.stream().sorted().toList();
     }
 
@@ -182,7 +182,7 @@ final class CustomerItems {
             if (wakeAt <= eventMillis) {
                 due.add(entry.getKey());
             } else if (wakeAt < nextMillis) {
-                appointments.book(entry.getKey(), wakeAt, timers);
+                itemTimers.book(entry.getKey(), wakeAt, timers);
             }
         }
         return due;

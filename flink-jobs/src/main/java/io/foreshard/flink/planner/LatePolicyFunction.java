@@ -57,6 +57,6 @@ final class LatePolicyFunction extends BroadcastProcessFunction<MigrationRequest
         }
         Instant clock = Instant.ofEpochMilli(context.currentProcessingTime());
         Instant now = settings.timeScale().toEventTime(clock);
-        context.output(PlannerGraph.REFUSALS, Requests.refusal(request, POLICY_CHANGED, why.get(), clock, now));
+        context.output(PlannerGraph.REFUSALS, DecisionRecords.refusal(request, POLICY_CHANGED, why.get(), clock, now));
     }
 }

@@ -9,9 +9,9 @@ import io.foreshard.core.migration.Trigger;
 import io.foreshard.core.placement.PlacementDecision;
 import io.foreshard.core.placement.PlacementDecision.Move;
 import io.foreshard.core.placement.Population;
+import io.foreshard.core.placement.ledger.LatencySavings;
 import io.foreshard.core.placement.ledger.Stay;
-import io.foreshard.core.placement.ledger.StayBook;
-import io.foreshard.core.placement.ledger.WaitingBook;
+import io.foreshard.core.placement.ledger.StayCosts;
 import io.foreshard.core.placement.observations.RunObservation;
 import io.foreshard.core.placement.prices.RegionPrices;
 import io.foreshard.schemas.AccessRun;
@@ -62,7 +62,7 @@ final class Ledger {
      */
     List<LedgerEntry> observe(PlannedItem item, PlannerRecord record, Optional<Region> asked, Instant now) {
         List<LedgerEntry> entries = new ArrayList<>();
-        StayBook book = item.book();
+        StayCosts book = item.book();
         Region home = item.placement().homeRegion();
         RegionPrices prices = item.placement().prices(configured, moveCostPerMiB);
         if (isFromBeforeStart(record, book)) {
@@ -106,7 +106,7 @@ final class Ledger {
     }
 
     /** Returns the part of an open stay's id that changes when its waiting or its bytes are worth another entry. */
-    private static String markOf(WaitingBook waiting) {
+    private static String markOf(LatencySavings waiting) {
         return ":" + waiting.milestone() + ":" + waiting.movedBytes();
     }
 
@@ -127,7 +127,7 @@ final class Ledger {
      * A job that starts without state reads its topics again, and its predecessor has booked what is in them. Entries of the map and scores do not show when
      * the item has moved, so they count only once something has been booked. A new move is then booked by its event.
      */
-    private boolean isFromBeforeStart(PlannerRecord record, StayBook book) {
+    private boolean isFromBeforeStart(PlannerRecord record, StayCosts book) {
         if (startMillis.isEmpty()) {
             return false;
         }
@@ -136,13 +136,13 @@ final class Ledger {
                 : isEmpty(book);
     }
 
-    private static boolean isEmpty(StayBook book) {
+    private static boolean isEmpty(StayCosts book) {
         return book.accesses() == 0 && !book.hasMoved();
     }
 
     /** The first stay begins after the job's start, so that its entries cannot be taken for those of an earlier stay. */
     private void skip(PlannedItem item, PlannerRecord record, RegionPrices prices, Instant now) {
-        StayBook book = item.book();
+        StayCosts book = item.book();
         Region home = item.placement().homeRegion();
         if (isEmpty(book) || !home.equals(book.home())) {
             Instant begin = Instant.ofEpochMilli(Math.max(now.toEpochMilli(), startMillis.orElseThrow()));

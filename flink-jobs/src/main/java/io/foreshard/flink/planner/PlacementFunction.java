@@ -11,8 +11,8 @@ import io.foreshard.core.placement.MoveUnit;
 import io.foreshard.core.placement.PlacementDecider;
 import io.foreshard.core.placement.PlacementDecision;
 import io.foreshard.core.placement.PlacementDecision.Move;
-import io.foreshard.core.placement.Standings;
-import io.foreshard.flink.queries.Erasures;
+import io.foreshard.core.placement.PlacementExplainer;
+import io.foreshard.flink.queries.ErasureMemory;
 import io.foreshard.flink.queries.Queries;
 import io.foreshard.flink.state.StateCache;
 import io.foreshard.schemas.AccessRun;
@@ -67,9 +67,9 @@ final class PlacementFunction
     private transient GroupMoves groups;
     private transient Ledger ledger;
     private transient PlannerMetrics metrics;
-    private transient Erasures erasures;
+    private transient ErasureMemory erasures;
     private transient RecentMoves moves;
-    private transient Explanations explanations;
+    private transient PlacementReports explanations;
     private transient AdviceReview review;
     private transient boolean restored;
 
@@ -89,7 +89,7 @@ final class PlacementFunction
     public void initializeState(FunctionInitializationContext context) throws Exception {
         population = new PopulationState(getRuntimeContext().getTaskInfo(), context.getOperatorStateStore());
         demands = new OperatorDemands(settings, context.getOperatorStateStore());
-        erasures = new Erasures(context.getOperatorStateStore());
+        erasures = new ErasureMemory(context.getOperatorStateStore());
         review = new AdviceReview(context, settings.planner().mode());
         restored = context.isRestored();
     }
@@ -111,8 +111,8 @@ final class PlacementFunction
         metrics = new PlannerMetrics(getRuntimeContext().getMetricGroup());
         ledger = new Ledger(settings, population.population(), metrics, startWithoutState());
         moves = new RecentMoves(getRuntimeContext(), settings.itemTimeToLive());
-        explanations = new Explanations(
-                new Standings(settings.placement(), demands.constraints(), decider),
+        explanations = new PlacementReports(
+                new PlacementExplainer(settings.placement(), demands.constraints(), decider),
                 settings.placement().rules());
     }
 
@@ -130,7 +130,7 @@ final class PlacementFunction
         if (!review.isDue() || watermark == Long.MIN_VALUE || watermark == Long.MAX_VALUE) {
             return;
         }
-        if (mode(Instant.ofEpochMilli(watermark), context.currentProcessingTime()) == Dispatch.Mode.ACT) {
+        if (mode(Instant.ofEpochMilli(watermark), context.currentProcessingTime()) == DecisionEmitter.Mode.ACT) {
             context.applyToKeyedState(
                     CustomerItems.countDescriptor(), (customer, count) -> reviewAdvice(customer, context, out));
             review.complete();
@@ -150,7 +150,8 @@ final class PlacementFunction
                 items.putWithoutTimer(item);
             } else {
                 Instant now = item.advance(context.currentWatermark());
-                Dispatch dispatch = new Dispatch(demands.constraints(), metrics, Dispatch.Mode.ACT, now);
+                DecisionEmitter dispatch =
+                        new DecisionEmitter(demands.constraints(), metrics, DecisionEmitter.Mode.ACT, now);
                 finish(item, decider.onTick(item.placement(), now), now, dispatch, items::putWithoutTimer);
                 dispatch.requests().forEach(out::collect);
                 dispatch.hints().forEach(hint -> context.output(PlannerGraph.HINTS, hint));
@@ -259,13 +260,13 @@ final class PlacementFunction
         Instant now = item.advance(decisionMillis(record, eventMillis, context.currentWatermark()));
         // A score or a tick of the present may have overtaken old runs, which must still move nothing.
         Instant happened = record.value() instanceof AccessRun ? Instant.ofEpochMilli(eventMillis) : now;
-        Dispatch.Mode mode = mode(happened, context.currentProcessingTime());
-        if (mode != Dispatch.Mode.ACT) {
+        DecisionEmitter.Mode mode = mode(happened, context.currentProcessingTime());
+        if (mode != DecisionEmitter.Mode.ACT) {
             item.placement().holdBack();
         }
         Optional<Region> asked = item.askedFor(now);
         List<PlacementDecision> decisions = intake.take(item, record, now);
-        Dispatch dispatch = new Dispatch(demands.constraints(), metrics, mode, now);
+        DecisionEmitter dispatch = new DecisionEmitter(demands.constraints(), metrics, mode, now);
         dispatch.book(ledger.observe(item, record, asked, now));
         finish(item, decisions, now, dispatch, changed -> items.put(changed, context.timerService()));
         items.remember(record.id());
@@ -310,8 +311,8 @@ final class PlacementFunction
                 watermark - timestamp > settings.placement().tickInterval().toMillis();
         long eventMillis = behind ? watermark : timestamp;
         Instant now = Instant.ofEpochMilli(eventMillis);
-        Dispatch dispatch =
-                new Dispatch(demands.constraints(), metrics, mode(now, context.currentProcessingTime()), now);
+        DecisionEmitter dispatch =
+                new DecisionEmitter(demands.constraints(), metrics, mode(now, context.currentProcessingTime()), now);
         for (String itemId : items.wokenAt(timestamp, context.timerService())) {
             // One by one: an item that is moved with another one changes while the others are looked at.
             Optional<PlannedItem> item = items.find(itemId);
@@ -324,7 +325,8 @@ final class PlacementFunction
         send(dispatch, context, out);
     }
 
-    private void tick(PlannedItem item, long eventMillis, Dispatch dispatch, TimerService timers) throws Exception {
+    private void tick(PlannedItem item, long eventMillis, DecisionEmitter dispatch, TimerService timers)
+            throws Exception {
         if (item.expired(eventMillis, settings.itemTimeToLive())) {
             forget(item.placement().item().itemId(), timers);
             return;
@@ -338,18 +340,22 @@ final class PlacementFunction
         items.remove(itemId, timers);
     }
 
-    private Dispatch.Mode mode(Instant eventTime, long clockMillis) {
+    private DecisionEmitter.Mode mode(Instant eventTime, long clockMillis) {
         Instant clock = Instant.ofEpochMilli(clockMillis);
         Duration lag = Duration.between(eventTime, settings.timeScale().toEventTime(clock));
-        Dispatch.Mode configured = settings.planner().mode() == PlannerConfiguration.Mode.ADVISE
-                ? Dispatch.Mode.ADVISE
-                : Dispatch.Mode.ACT;
-        return lag.compareTo(settings.catchUpBound()) > 0 ? Dispatch.Mode.LEARN : configured;
+        DecisionEmitter.Mode configured = settings.planner().mode() == PlannerConfiguration.Mode.ADVISE
+                ? DecisionEmitter.Mode.ADVISE
+                : DecisionEmitter.Mode.ACT;
+        return lag.compareTo(settings.catchUpBound()) > 0 ? DecisionEmitter.Mode.LEARN : configured;
     }
 
     /** Dispatches the decisions for an item and for the items that move with it, and stores the item. */
     private void finish(
-            PlannedItem item, List<PlacementDecision> decisions, Instant now, Dispatch dispatch, ItemWriter writer)
+            PlannedItem item,
+            List<PlacementDecision> decisions,
+            Instant now,
+            DecisionEmitter dispatch,
+            ItemWriter writer)
             throws Exception {
         Optional<String> group = decisions.stream()
                 .filter(decision ->
@@ -364,7 +370,8 @@ final class PlacementFunction
         }
     }
 
-    private void follow(Move leader, String group, Instant now, Dispatch dispatch, ItemWriter writer) throws Exception {
+    private void follow(Move leader, String group, Instant now, DecisionEmitter dispatch, ItemWriter writer)
+            throws Exception {
         Map<ItemId, PlannedItem> others = new HashMap<>();
         for (PlannedItem other : items.others(leader.item())) {
             other.advance(now.toEpochMilli());
@@ -379,7 +386,7 @@ final class PlacementFunction
         }
     }
 
-    private void send(Dispatch dispatch, ReadOnlyContext context, Collector<MigrationRequest> out) {
+    private void send(DecisionEmitter dispatch, ReadOnlyContext context, Collector<MigrationRequest> out) {
         dispatch.requests().forEach(out::collect);
         dispatch.hints().forEach(hint -> context.output(PlannerGraph.HINTS, hint));
         dispatch.entries().forEach(entry -> context.output(PlannerGraph.ENTRIES, entry));

@@ -2,8 +2,8 @@ package io.foreshard.flink.planner;
 
 import io.foreshard.core.Region;
 import io.foreshard.core.placement.ItemPlacement;
-import io.foreshard.core.placement.ledger.StayBook;
-import io.foreshard.core.placement.ledger.WaitingBook;
+import io.foreshard.core.placement.ledger.LatencySavings;
+import io.foreshard.core.placement.ledger.StayCosts;
 import io.foreshard.core.window.UnlockedStreams;
 import io.foreshard.schemas.MigrationState;
 import java.io.ByteArrayOutputStream;
@@ -42,8 +42,8 @@ final class PlannedItem {
     private static final long NOT_MOVED = Long.MIN_VALUE;
 
     private final ItemPlacement placement;
-    private final StayBook book;
-    private WaitingBook waiting = new WaitingBook();
+    private final StayCosts book;
+    private LatencySavings waiting = new LatencySavings();
     private long nowMillis;
     private long newsMillis;
     private long tickMillis = NO_TICK;
@@ -67,10 +67,10 @@ final class PlannedItem {
     }
 
     PlannedItem(ItemPlacement placement, Instant now) {
-        this(placement, new StayBook(placement.homeRegion(), now), now);
+        this(placement, new StayCosts(placement.homeRegion(), now), now);
     }
 
-    private PlannedItem(ItemPlacement placement, StayBook book, Instant now) {
+    private PlannedItem(ItemPlacement placement, StayCosts book, Instant now) {
         this.placement = placement;
         this.book = book;
         this.nowMillis = now.toEpochMilli();
@@ -82,11 +82,11 @@ final class PlannedItem {
     }
 
     /** What the item's stays have brought. */
-    StayBook book() {
+    StayCosts book() {
         return book;
     }
 
-    WaitingBook waiting() {
+    LatencySavings waiting() {
         return waiting;
     }
 
@@ -237,8 +237,8 @@ final class PlannedItem {
             double predicted = in.readDouble();
             long movedAt = version > WITHOUT_MOVE ? in.readLong() : NOT_MOVED;
             boolean imposed = version > WITHOUT_MOVE && in.readBoolean();
-            StayBook book = StayBook.readFrom(in, version != WITHOUT_FORECAST);
-            WaitingBook waiting = version > WITHOUT_WAITING ? WaitingBook.readFrom(in) : new WaitingBook();
+            StayCosts book = StayCosts.readFrom(in, version != WITHOUT_FORECAST);
+            LatencySavings waiting = version > WITHOUT_WAITING ? LatencySavings.readFrom(in) : new LatencySavings();
             Advised advised = version > WITHOUT_ADVICE && in.readBoolean() ? Advised.readFrom(in) : null;
             PlannedItem item = new PlannedItem(
                     ItemPlacement.fromBytes(in.readNBytes(in.available())), book, Instant.ofEpochMilli(now));

@@ -29,7 +29,7 @@ final class Backlog implements Serializable {
     private transient long currentSinceNanos;
     private transient long eventTimeByClock;
     private transient long nowNanos;
-    private transient @Nullable List<Silence> partitions;
+    private transient @Nullable List<PartitionIdleness> partitions;
 
     /**
      * @param behind how far behind the clock a record is old, event time
@@ -79,12 +79,12 @@ final class Backlog implements Serializable {
 
     /** Whether all partitions are idle. */
     boolean isSilent() {
-        return requireNonNull(partitions, "no partition yet").stream().allMatch(Silence::isIdle);
+        return requireNonNull(partitions, "no partition yet").stream().allMatch(PartitionIdleness::isIdle);
     }
 
     /** A partition that shares this. */
-    void add(Silence partition) {
-        List<Silence> known = partitions;
+    void add(PartitionIdleness partition) {
+        List<PartitionIdleness> known = partitions;
         if (known == null) {
             known = new ArrayList<>();
             partitions = known;
@@ -105,7 +105,7 @@ final class Backlog implements Serializable {
         begun = true;
         current = young;
         if (afterSilence && !young) {
-            requireNonNull(partitions, "no partition yet").forEach(Silence::end);
+            requireNonNull(partitions, "no partition yet").forEach(PartitionIdleness::end);
         }
     }
 

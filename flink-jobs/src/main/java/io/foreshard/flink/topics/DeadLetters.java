@@ -1,8 +1,8 @@
 package io.foreshard.flink.topics;
 
 import io.foreshard.flink.wire.Incoming;
-import io.foreshard.flink.wire.Origin;
 import io.foreshard.flink.wire.Received;
+import io.foreshard.flink.wire.RecordPosition;
 import io.foreshard.schemas.DeadLetter;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -20,7 +20,7 @@ final class DeadLetters {
 
     static DeadLetter of(
             Received<?> received, byte @Nullable [] value, Incoming.Rejection rejection, String rejectedBy) {
-        Origin origin = received.origin();
+        RecordPosition origin = received.origin();
         boolean cut = value != null && value.length > MAX_VALUE_BYTES;
         return DeadLetter.newBuilder()
                 .setTopic(origin.topic())

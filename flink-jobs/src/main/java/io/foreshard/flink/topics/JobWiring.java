@@ -134,8 +134,8 @@ public final class JobWiring {
         String name = source.topic().topicName();
         RecordSource.Timing<T> timing = source.timingOrNull();
         WatermarkStrategy<Incoming<T>> watermarks = timing == null
-                ? Watermarks.none()
-                : Watermarks.following(
+                ? WatermarkStrategies.none()
+                : WatermarkStrategies.following(
                         timing,
                         configuration.analyzer().idleTimeout(),
                         configuration.timeScale(),

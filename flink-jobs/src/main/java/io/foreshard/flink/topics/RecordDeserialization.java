@@ -4,9 +4,9 @@ import static java.util.Objects.requireNonNull;
 
 import io.foreshard.flink.wire.Incoming;
 import io.foreshard.flink.wire.IncomingCodec;
-import io.foreshard.flink.wire.Origin;
 import io.foreshard.flink.wire.Received;
 import io.foreshard.flink.wire.ReceivedCodec;
+import io.foreshard.flink.wire.RecordPosition;
 import io.foreshard.flink.wire.ValueType;
 import io.foreshard.schemas.codec.AlignedMeansHeader;
 import io.foreshard.schemas.codec.CopyHeader;
@@ -50,7 +50,7 @@ public final class RecordDeserialization<T extends SpecificRecord>
 
     @Override
     public void deserialize(ConsumerRecord<byte[], byte[]> kafka, Collector<Incoming<T>> out) {
-        Origin origin = new Origin(kafka.topic(), kafka.partition(), kafka.offset(), kafka.timestamp());
+        RecordPosition origin = new RecordPosition(kafka.topic(), kafka.partition(), kafka.offset(), kafka.timestamp());
         byte @Nullable [] bytes = kafka.value();
         if (bytes == null && tombstones) {
             out.collect(new Incoming<>(new Received<>(origin, kafka.key(), null), null, null, null));
@@ -66,13 +66,13 @@ public final class RecordDeserialization<T extends SpecificRecord>
      */
     private static final class Results<T> implements RecordDecoding.Output<T> {
 
-        private final Origin origin;
+        private final RecordPosition origin;
         private final ConsumerRecord<byte[], byte[]> kafka;
         private final Collector<Incoming<T>> out;
         private boolean accepted;
         private boolean rejected;
 
-        Results(Origin origin, ConsumerRecord<byte[], byte[]> kafka, Collector<Incoming<T>> out) {
+        Results(RecordPosition origin, ConsumerRecord<byte[], byte[]> kafka, Collector<Incoming<T>> out) {
             this.origin = origin;
             this.kafka = kafka;
             this.out = out;

@@ -15,17 +15,17 @@ import org.jspecify.annotations.Nullable;
  */
 @SuppressWarnings("ArrayRecordComponent") // passed through, never compared
 public record Received<T>(
-        Origin origin,
+        RecordPosition origin,
         byte @Nullable [] keyOrNull,
         @Nullable T valueOrNull,
         long timeToLiveMillis,
         CopyHeader copy,
         @Nullable String alignedMeansOrNull) {
 
-    private static final Origin NOWHERE = new Origin("", -1, -1, -1);
+    private static final RecordPosition NOWHERE = new RecordPosition("", -1, -1, -1);
 
     /** A record without headers. */
-    public Received(Origin origin, byte @Nullable [] keyOrNull, @Nullable T valueOrNull) {
+    public Received(RecordPosition origin, byte @Nullable [] keyOrNull, @Nullable T valueOrNull) {
         this(origin, keyOrNull, valueOrNull, TimeToLiveHeader.UNLIMITED, CopyHeader.NONE, null);
     }
 

@@ -24,7 +24,7 @@ public final class ReceivedCodec<T extends SpecificRecord> implements ValueCodec
 
     @Override
     public void write(Received<T> received, DataOutputView out) throws IOException {
-        Origin origin = received.origin();
+        RecordPosition origin = received.origin();
         out.writeUTF(origin.topic());
         out.writeInt(origin.partition());
         out.writeLong(origin.offset());
@@ -46,7 +46,7 @@ public final class ReceivedCodec<T extends SpecificRecord> implements ValueCodec
 
     @Override
     public Received<T> read(DataInputView in) throws IOException {
-        Origin origin = new Origin(in.readUTF(), in.readInt(), in.readLong(), in.readLong());
+        RecordPosition origin = new RecordPosition(in.readUTF(), in.readInt(), in.readLong(), in.readLong());
         byte[] key = WireBytes.readNullable(in);
         long timeToLiveMillis = in.readLong();
         CopyHeader copy = CopyHeader.valueOf(in.readUTF());

@@ -7,8 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.foreshard.analysis.AccessSegment;
 import io.foreshard.core.mobility.AnswerCounts;
 import io.foreshard.core.window.WindowSize;
-import io.foreshard.flink.wire.Origin;
 import io.foreshard.flink.wire.Received;
+import io.foreshard.flink.wire.RecordPosition;
 import io.foreshard.schemas.AccessEvent;
 import io.foreshard.schemas.Operation;
 import io.foreshard.schemas.ServedBy;
@@ -26,7 +26,7 @@ class AccessCountingHarnessTest {
 
     private static final long HOUR = 3_600_000;
 
-    private OneInputStreamOperatorTestHarness<Received<AccessEvent>, Signal> harness;
+    private OneInputStreamOperatorTestHarness<Received<AccessEvent>, CustomerInput> harness;
     private long offset;
 
     @BeforeEach
@@ -53,14 +53,15 @@ class AccessCountingHarnessTest {
         endBatch();
         assertEquals(
                 List.of(
-                        new Signal.Accesses(
+                        new CustomerInput.Accesses(
                                 "anna",
                                 "cart",
                                 List.of(
                                         new AccessSegment(EUROPE, 10, 30, 2, 1, 3, 0),
                                         new AccessSegment(AMERICA, 40, 40, 1, 0, 3, 4),
                                         new AccessSegment(EUROPE, 50, 50, 1, 0, 3, 5))),
-                        new Signal.Accesses("ben", "cart", List.of(new AccessSegment(EUROPE, 11, 11, 1, 0, 3, 1)))),
+                        new CustomerInput.Accesses(
+                                "ben", "cart", List.of(new AccessSegment(EUROPE, 11, 11, 1, 0, 3, 1)))),
                 harness.extractOutputValues());
     }
 
@@ -70,7 +71,8 @@ class AccessCountingHarnessTest {
         access("anna", EUROPE, HOUR, Operation.READ);
         access("anna", EUROPE, 5, Operation.READ);
         endBatch();
-        Signal.Accesses anna = (Signal.Accesses) harness.extractOutputValues().get(0);
+        CustomerInput.Accesses anna =
+                (CustomerInput.Accesses) harness.extractOutputValues().get(0);
         assertEquals(
                 List.of(HOUR - 1, HOUR, 5L),
                 anna.segments().stream().map(AccessSegment::lastMillis).toList());
@@ -87,13 +89,13 @@ class AccessCountingHarnessTest {
         endBatch();
         assertEquals(
                 List.of(
-                        new Signal.Accesses(
+                        new CustomerInput.Accesses(
                                 "anna",
                                 "cart",
                                 List.of(
                                         new AccessSegment(EUROPE, 10, 10, 0, 1, 3, 0),
                                         new AccessSegment(AMERICA, 15, 15, 1, 0, 3, 1))),
-                        new Signal.Accesses(
+                        new CustomerInput.Accesses(
                                 "anna",
                                 "cart",
                                 List.of(
@@ -116,11 +118,11 @@ class AccessCountingHarnessTest {
         for (ServedBy tier : List.of(ServedBy.REMOTE_HOME, ServedBy.LOCAL_CACHE, ServedBy.UNKNOWN)) {
             AccessEvent event = new AccessEvent("anna", "cart", 10L, EUROPE, Operation.READ, 0L, 400L, tier);
             harness.processElement(
-                    new StreamRecord<>(new Received<>(new Origin("access-logs", 3, offset++, 0), null, event)));
+                    new StreamRecord<>(new Received<>(new RecordPosition("access-logs", 3, offset++, 0), null, event)));
         }
         endBatch();
         assertEquals(
-                List.of(new Signal.Accesses(
+                List.of(new CustomerInput.Accesses(
                         "anna",
                         "cart",
                         List.of(new AccessSegment(
@@ -141,10 +143,15 @@ class AccessCountingHarnessTest {
             AccessEvent event =
                     new AccessEvent("anna", "lock", timeAndLife[0], EUROPE, Operation.WRITE, 0L, null, null);
             harness.processElement(new StreamRecord<>(new Received<>(
-                    new Origin("access-logs", 3, offset++, 0), null, event, timeAndLife[1], CopyHeader.NONE, null)));
+                    new RecordPosition("access-logs", 3, offset++, 0),
+                    null,
+                    event,
+                    timeAndLife[1],
+                    CopyHeader.NONE,
+                    null)));
         }
         endBatch();
-        assertEquals(0, ((Signal.Accesses) harness.extractOutputValues().get(0)).timeToLiveMillis());
+        assertEquals(0, ((CustomerInput.Accesses) harness.extractOutputValues().get(0)).timeToLiveMillis());
     }
 
     private void endBatch() throws Exception {
@@ -160,6 +167,6 @@ class AccessCountingHarnessTest {
                 .setOperation(operation)
                 .build();
         harness.processElement(
-                new StreamRecord<>(new Received<>(new Origin("access-logs", 3, offset++, 0), null, event)));
+                new StreamRecord<>(new Received<>(new RecordPosition("access-logs", 3, offset++, 0), null, event)));
     }
 }

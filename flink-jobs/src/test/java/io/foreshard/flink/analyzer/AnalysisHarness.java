@@ -6,10 +6,10 @@ import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.flink.TestConfiguration;
 import io.foreshard.flink.queries.Queries;
 import io.foreshard.flink.state.StateCache;
-import io.foreshard.flink.wire.Origin;
 import io.foreshard.flink.wire.Outgoing;
 import io.foreshard.flink.wire.OutgoingCodec;
 import io.foreshard.flink.wire.Received;
+import io.foreshard.flink.wire.RecordPosition;
 import io.foreshard.schemas.AccessAnomaly;
 import io.foreshard.schemas.AccessEvent;
 import io.foreshard.schemas.AccessRun;
@@ -51,11 +51,12 @@ public final class AnalysisHarness implements AutoCloseable {
     /** A whole hour, and midnight. */
     public static final long START = 20_000L * 24 * HOUR;
 
-    private final KeyedTwoInputStreamOperatorTestHarness<String, Signal, Directive, Outgoing<MobilityScore>> harness;
+    private final KeyedTwoInputStreamOperatorTestHarness<String, CustomerInput, Directive, Outgoing<MobilityScore>>
+            harness;
     private long offset;
 
     private AnalysisHarness(
-            KeyedTwoInputStreamOperatorTestHarness<String, Signal, Directive, Outgoing<MobilityScore>> harness,
+            KeyedTwoInputStreamOperatorTestHarness<String, CustomerInput, Directive, Outgoing<MobilityScore>> harness,
             long offset) {
         this.harness = harness;
         this.offset = offset;
@@ -120,16 +121,17 @@ public final class AnalysisHarness implements AutoCloseable {
             int cacheCapacity)
             throws Exception {
         AnalyzerSettings given = AnalyzerSettings.of(configuration);
-        var harness = new KeyedTwoInputStreamOperatorTestHarness<String, Signal, Directive, Outgoing<MobilityScore>>(
-                new CoBroadcastWithKeyedOperator<>(
-                        new ItemAnalysis(given, HomeSource.of(configuration), layout, cacheCapacity),
-                        List.of(Directives.states())),
-                Signal::customerId,
-                null,
-                BasicTypeInfo.STRING_TYPE_INFO,
-                1,
-                1,
-                0);
+        var harness =
+                new KeyedTwoInputStreamOperatorTestHarness<String, CustomerInput, Directive, Outgoing<MobilityScore>>(
+                        new CoBroadcastWithKeyedOperator<>(
+                                new ItemAnalysis(given, HomeSource.of(configuration), layout, cacheCapacity),
+                                List.of(DirectiveState.states())),
+                        CustomerInput::customerId,
+                        null,
+                        BasicTypeInfo.STRING_TYPE_INFO,
+                        1,
+                        1,
+                        0);
         harness.setStateBackend(state);
         harness.setup(OutgoingCodec.typeOf(MobilityScore.class).createSerializer(new SerializerConfigImpl()));
         return new AnalysisHarness(harness, offset);
@@ -155,21 +157,21 @@ public final class AnalysisHarness implements AutoCloseable {
     AnalysisHarness access(String customer, String item, String region, long time, long timeToLiveMillis)
             throws Exception {
         List<AccessSegment> read = List.of(new AccessSegment(region, time, time, 1, 0, 0, offset++));
-        harness.processElement1(new StreamRecord<>(new Signal.Accesses(customer, item, read, timeToLiveMillis)));
+        harness.processElement1(new StreamRecord<>(new CustomerInput.Accesses(customer, item, read, timeToLiveMillis)));
         return this;
     }
 
     /** An access as a sidecar logs it. */
     public AnalysisHarness access(AccessEvent event, CopyHeader copy) throws Exception {
         var received = new Received<>(
-                new Origin("access-logs", 0, offset++, 0), null, event, TimeToLiveHeader.UNLIMITED, copy, null);
+                new RecordPosition("access-logs", 0, offset++, 0), null, event, TimeToLiveHeader.UNLIMITED, copy, null);
         harness.processElement1(new StreamRecord<>(new ItemAccesses(received, Long.MAX_VALUE).take()));
         return this;
     }
 
     /** Accesses that were counted together. */
     AnalysisHarness accesses(String customer, String item, AccessSegment... segments) throws Exception {
-        harness.processElement1(new StreamRecord<>(new Signal.Accesses(customer, item, List.of(segments))));
+        harness.processElement1(new StreamRecord<>(new CustomerInput.Accesses(customer, item, List.of(segments))));
         return this;
     }
 
@@ -183,7 +185,7 @@ public final class AnalysisHarness implements AutoCloseable {
                 .setEpoch(epoch)
                 .setRevision(epoch)
                 .build();
-        harness.processElement1(new StreamRecord<>(new Signal.MapChange(customer, change)));
+        harness.processElement1(new StreamRecord<>(new CustomerInput.MapChange(customer, change)));
         return this;
     }
 
@@ -290,7 +292,7 @@ public final class AnalysisHarness implements AutoCloseable {
 
     Optional<CustomerReport> ask(CustomerQuery query) throws Exception {
         int before = side(Queries.REPORTS).size();
-        harness.processElement1(new StreamRecord<>(new Signal.Query(query)));
+        harness.processElement1(new StreamRecord<>(new CustomerInput.Query(query)));
         return side(Queries.REPORTS).stream().skip(before).findFirst();
     }
 

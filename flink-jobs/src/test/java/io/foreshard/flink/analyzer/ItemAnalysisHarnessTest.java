@@ -14,7 +14,7 @@ import io.foreshard.analysis.AnalyzerRecords;
 import io.foreshard.analysis.AnalyzerSettings;
 import io.foreshard.analysis.Due;
 import io.foreshard.analysis.ItemEvaluation;
-import io.foreshard.analysis.Moment;
+import io.foreshard.analysis.OperatorTime;
 import io.foreshard.core.DefaultRule;
 import io.foreshard.core.Home;
 import io.foreshard.core.PartitionId;
@@ -413,7 +413,7 @@ class ItemAnalysisHarnessTest {
     void anItemIsDueAsBeforeAfterMostAccesses() {
         ItemEvaluation evaluation = new ItemEvaluation(
                 AnalyzerSettings.of(TestConfiguration.with(ON_TIME)), region -> new PopulationProfile());
-        Moment moment = new Moment(START - 1, START);
+        OperatorTime moment = new OperatorTime(START - 1, START);
         Due first = evaluation.dueAfter(List.of(at(START)), null, moment);
         assertEquals(new Due(START + HOUR, START), first);
         assertEquals(first, evaluation.dueAfter(List.of(at(START + 60_000)), first, moment));

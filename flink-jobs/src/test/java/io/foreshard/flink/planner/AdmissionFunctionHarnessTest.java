@@ -176,19 +176,19 @@ class AdmissionFunctionHarnessTest {
 
     @Test
     void the_lowest_benefit_is_refused_when_too_many_wait() throws Exception {
-        AdmissionDesk desk = new AdmissionDesk(PlannerSettings.of(TestConfiguration.with(TWO_CREDITS)));
-        for (int i = 0; i < AdmissionDesk.MAX_WAITING + 2; i++) {
-            desk.offer(request("r" + i, 5), MIDNIGHT);
+        AdmissionQueue queue = new AdmissionQueue(PlannerSettings.of(TestConfiguration.with(TWO_CREDITS)));
+        for (int i = 0; i < AdmissionQueue.MAX_WAITING + 2; i++) {
+            queue.offer(request("r" + i, 5), MIDNIGHT);
         }
-        desk.offer(request("low", 1), MIDNIGHT);
-        AdmissionDesk.Outcome outcome = desk.admit(MIDNIGHT);
+        queue.offer(request("low", 1), MIDNIGHT);
+        AdmissionQueue.Outcome outcome = queue.admit(MIDNIGHT);
         assertEquals(2, outcome.admitted().size());
         assertEquals(
                 List.of("low QUEUE_FULL"),
                 outcome.refused().stream()
                         .map(event -> event.getMigrationId() + " " + event.getCause())
                         .toList());
-        assertEquals(AdmissionDesk.MAX_WAITING, desk.waiting().size());
+        assertEquals(AdmissionQueue.MAX_WAITING, queue.waiting().size());
     }
 
     /**
@@ -197,20 +197,20 @@ class AdmissionFunctionHarnessTest {
      */
     @Test
     void a_request_costs_no_walk_through_the_queue_when_that_is_full() throws Exception {
-        AdmissionDesk desk = new AdmissionDesk(PlannerSettings.of(TestConfiguration.with(TWO_CREDITS)));
+        AdmissionQueue queue = new AdmissionQueue(PlannerSettings.of(TestConfiguration.with(TWO_CREDITS)));
         AtomicLong readings = new AtomicLong();
-        int requests = 3 * AdmissionDesk.MAX_WAITING;
+        int requests = 3 * AdmissionQueue.MAX_WAITING;
         // A red-black tree is at most twice as deep as a perfect one, and a comparison reads two benefits.
         int maxReadings = 2 * 2 * (Integer.SIZE - Integer.numberOfLeadingZeros(requests));
         for (int i = 0; i < requests; i++) {
             readings.set(0);
-            desk.offer(new CountedRequest(request("r" + i, i), readings), MIDNIGHT);
+            queue.offer(new CountedRequest(request("r" + i, i), readings), MIDNIGHT);
             assertTrue(readings.get() <= maxReadings, () -> "one request took " + readings + " readings");
         }
         assertTrue(readings.get() > 0, "the readings are not counted");
         assertEquals(
-                2 * AdmissionDesk.MAX_WAITING - 2,
-                desk.admit(MIDNIGHT).refused().size());
+                2 * AdmissionQueue.MAX_WAITING - 2,
+                queue.admit(MIDNIGHT).refused().size());
     }
 
     /** A copy of a request that counts how often its benefit is read. */
@@ -277,11 +277,11 @@ class AdmissionFunctionHarnessTest {
             assertEquals(List.of("good"), harness.admitted());
         }
         PlannerSettings settings = PlannerSettings.of(TestConfiguration.with(TWO_CREDITS));
-        AdmissionDesk desk = new AdmissionDesk(settings);
-        desk.restore(List.of(), List.of(strange));
-        assertEquals(1, desk.waiting().size());
-        assertEquals("UNKNOWN_PARTITION", desk.admit(MIDNIGHT).refused().get(0).getCause());
-        assertEquals(0, desk.waiting().size());
+        AdmissionQueue queue = new AdmissionQueue(settings);
+        queue.restore(List.of(), List.of(strange));
+        assertEquals(1, queue.waiting().size());
+        assertEquals("UNKNOWN_PARTITION", queue.admit(MIDNIGHT).refused().get(0).getCause());
+        assertEquals(0, queue.waiting().size());
     }
 
     private static MigrationRequest onProbation(String id, double benefit) {

@@ -7,9 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.foreshard.core.TimeScale;
 import io.foreshard.flink.wire.Incoming;
 import io.foreshard.flink.wire.LogCounts;
-import io.foreshard.flink.wire.Origin;
 import io.foreshard.flink.wire.Received;
 import io.foreshard.flink.wire.ReceivedCodec;
+import io.foreshard.flink.wire.RecordPosition;
 import io.foreshard.schemas.AccessEvent;
 import io.foreshard.schemas.DeadLetter;
 import io.foreshard.schemas.codec.RejectionReason;
@@ -32,7 +32,7 @@ class AcceptRecordsHarnessTest {
 
     private static final long HOUR = 3_600_000;
     private static final byte[] BYTES = "as it came".getBytes(UTF_8);
-    private static final Origin ORIGIN = new Origin("access-logs", 3, 42, 7);
+    private static final RecordPosition ORIGIN = new RecordPosition("access-logs", 3, 42, 7);
 
     private OneInputStreamOperatorTestHarness<Incoming<AccessEvent>, Received<AccessEvent>> harness;
 

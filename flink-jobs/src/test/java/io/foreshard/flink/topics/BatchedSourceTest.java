@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.foreshard.flink.wire.Incoming;
-import io.foreshard.flink.wire.Origin;
 import io.foreshard.flink.wire.Received;
+import io.foreshard.flink.wire.RecordPosition;
 import io.foreshard.schemas.AccessEvent;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -66,7 +66,8 @@ class BatchedSourceTest {
         public InputStatus pollNext(ReaderOutput<Incoming<AccessEvent>> to) {
             String next = fetched.poll();
             if (next != null) {
-                to.collect(new Incoming<>(new Received<>(new Origin(next, 0, 0, 0), null, null), null, null, null));
+                to.collect(new Incoming<>(
+                        new Received<>(new RecordPosition(next, 0, 0, 0), null, null), null, null, null));
             }
             return fetched.isEmpty() ? InputStatus.NOTHING_AVAILABLE : InputStatus.MORE_AVAILABLE;
         }

@@ -33,7 +33,7 @@ class TypesTest {
             .setTimestamp(5)
             .setLatencyMicros(17L)
             .build();
-    private static final Origin ORIGIN = new Origin("access-logs", 1, 2, 3);
+    private static final RecordPosition ORIGIN = new RecordPosition("access-logs", 1, 2, 3);
 
     @Test
     void receivedAndIncomingRecordsComeOutAsTheyWentIn() throws IOException {

@@ -2,7 +2,7 @@ package io.foreshard.analysis;
 
 import io.foreshard.core.Region;
 import io.foreshard.core.anomaly.AnomalyKind;
-import io.foreshard.core.anomaly.RegionAlarms;
+import io.foreshard.core.anomaly.RegionAlarmAggregator;
 import io.foreshard.schemas.AccessAnomaly;
 import io.foreshard.schemas.RegionAlarm;
 import java.util.Map;
@@ -17,12 +17,12 @@ public final class AnomalyGrouping {
     private static final double FALSE_ALARMS_PER_DAY = 0.01;
 
     private final AnalyzerSettings settings;
-    private final RegionAlarms.Options options;
-    private final Map<Region, RegionAlarms> regions = new TreeMap<>();
+    private final RegionAlarmAggregator.Options options;
+    private final Map<Region, RegionAlarmAggregator> regions = new TreeMap<>();
 
     public AnomalyGrouping(AnalyzerSettings settings) {
         this.settings = settings;
-        this.options = new RegionAlarms.Options(settings.windowSize().millis(), FALSE_ALARMS_PER_DAY);
+        this.options = new RegionAlarmAggregator.Options(settings.windowSize().millis(), FALSE_ALARMS_PER_DAY);
     }
 
     /**
@@ -32,7 +32,7 @@ public final class AnomalyGrouping {
      */
     public AccessAnomaly add(AccessAnomaly anomaly, Consumer<RegionAlarm> begun) {
         AnomalyKind kind = AnomalyKind.valueOf(anomaly.getKind().name());
-        RegionAlarms region = of(new Region(anomaly.getRegion()), anomaly.getTimestamp());
+        RegionAlarmAggregator region = of(new Region(anomaly.getRegion()), anomaly.getTimestamp());
         region.onAlarm(kind, anomaly.getTimestamp())
                 .map(AnalyzerRecords::regionAlarm)
                 .ifPresent(begun);
@@ -43,14 +43,14 @@ public final class AnomalyGrouping {
     }
 
     /** Lets event time pass up to the watermark, and reports the alarms that are over. */
-    public void advance(Moment moment, Consumer<RegionAlarm> ended) {
+    public void advance(OperatorTime moment, Consumer<RegionAlarm> ended) {
         if (!moment.watermarkKnown() || moment.endOfTime()) {
             return;
         }
         long time = moment.watermark();
         boolean lags = moment.now() - time > settings.analyzer().catchUpBound().toMillis();
         for (Region region : settings.topology().regions()) {
-            RegionAlarms followed = of(region, time);
+            RegionAlarmAggregator followed = of(region, time);
             if (lags) {
                 followed.skipTo(time); // no anomalies of a backlog are published, so their absence means nothing
             } else {
@@ -61,7 +61,7 @@ public final class AnomalyGrouping {
 
     /** Returns whether an alarm of this kind lasts in the region. */
     public boolean hasAlarm(Region region, AnomalyKind kind) {
-        RegionAlarms alarms = regions.get(region);
+        RegionAlarmAggregator alarms = regions.get(region);
         return alarms != null && alarms.partOf(kind).isPresent();
     }
 
@@ -71,10 +71,10 @@ public final class AnomalyGrouping {
     }
 
     public void restore(Region region, byte[] stored) {
-        regions.put(region, RegionAlarms.fromBytes(region, options, stored));
+        regions.put(region, RegionAlarmAggregator.fromBytes(region, options, stored));
     }
 
-    private RegionAlarms of(Region region, long beginMillis) {
-        return regions.computeIfAbsent(region, unseen -> new RegionAlarms(region, options, beginMillis));
+    private RegionAlarmAggregator of(Region region, long beginMillis) {
+        return regions.computeIfAbsent(region, unseen -> new RegionAlarmAggregator(region, options, beginMillis));
     }
 }

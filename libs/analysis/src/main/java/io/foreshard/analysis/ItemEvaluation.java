@@ -98,7 +98,7 @@ public final class ItemEvaluation {
         }
     }
 
-    private boolean isOld(AccessSegment segment, Moment moment) {
+    private boolean isOld(AccessSegment segment, OperatorTime moment) {
         return settings.isBacklog(segment.lastMillis(), moment.now());
     }
 
@@ -107,7 +107,7 @@ public final class ItemEvaluation {
      * Recent ones among them are judged after those windows, whose ends follow immediately. If event time has reached the present, the next end is far
      * away, so recent accesses do not wait behind late ones.
      */
-    public boolean isBacklog(List<AccessSegment> segments, Moment moment) {
+    public boolean isBacklog(List<AccessSegment> segments, OperatorTime moment) {
         if (!isOld(segments.get(0), moment)) {
             return false;
         }
@@ -116,7 +116,7 @@ public final class ItemEvaluation {
     }
 
     /** Returns whether an item was stored under a shorter window. Its window numbers are then so high that every new access would look too old to count. */
-    public boolean hasShorterWindows(TrackedItem item, Moment moment) {
+    public boolean hasShorterWindows(TrackedItem item, OperatorTime moment) {
         long present = windows.indexOf(moment.now());
         return item.state.firstOpenWindow().orElse(present)
                 > present + settings.analyzer().historyWindows();
@@ -128,7 +128,7 @@ public final class ItemEvaluation {
      *
      * @param before null if the item is new
      */
-    public Due dueAfter(List<AccessSegment> segments, @Nullable Due before, Moment moment) {
+    public Due dueAfter(List<AccessSegment> segments, @Nullable Due before, OperatorTime moment) {
         long earliest = Long.MAX_VALUE;
         long latest = before == null ? Long.MIN_VALUE : before.lastAccessMillis();
         for (AccessSegment segment : segments) {
@@ -255,12 +255,12 @@ public final class ItemEvaluation {
     }
 
     /** Returns the end of the window that the watermark is in. The clock stands in until there is a watermark. */
-    public long endOfOpenWindow(Moment moment) {
+    public long endOfOpenWindow(OperatorTime moment) {
         return windows.endOf(windows.indexOf(moment.watermarkKnown() ? moment.watermark() + 1 : moment.now()));
     }
 
     /** Returns the time up to which windows are closed when this one ends. During a backlog, all windows before the watermark are closed together. */
-    public long closedUpTo(long windowEndMillis, Moment moment) {
+    public long closedUpTo(long windowEndMillis, OperatorTime moment) {
         return settings.isBacklog(windowEndMillis, moment.now())
                 ? Math.max(windowEndMillis, windows.startOf(windows.indexOf(moment.watermark() + 1)))
                 : windowEndMillis;
@@ -280,7 +280,7 @@ public final class ItemEvaluation {
         RunMilestones released = new RunMilestones(item);
         analyzer.releaseRuns(item.state(), windowEndMillis + latenessMillis).forEach(released::changed);
         released.publish();
-        Moment moment = item.moment();
+        OperatorTime moment = item.moment();
         if (lags(windowEndMillis, moment)) {
             item.results().omitted(Omission.CATCHING_UP);
             return due.at(Math.max(windowEndMillis + windows.millis(), firstPublished(moment)));
@@ -308,7 +308,7 @@ public final class ItemEvaluation {
         if (last.home().equals(item.home())) {
             return;
         }
-        Moment moment = item.moment();
+        OperatorTime moment = item.moment();
         long time = item.state().lastAccessMillis().orElse(Long.MIN_VALUE);
         if (moment.watermarkKnown()) {
             closeWindows(item, windows.indexOf(moment.watermark() + 1));
@@ -422,11 +422,11 @@ public final class ItemEvaluation {
     }
 
     /** The end of the first window that does not lie too far back to be published. */
-    private long firstPublished(Moment moment) {
+    private long firstPublished(OperatorTime moment) {
         return windows.endOf(windows.indexOf(moment.now() - catchUpMillis - 1));
     }
 
-    private boolean lags(long eventTimeMillis, Moment moment) {
+    private boolean lags(long eventTimeMillis, OperatorTime moment) {
         return moment.now() - eventTimeMillis > catchUpMillis;
     }
 }

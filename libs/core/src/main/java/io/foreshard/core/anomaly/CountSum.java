@@ -42,14 +42,14 @@ record CountSum(long from, long to, long observed, double mean, double variance)
         return NegativeBinomial.ofMoments(mean, variance);
     }
 
-    Evidence evidence(WindowSize size) {
+    AlarmEvidence evidence(WindowSize size) {
         PredictiveDistribution predicted = predicted();
-        return new Evidence(
+        return new AlarmEvidence(
                 size.startOf(from),
                 (double) observed,
                 mean,
-                predicted.quantile(Evidence.LOWER_PROBABILITY),
-                predicted.quantile(Evidence.UPPER_PROBABILITY));
+                predicted.quantile(AlarmEvidence.LOWER_PROBABILITY),
+                predicted.quantile(AlarmEvidence.UPPER_PROBABILITY));
     }
 
     /** A sum that ends before the item's first open window cannot be continued, and so takes only one bit. */

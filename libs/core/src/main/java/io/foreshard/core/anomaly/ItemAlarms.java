@@ -1,7 +1,7 @@
 package io.foreshard.core.anomaly;
 
 import io.foreshard.core.Region;
-import io.foreshard.core.anomaly.Evidence.Occasion;
+import io.foreshard.core.anomaly.AlarmEvidence.Occasion;
 import io.foreshard.core.anomaly.Excursion.Hold;
 import io.foreshard.core.forecast.ClosedWindow;
 import io.foreshard.core.forecast.CountMoments;
@@ -72,7 +72,7 @@ public final class ItemAlarms {
     /** Judges a window of one region that was closed, or several empty ones. */
     public void close(Subject subject, ClosedWindow closed, List<Anomaly> alarms) {
         ItemWatch item = subject.item();
-        RegionWatch watch = item.watch(subject.region());
+        RegionDetectorState watch = item.watch(subject.region());
         Trial spikes = spikes(item, watch);
         if (addEvidence(spikes, watch, rise(watch, closed), closed, subject.calibrator())) {
             judgeClosed(subject, spikes, watch, closed).ifPresent(alarms::add);
@@ -88,14 +88,14 @@ public final class ItemAlarms {
     }
 
     /** A count that is no more than predicted speaks against a rise; where nothing speaks for one, that changes nothing. */
-    private static double rise(RegionWatch watch, ClosedWindow closed) {
+    private static double rise(RegionDetectorState watch, ClosedWindow closed) {
         return watch.rise.value() == 0
                         && closed.observed() <= closed.predicted().mean()
                 ? 0
                 : watch.riseOver(closed.predicted()).of(closed.observed());
     }
 
-    private static double fall(RegionWatch watch, ClosedWindow closed) {
+    private static double fall(RegionDetectorState watch, ClosedWindow closed) {
         if (closed.observed() == 0) {
             return RateRatio.fallOfNone(closed.predicted());
         }
@@ -107,7 +107,7 @@ public final class ItemAlarms {
 
     /** Adds so many nats for each of the windows, and returns whether an alarm is due. */
     private static boolean addEvidence(
-            Trial trial, RegionWatch watch, double nats, ClosedWindow closed, AlarmCalibrator calibrator) {
+            Trial trial, RegionDetectorState watch, double nats, ClosedWindow closed, AlarmCalibrator calibrator) {
         AnomalyKind kind = trial.kind();
         Excursion excursion = watch.excursion(kind);
         calibrator.expose(trial, closed.windows());
@@ -124,7 +124,8 @@ public final class ItemAlarms {
         return trial.isDue(excursion, before, calibrator);
     }
 
-    private Optional<Anomaly> judgeClosed(Subject subject, Trial trial, RegionWatch watch, ClosedWindow closed) {
+    private Optional<Anomaly> judgeClosed(
+            Subject subject, Trial trial, RegionDetectorState watch, ClosedWindow closed) {
         AnomalyKind kind = trial.kind();
         Excursion excursion = watch.excursion(kind);
         List<CountSum> periods = periodsThatShow(kind, watch.sum(kind), closed);
@@ -151,11 +152,11 @@ public final class ItemAlarms {
                 .toList();
     }
 
-    private Trial spikes(ItemWatch item, RegionWatch watch) {
+    private Trial spikes(ItemWatch item, RegionDetectorState watch) {
         return new Trial(AnomalyKind.SPIKE, watch.countStratum(), budget.count(item.regions(), item.tested()));
     }
 
-    private Trial shifts(ItemWatch item, RegionWatch watch) {
+    private Trial shifts(ItemWatch item, RegionDetectorState watch) {
         int stratum = watch.shiftStratum(item.totalMean());
         return new Trial(AnomalyKind.REGION_SHIFT, stratum, budget.shift(Math.max(1, item.tested())));
     }
@@ -171,7 +172,7 @@ public final class ItemAlarms {
     public void expect(
             ItemWatch item, long windowsClosed, Function<Region, Outlook> outlooks, AlarmCalibrator calibrator) {
         countNewRegions(item, windowsClosed, calibrator);
-        for (RegionWatch watch : item.all()) {
+        for (RegionDetectorState watch : item.all()) {
             Outlook outlook = outlooks.apply(watch.region);
             watch.expect(outlook.next(), Math.max(0, outlook.closedWindows() - windowsClosed), outlook.closedWindows());
             watch.weight = PackedOutput.rounded24(watch.weight);
@@ -207,8 +208,8 @@ public final class ItemAlarms {
     /** Judges accesses from the subject's region. */
     public List<Anomaly> access(Subject subject, Accesses accesses) {
         ItemWatch item = subject.item();
-        RegionWatch known = item.find(accesses.region());
-        RegionWatch watch = known != null ? known : item.start(accesses.region());
+        RegionDetectorState known = item.find(accesses.region());
+        RegionDetectorState watch = known != null ? known : item.start(accesses.region());
         int before = watch.shift.level();
         item.accessed(accesses);
         List<Anomaly> alarms = known == null ? newRegion(item, accesses) : List.of();
@@ -234,7 +235,7 @@ public final class ItemAlarms {
     }
 
     /** Windows that are not judged take no evidence away. Without this, one reported spike of a rarely used region would hide all later ones. */
-    private void endOldSpike(Subject subject, RegionWatch watch, Accesses accesses) {
+    private void endOldSpike(Subject subject, RegionDetectorState watch, Accesses accesses) {
         if (watch.rise.isReported()
                 && accesses.areFirstOfWindow()
                 && subject.followsLongSilence(windows.indexOf(accesses.millis()))) {
@@ -243,12 +244,12 @@ public final class ItemAlarms {
     }
 
     /** A visit may outlast its habit, so the first accesses of each window are judged again. */
-    private static boolean isExcused(RegionWatch watch, Accesses accesses) {
+    private static boolean isExcused(RegionDetectorState watch, Accesses accesses) {
         return watch.shift.hold() == Hold.HABIT && !accesses.areFirstOfWindow();
     }
 
-    private List<Anomaly> shift(Subject subject, Trial trial, RegionWatch watch, Accesses accesses) {
-        Evidence evidence = watch.shifted().evidence();
+    private List<Anomaly> shift(Subject subject, Trial trial, RegionDetectorState watch, Accesses accesses) {
+        AlarmEvidence evidence = watch.shifted().evidence();
         if (!evidence.shows(trial.kind())) {
             watch.shift.holdFor(Hold.FIGURES);
             return List.of();
@@ -270,7 +271,7 @@ public final class ItemAlarms {
         }
         // The first access must lie outside its interval alone, however many were counted with it.
         double share = item.countedShare(0, (double) accesses.accessesBefore());
-        if (nats <= item.newRegionThreshold(minNewRegion) || share >= Evidence.LOWER_PROBABILITY) {
+        if (nats <= item.newRegionThreshold(minNewRegion) || share >= AlarmEvidence.LOWER_PROBABILITY) {
             return List.of();
         }
         ShareSum sum = ShareSum.EMPTY.plus(accesses.firstMillis(), accesses.count(), accesses.count(), share);
@@ -278,7 +279,7 @@ public final class ItemAlarms {
     }
 
     /** The count of the open window can only grow, so it is compared with the forecast of the whole window. */
-    private List<Anomaly> spike(Subject subject, RegionWatch watch, Accesses accesses) {
+    private List<Anomaly> spike(Subject subject, RegionDetectorState watch, Accesses accesses) {
         double nats = watch.rise.value() + RateRatio.rise(subject.nextMoments()).of(accesses.total());
         Trial trial = spikes(subject.item(), watch);
         if (nats < trial.threshold(subject.calibrator())) {

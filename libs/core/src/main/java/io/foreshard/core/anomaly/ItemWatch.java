@@ -10,7 +10,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What alarms keep of one item: a {@link RegionWatch} for each region. Changed by {@link ItemAlarms} only. Not thread-safe.
+ * What alarms keep of one item: a {@link RegionDetectorState} for each region. Changed by {@link ItemAlarms} only. Not thread-safe.
  *
  * <p>The share of region {@code r} among the next accesses is the larger one of {@code a = (w + κ/(K+1))/(W + κ)}, the Dirichlet-multinomial
  * prediction from faded counts {@code w} of {@code K} regions, {@code κ = 1}, and {@code (m + c·a)/(M + c)}, that of the forecasts {@code m} of
@@ -30,7 +30,7 @@ public final class ItemWatch {
     private static final double THRESHOLD_STEPS = 8;
 
     /** Ordered by name: then sums are the same after a restore. */
-    private final List<RegionWatch> regions = new ArrayList<>(2);
+    private final List<RegionDetectorState> regions = new ArrayList<>(2);
 
     private double totalMean;
     private double totalWeight;
@@ -43,8 +43,8 @@ public final class ItemWatch {
 
     /** The watch of a region, or null if the item was never accessed from there. */
     @Nullable
-    RegionWatch find(Region region) {
-        for (RegionWatch watch : regions) {
+    RegionDetectorState find(Region region) {
+        for (RegionDetectorState watch : regions) {
             if (watch.region.equals(region)) {
                 return watch;
             }
@@ -53,8 +53,8 @@ public final class ItemWatch {
     }
 
     /** Starts to watch a region whose first access has come. */
-    RegionWatch start(Region region) {
-        RegionWatch watch = new RegionWatch(region);
+    RegionDetectorState start(Region region) {
+        RegionDetectorState watch = new RegionDetectorState(region);
         regions.add(watch);
         regions.sort(Comparator.comparing(each -> each.region));
         balance();
@@ -63,21 +63,21 @@ public final class ItemWatch {
 
     /** Takes over a region of stored state that knew no alarms, with the accesses its history holds. */
     public void adopt(Region region, double accesses) {
-        RegionWatch watch = new RegionWatch(region);
+        RegionDetectorState watch = new RegionDetectorState(region);
         watch.weight = PackedOutput.rounded24(accesses);
         regions.add(watch);
         balance();
     }
 
     /** The watch of a region that was accessed. */
-    RegionWatch watch(Region region) {
-        RegionWatch watch = find(region);
+    RegionDetectorState watch(Region region) {
+        RegionDetectorState watch = find(region);
         return watch != null ? watch : start(region);
     }
 
     /** Adds accesses to the sums of evidence for shifts. */
     void accessed(ItemAlarms.Accesses accesses) {
-        for (RegionWatch watch : regions) {
+        for (RegionDetectorState watch : regions) {
             watch.accessed(accesses);
         }
     }
@@ -86,7 +86,7 @@ public final class ItemWatch {
         return regions.size();
     }
 
-    List<RegionWatch> all() {
+    List<RegionDetectorState> all() {
         return regions;
     }
 
@@ -137,13 +137,13 @@ public final class ItemWatch {
     void balance() {
         totalMean = 0;
         totalWeight = 0;
-        for (RegionWatch watch : regions) {
+        for (RegionDetectorState watch : regions) {
             totalMean += watch.mean;
             totalWeight += watch.weight;
         }
         fading = Math.exp(-totalMean / MEMORY_ACCESSES - 1 / MEMORY_WINDOWS);
         tested = 0;
-        for (RegionWatch watch : regions) {
+        for (RegionDetectorState watch : regions) {
             watch.share(share(watch));
             tested += watch.isTested() ? 1 : 0;
         }
@@ -154,7 +154,7 @@ public final class ItemWatch {
         return (own + CONCENTRATION / (regions.size() + 1)) / (all + CONCENTRATION);
     }
 
-    private double share(RegionWatch watch) {
+    private double share(RegionDetectorState watch) {
         double counted = countedShare(watch.weight, totalWeight);
         double forecast = (watch.mean + FORECAST_WORTH * counted) / (totalMean + FORECAST_WORTH);
         return Math.max(counted, forecast);
@@ -165,8 +165,8 @@ public final class ItemWatch {
         out.bits(newRegionThreshold, 8);
         out.bits(appeared, 5);
         for (Region region : order) {
-            RegionWatch watch = find(region);
-            (watch == null ? new RegionWatch(region) : watch).writeTo(out);
+            RegionDetectorState watch = find(region);
+            (watch == null ? new RegionDetectorState(region) : watch).writeTo(out);
         }
     }
 
@@ -186,7 +186,7 @@ public final class ItemWatch {
         item.newRegionThreshold = (int) in.bits(8);
         item.appeared = (int) in.bits(5);
         for (Region region : order) {
-            item.regions.add(RegionWatch.readFrom(region, in));
+            item.regions.add(RegionDetectorState.readFrom(region, in));
         }
         item.balance();
         return item;

@@ -16,14 +16,14 @@ final class KindAlarms {
 
     private final Region region;
     private final AnomalyKind kind;
-    private final RegionAlarms.Options options;
+    private final RegionAlarmAggregator.Options options;
     private AlarmRate rate = new AlarmRate();
     private long span;
     private long count;
     private int spansLasted;
     private @Nullable RegionAlarm lasting;
 
-    KindAlarms(Region region, AnomalyKind kind, RegionAlarms.Options options, long span) {
+    KindAlarms(Region region, AnomalyKind kind, RegionAlarmAggregator.Options options, long span) {
         this.region = region;
         this.kind = kind;
         this.options = options;
@@ -41,7 +41,7 @@ final class KindAlarms {
             lasting = present.until(millis, false);
             return Optional.empty();
         }
-        double tail = count < RegionAlarms.MIN_ITEMS || !rate.known() ? 1 : rate.tail(count);
+        double tail = count < RegionAlarmAggregator.MIN_ITEMS || !rate.known() ? 1 : rate.tail(count);
         if (tail >= options.threshold()) {
             return Optional.empty();
         }

@@ -29,13 +29,13 @@ record ShareSum(long sinceMillis, long accesses, long observed, long expectedSte
                 expectedSteps + count * (long) Math.ceil(share * STEPS_PER_ACCESS));
     }
 
-    Evidence evidence() {
-        return new Evidence(
+    AlarmEvidence evidence() {
+        return new AlarmEvidence(
                 sinceMillis,
                 (double) observed,
                 expected(),
-                quantile(Evidence.LOWER_PROBABILITY),
-                quantile(Evidence.UPPER_PROBABILITY));
+                quantile(AlarmEvidence.LOWER_PROBABILITY),
+                quantile(AlarmEvidence.UPPER_PROBABILITY));
     }
 
     private double expected() {

@@ -93,7 +93,7 @@ public final class WeeklyHabits {
 
     /** The history has lost the height of a short peak. It still shows that this weekday lay above the interval, and that the others did not. */
     private boolean isClippedPeak(CountSum count) {
-        double upper = count.predicted().quantile(Evidence.UPPER_PROBABILITY);
+        double upper = count.predicted().quantile(AlarmEvidence.UPPER_PROBABILITY);
         double ceiling = CLIP_TOLERANCE * count.predicted().quantile(CLIP_PROBABILITY);
         LongPredicate wasClipped = from -> {
             long then = sum(own, from, from + count.windows());

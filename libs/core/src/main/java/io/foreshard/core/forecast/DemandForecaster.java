@@ -68,7 +68,7 @@ public final class DemandForecaster {
     public void close(DemandSeries series, long upTo, ClosedWindow.Judge judge) {
         long lastActive = series.history.lastActiveBefore(series.next);
         long nextActive = series.history.nextActive(series.next);
-        Silence silence = new Silence(series, clock, options.slotsPerDay());
+        EmptyWindowStretches silence = new EmptyWindowStretches(series, clock, options.slotsPerDay());
         while (series.next < upTo) {
             series.advanceTo(series.next - 1);
             long empty = Math.min(upTo, nextActive) - series.next;

@@ -31,7 +31,7 @@ public record Assessment(
         List<RegionForecast> forecasts,
         long windowMillis,
         Region bestRegion,
-        Benefit benefit,
+        MoveBenefit benefit,
         String model,
         long accesses) {
 

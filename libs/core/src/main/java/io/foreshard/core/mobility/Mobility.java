@@ -26,7 +26,7 @@ final class Mobility {
     private Mobility() {}
 
     /** The best place for the home and what moving there saves. */
-    record Best(Region region, Benefit benefit) {}
+    record Best(Region region, MoveBenefit benefit) {}
 
     /** @param floorPerHour total demand below which the score is 0 */
     static MobilityScore score(Topology topology, Region home, List<RegionForecast> forecasts, double floorPerHour) {
@@ -56,12 +56,12 @@ final class Mobility {
      */
     static Best best(
             Topology topology, Region home, List<RegionForecast> forecasts, double roundTripsPerRate, MoveCost cost) {
-        Best best = new Best(home, Benefit.NONE);
+        Best best = new Best(home, MoveBenefit.NONE);
         for (Region target : topology.regions()) {
             if (target.equals(home) || !topology.hasPartitionIn(target)) {
                 continue;
             }
-            Benefit benefit = benefit(topology, home, target, forecasts, roundTripsPerRate, cost);
+            MoveBenefit benefit = benefit(topology, home, target, forecasts, roundTripsPerRate, cost);
             if (benefit.meanMillis() > best.benefit().meanMillis()) {
                 best = new Best(target, benefit);
             }
@@ -69,7 +69,7 @@ final class Mobility {
         return best;
     }
 
-    static Benefit benefit(
+    static MoveBenefit benefit(
             Topology topology,
             Region home,
             Region target,
@@ -88,7 +88,7 @@ final class Mobility {
             below += square(expected - Math.min(atLower, atUpper));
             above += square(Math.max(atLower, atUpper) - expected);
         }
-        return new Benefit(mean, mean - Math.sqrt(below), mean + Math.sqrt(above));
+        return new MoveBenefit(mean, mean - Math.sqrt(below), mean + Math.sqrt(above));
     }
 
     private static double savedMillis(Topology topology, Region from, Region home, Region target) {

@@ -9,8 +9,8 @@ import io.foreshard.core.placement.observations.ScoreObservation;
 import io.foreshard.core.placement.prices.AccessCosts;
 import io.foreshard.core.placement.prices.HorizonPlan;
 import io.foreshard.core.placement.prices.RegionPrices;
-import io.foreshard.core.placement.rules.Experience;
 import io.foreshard.core.placement.rules.Rule;
+import io.foreshard.core.placement.rules.RuleStatistics;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -21,7 +21,7 @@ import java.util.function.IntPredicate;
 
 /**
  * The learned placement. Every {@link Rule} runs virtually for the item ({@code VirtualPlacements}), and the item goes where the cheapest rule has it, as far
- * as its figures and the operators' demands allow ({@link Proposals}). A region that is expected but not worth a move gets a prefetch hint.
+ * as its figures and the operators' demands allow ({@link MoveProposer}). A region that is expected but not worth a move gets a prefetch hint.
  */
 final class AdaptiveDecider implements PlacementDecider {
 
@@ -38,7 +38,7 @@ final class AdaptiveDecider implements PlacementDecider {
     private final PlacementSettings settings;
     private final DecisionGate gate;
     private final RunIntake intake;
-    private final Proposals proposals;
+    private final MoveProposer proposer;
     private final Prefetches prefetches;
 
     AdaptiveDecider(DecisionGate gate, Population population) {
@@ -46,8 +46,8 @@ final class AdaptiveDecider implements PlacementDecider {
         this.gate = gate;
         RegionPrices prices = new RegionPrices(gate.constraints().topology(), settings.moveCostRoundTrips());
         this.intake = new RunIntake(prices, settings.moveCostPerMiB(), population);
-        this.proposals =
-                new Proposals(gate, new BenefitEstimator(settings.benefitConfidence(), population), population);
+        this.proposer =
+                new MoveProposer(gate, new BenefitEstimator(settings.benefitConfidence(), population), population);
         this.prefetches = new Prefetches(gate, population.hints);
     }
 
@@ -173,13 +173,13 @@ final class AdaptiveDecider implements PlacementDecider {
         AccessCosts prices = intake.prices(item);
         HorizonPlan plan = anticipate(item, now.toEpochMilli());
         if (trigger == MoveTrigger.RUN && !item.run.endsWithSingleRead()) {
-            Experience shared = intake.experience(item);
+            RuleStatistics shared = intake.experience(item);
             int learned = item.learned.decide(item.virtual, item.run, plan, prices, shared);
             long known = item.run.lastMillis() + RunIntake.delayMillis(item.run.lastMillis(), now.toEpochMilli());
             item.virtual.move(Rule.LEARNED, learned, known, prices, shared);
         }
         List<PlacementDecision> decisions = new ArrayList<>(2);
-        proposals.decide(item, plan, prices, trigger, now).ifPresent(decisions::add);
+        proposer.decide(item, plan, prices, trigger, now).ifPresent(decisions::add);
         prefetches.decide(item, plan.slotStart(0), now.toEpochMilli()).ifPresent(decisions::add);
         return decisions;
     }

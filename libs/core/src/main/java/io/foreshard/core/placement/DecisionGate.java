@@ -3,7 +3,7 @@ package io.foreshard.core.placement;
 import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.Region;
-import io.foreshard.core.placement.Standing.Cause;
+import io.foreshard.core.placement.PlacementExplanation.Cause;
 import io.foreshard.core.policy.OperatorPolicy;
 import java.time.Duration;
 import java.time.Instant;

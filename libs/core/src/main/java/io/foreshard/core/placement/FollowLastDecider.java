@@ -23,7 +23,7 @@ record FollowLastDecider(DecisionGate gate) implements PlacementDecider {
         }
         Optional<Obstacle> refusal = gate.refusal(item, target, Obstacle.UNTIL_NEWS);
         if (refusal.isPresent()) {
-            return Proposals.stay(item, target, refusal.get(), now).stream().toList();
+            return MoveProposer.stay(item, target, refusal.get(), now).stream().toList();
         }
         if (item.pendingTarget(now).isPresent()) {
             return List.of();

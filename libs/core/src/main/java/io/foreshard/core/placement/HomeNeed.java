@@ -66,7 +66,7 @@ final class HomeNeed {
     }
 
     private static Optional<Obstacle> obstacleOf(String text) {
-        return Optional.of(new Obstacle(Standing.Cause.COPIES, "copies", text, Obstacle.UNTIL_NEWS));
+        return Optional.of(new Obstacle(PlacementExplanation.Cause.COPIES, "copies", text, Obstacle.UNTIL_NEWS));
     }
 
     void writeTo(DataOutput out) throws IOException {

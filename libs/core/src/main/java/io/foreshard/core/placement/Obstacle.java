@@ -7,7 +7,7 @@ package io.foreshard.core.placement;
  * @param text a sentence for operators
  * @param endMillis the event time at which to look again, or {@link #UNTIL_NEWS}
  */
-record Obstacle(Standing.Cause cause, String key, String text, long endMillis) {
+record Obstacle(PlacementExplanation.Cause cause, String key, String text, long endMillis) {
 
     /** Only a new run or score can remove the obstacle. */
     static final long UNTIL_NEWS = Long.MAX_VALUE;

@@ -79,6 +79,6 @@ public sealed interface PlacementDecision extends Serializable {
      * @param home the region in which it stays
      * @param wanted the region that it does not move to
      */
-    record Stay(ItemId item, Region home, Region wanted, Standing.Cause cause, String reason)
+    record Stay(ItemId item, Region home, Region wanted, PlacementExplanation.Cause cause, String reason)
             implements PlacementDecision {}
 }

@@ -3,13 +3,13 @@ package io.foreshard.core.placement;
 import io.foreshard.core.Region;
 import io.foreshard.core.placement.habits.DwellTable;
 import io.foreshard.core.placement.habits.FirstVisits;
-import io.foreshard.core.placement.ledger.BenefitTrust;
+import io.foreshard.core.placement.ledger.BenefitCalibration;
 import io.foreshard.core.placement.ledger.Stay;
 import io.foreshard.core.placement.prices.ItemPrice;
 import io.foreshard.core.placement.prices.RegionPrices;
-import io.foreshard.core.placement.rules.Experience;
 import io.foreshard.core.placement.rules.FadingRidge;
 import io.foreshard.core.placement.rules.MoveFeatures;
+import io.foreshard.core.placement.rules.RuleStatistics;
 import io.foreshard.core.placement.rules.StoredRules;
 import java.io.DataInput;
 import java.io.DataOutput;
@@ -47,11 +47,11 @@ public final class Population {
     /** The visits that began with one of the {@link SingleReads}. */
     final FirstVisits singleReads = new FirstVisits();
 
-    private final SortedMap<Integer, Experience> byPriceClass = new TreeMap<>();
-    private final BenefitTrust trust = new BenefitTrust();
+    private final SortedMap<Integer, RuleStatistics> byPriceClass = new TreeMap<>();
+    private final BenefitCalibration trust = new BenefitCalibration();
 
-    Experience experienceOf(int priceClass) {
-        return byPriceClass.computeIfAbsent(priceClass, unseen -> new Experience());
+    RuleStatistics statisticsOf(int priceClass) {
+        return byPriceClass.computeIfAbsent(priceClass, unseen -> new RuleStatistics());
     }
 
     /** Takes from the ledger what a stay has brought, beside what its move was expected to bring. */
@@ -67,7 +67,7 @@ public final class Population {
     /** Adds what another instance has learned, when the job is rescaled. */
     public void add(Population other) {
         other.byPriceClass.forEach(
-                (priceClass, experience) -> experienceOf(priceClass).add(experience));
+                (priceClass, statistics) -> statisticsOf(priceClass).add(statistics));
         dwell.addAll(other.dwell);
         trust.add(other.trust);
         firstVisits.add(other.firstVisits);
@@ -81,7 +81,7 @@ public final class Population {
 
     private void writeTo(DataOutput out) throws IOException {
         out.writeByte(byPriceClass.size());
-        for (Map.Entry<Integer, Experience> each : byPriceClass.entrySet()) {
+        for (Map.Entry<Integer, RuleStatistics> each : byPriceClass.entrySet()) {
             out.writeByte(each.getKey());
             each.getValue().writeTo(out);
         }
@@ -102,15 +102,15 @@ public final class Population {
         if (version >= WITH_FOURTEEN_RULES) {
             for (int left = in.readUnsignedByte(); left > 0; left--) {
                 population
-                        .experienceOf(in.readByte())
+                        .statisticsOf(in.readByte())
                         .readFrom(in, version > WITH_FOURTEEN_RULES ? StoredRules.CURRENT : StoredRules.FOURTEEN);
             }
             population.dwell.readFrom(in);
         } else {
-            Experience experience = population.experienceOf(ItemPrice.CONFIGURED_CLASS);
-            experience.readReleasedCosts(in);
+            RuleStatistics statistics = population.statisticsOf(ItemPrice.CONFIGURED_CLASS);
+            statistics.readReleasedCosts(in);
             population.dwell.readFrom(in);
-            experience.movePrices.readFrom(in);
+            statistics.movePrices.readFrom(in);
             new FadingRidge(MoveFeatures.COUNT).readFrom(in); // the retired regression for moves between accesses
         }
         population.trust.readFrom(in, version != WITH_ONE_TRUST);

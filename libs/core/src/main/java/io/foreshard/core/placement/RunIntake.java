@@ -7,8 +7,8 @@ import io.foreshard.core.placement.observations.RunObservation.PreviousRun;
 import io.foreshard.core.placement.prices.AccessCosts;
 import io.foreshard.core.placement.prices.HorizonPlan;
 import io.foreshard.core.placement.prices.RegionPrices;
-import io.foreshard.core.placement.rules.Experience;
-import io.foreshard.core.placement.rules.Growth;
+import io.foreshard.core.placement.rules.RuleStatistics;
+import io.foreshard.core.placement.rules.RunIncrement;
 import java.time.Duration;
 
 /**
@@ -51,7 +51,10 @@ record RunIntake(RegionPrices configured, double moveCostPerMiB, Population popu
             return false;
         }
         if (same) {
-            grow(item, new Growth(region, progress.length(), run.length(), progress.lastMillis(), last), delayMillis);
+            grow(
+                    item,
+                    new RunIncrement(region, progress.length(), run.length(), progress.lastMillis(), last),
+                    delayMillis);
         } else {
             // The analyzers of the releases up to 0.3 began a run with an access of any age, and such runs are in
             // stored state.
@@ -59,7 +62,7 @@ record RunIntake(RegionPrices configured, double moveCostPerMiB, Population popu
             if (progress.known()) {
                 notePause(item, new Timetable.Pause(progress.region(), region, progress.lastMillis(), begin));
             }
-            growFromStart(item, new Growth(region, 0, run.length(), Math.min(begin, last), last), delayMillis);
+            growFromStart(item, new RunIncrement(region, 0, run.length(), Math.min(begin, last), last), delayMillis);
         }
         progress.set(region, start, last, run.length());
         return true;
@@ -85,11 +88,11 @@ record RunIntake(RegionPrices configured, double moveCostPerMiB, Population popu
         }
         int region = item.touch(previous.region(), nowMillis);
         if (!progress.isSameRun(region, start)) {
-            growFromStart(item, new Growth(region, 0, previous.length(), start, end), delayMillis);
+            growFromStart(item, new RunIncrement(region, 0, previous.length(), start, end), delayMillis);
         } else if (previous.length() > progress.length()) {
             grow(
                     item,
-                    new Growth(region, progress.length(), previous.length(), progress.lastMillis(), end),
+                    new RunIncrement(region, progress.length(), previous.length(), progress.lastMillis(), end),
                     delayMillis);
         }
         if (progress.end(region, start, end, previous.length())) {
@@ -116,10 +119,13 @@ record RunIntake(RegionPrices configured, double moveCostPerMiB, Population popu
     }
 
     /** The time of a run's first access is known exactly. */
-    private void growFromStart(ItemPlacement item, Growth run, long delayMillis) {
-        book(item, new Growth(run.region(), 0, 1, run.fromMillis(), run.fromMillis()), delayMillis);
+    private void growFromStart(ItemPlacement item, RunIncrement run, long delayMillis) {
+        book(item, new RunIncrement(run.region(), 0, 1, run.fromMillis(), run.fromMillis()), delayMillis);
         if (run.after() > 1) {
-            grow(item, new Growth(run.region(), 1, run.after(), run.fromMillis(), run.untilMillis()), delayMillis);
+            grow(
+                    item,
+                    new RunIncrement(run.region(), 1, run.after(), run.fromMillis(), run.untilMillis()),
+                    delayMillis);
         }
     }
 
@@ -127,43 +133,44 @@ record RunIntake(RegionPrices configured, double moveCostPerMiB, Population popu
      * The analyzer publishes a run at its first access in each window. So if a growth reaches into another hour, all its accesses but the last belong to the
      * hour in which it began. That matters to the rules that have moved in between.
      */
-    private void grow(ItemPlacement item, Growth growth, long delayMillis) {
-        int region = growth.region();
-        long until = growth.untilMillis();
-        long hourEnd = HorizonPlan.endOfHour(growth.fromMillis());
-        if (growth.count() > 1 && until < hourEnd) {
-            book(item, growth, delayMillis);
+    private void grow(ItemPlacement item, RunIncrement increment, long delayMillis) {
+        int region = increment.region();
+        long until = increment.untilMillis();
+        long hourEnd = HorizonPlan.endOfHour(increment.fromMillis());
+        if (increment.count() > 1 && until < hourEnd) {
+            book(item, increment, delayMillis);
             return;
         }
-        if (growth.count() > 1) {
+        if (increment.count() > 1) {
             book(
                     item,
-                    new Growth(region, growth.before(), growth.after() - 1, growth.fromMillis(), hourEnd - 1),
+                    new RunIncrement(
+                            region, increment.before(), increment.after() - 1, increment.fromMillis(), hourEnd - 1),
                     delayMillis);
         }
-        book(item, new Growth(region, growth.after() - 1, growth.after(), until, until), delayMillis);
+        book(item, new RunIncrement(region, increment.after() - 1, increment.after(), until, until), delayMillis);
     }
 
-    private void book(ItemPlacement item, Growth growth, long delayMillis) {
+    private void book(ItemPlacement item, RunIncrement increment, long delayMillis) {
         AccessCosts prices = prices(item).delayedBy(delayMillis);
 
-        boolean single = SingleReads.isSingle(item, growth, prices);
+        boolean single = SingleReads.isSingle(item, increment, prices);
         boolean afterSingle = !single && item.run.endsWithSingleRead();
         item.run.endWithSingleRead(single);
-        if (item.isFirstVisit(growth.region()) && !single) {
+        if (item.isFirstVisit(increment.region()) && !single) {
             // A report's reads must not make the visitors of new items wait, so such a visit counts once it goes on.
-            population.firstVisits.book(afterSingle ? growth.fromStart() : growth);
+            population.firstVisits.book(afterSingle ? increment.fromStart() : increment);
         }
-        if (growth.before() == 0 ? single : afterSingle) {
-            population.singleReads.book(growth);
+        if (increment.before() == 0 ? single : afterSingle) {
+            population.singleReads.book(increment);
         }
-        item.learned.book(growth, prices, experience(item));
+        item.learned.book(increment, prices, experience(item));
         if (single) {
-            item.virtual.bookSingleRead(growth, prices, experience(item));
+            item.virtual.bookSingleRead(increment, prices, experience(item));
         } else if (afterSingle) {
-            item.virtual.bookAfterSingleRead(growth, prices, experience(item));
+            item.virtual.bookAfterSingleRead(increment, prices, experience(item));
         } else {
-            item.virtual.book(growth, prices, experience(item));
+            item.virtual.book(increment, prices, experience(item));
         }
     }
 
@@ -174,7 +181,7 @@ record RunIntake(RegionPrices configured, double moveCostPerMiB, Population popu
      * it rises they do not grow, so one expensive move can outweigh all that cheap ones have gained.
      */
     void reclassify(ItemPlacement item) {
-        Experience former = experience(item);
+        RuleStatistics former = experience(item);
         double formerMove = item.price.moveOfClass(configured);
         if (item.price.reclassify(configured, item.prices(configured, moveCostPerMiB))) {
             double weight = Math.min(1, (1 + item.price.moveOfClass(configured)) / (1 + formerMove));
@@ -185,8 +192,8 @@ record RunIntake(RegionPrices configured, double moveCostPerMiB, Population popu
     }
 
     /** Returns what the items of a similar price have shown. */
-    Experience experience(ItemPlacement item) {
-        return population.experienceOf(item.price.priceClass());
+    RuleStatistics experience(ItemPlacement item) {
+        return population.statisticsOf(item.price.priceClass());
     }
 
     /** Returns what accesses and moves of this item cost, and how long a move takes. */

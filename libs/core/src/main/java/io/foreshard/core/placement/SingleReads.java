@@ -3,7 +3,7 @@ package io.foreshard.core.placement;
 import io.foreshard.core.Region;
 import io.foreshard.core.placement.prices.AccessCosts;
 import io.foreshard.core.placement.rules.FinishedRuns;
-import io.foreshard.core.placement.rules.Growth;
+import io.foreshard.core.placement.rules.RunIncrement;
 import java.time.Duration;
 
 /**
@@ -37,17 +37,19 @@ final class SingleReads {
      * Returns whether these accesses, which are not booked yet, are a single read. A read that comes long after another single one is single too, so a daily
      * report does not add up to a visit of a key that nobody else uses.
      */
-    static boolean isSingle(ItemPlacement item, Growth growth, AccessCosts prices) {
-        int region = growth.region();
-        if (growth.count() != 1 || region == item.homeIndex() || !item.need.hasLastRead(item.regions.region(region))) {
+    static boolean isSingle(ItemPlacement item, RunIncrement increment, AccessCosts prices) {
+        int region = increment.region();
+        if (increment.count() != 1
+                || region == item.homeIndex()
+                || !item.need.hasLastRead(item.regions.region(region))) {
             return false;
         }
-        if (growth.before() > 0) {
+        if (increment.before() > 0) {
             return item.run.endsWithSingleRead()
-                    && growth.untilMillis() - item.run.lastMillis() > probationMillis(prices);
+                    && increment.untilMillis() - item.run.lastMillis() > probationMillis(prices);
         }
         FinishedRuns earlier = item.learned.moveInputs.finishedRuns(region);
-        long absence = growth.untilMillis() - earlier.lastEndMillis();
+        long absence = increment.untilMillis() - earlier.lastEndMillis();
         boolean regular = earlier.count() >= REGULAR_VISITS
                 && earlier.typicalLength() >= VISIT_ACCESSES
                 && absence < REGULAR_MILLIS;
@@ -62,6 +64,6 @@ final class SingleReads {
 
     static Obstacle obstacle(Region region) {
         String text = "only single reads have come from " + region + ", and a copy there answers those";
-        return new Obstacle(Standing.Cause.PATIENCE, "single read", text, Obstacle.UNTIL_NEWS);
+        return new Obstacle(PlacementExplanation.Cause.PATIENCE, "single read", text, Obstacle.UNTIL_NEWS);
     }
 }

@@ -15,7 +15,7 @@ import java.util.Optional;
 
 /**
  * The placement that operators can predict: an item whose score reaches the threshold is shadowed in its {@link BestRegion}, and cut over
- * ({@link ThresholdProposals}). No move depends on anything learned. What the adaptive policy has learned is left as it is, for a later switch back.
+ * ({@link ThresholdProposer}). No move depends on anything learned. What the adaptive policy has learned is left as it is, for a later switch back.
  */
 final class ThresholdDecider implements PlacementDecider {
 
@@ -29,7 +29,7 @@ final class ThresholdDecider implements PlacementDecider {
 
     private final DecisionGate gate;
     private final RunIntake adaptiveIntake;
-    private final ThresholdProposals proposals;
+    private final ThresholdProposer proposer;
     private final Prefetches prefetches;
 
     ThresholdDecider(DecisionGate gate, Population population) {
@@ -37,7 +37,7 @@ final class ThresholdDecider implements PlacementDecider {
                 new RegionPrices(gate.constraints().topology(), gate.settings().moveCostRoundTrips());
         this.gate = gate;
         this.adaptiveIntake = new RunIntake(prices, gate.settings().moveCostPerMiB(), population);
-        this.proposals = new ThresholdProposals(gate, prices);
+        this.proposer = new ThresholdProposer(gate, prices);
         this.prefetches = new Prefetches(gate, population.hints);
     }
 
@@ -63,7 +63,7 @@ final class ThresholdDecider implements PlacementDecider {
 
     /** Returns the region's index. */
     private static int noteUse(ItemPlacement item, Region region, long accessMillis) {
-        return item.touch(region, Math.max(accessMillis, ThresholdProposals.lastUsedMillis(item, region)));
+        return item.touch(region, Math.max(accessMillis, ThresholdProposer.lastUsedMillis(item, region)));
     }
 
     @Override
@@ -154,7 +154,7 @@ final class ThresholdDecider implements PlacementDecider {
             return List.of();
         }
         List<PlacementDecision> decisions = new ArrayList<>(2);
-        proposals.decide(item, trigger, now).ifPresent(decisions::add);
+        proposer.decide(item, trigger, now).ifPresent(decisions::add);
         // A shadow already serves its region.
         if (item.pendingTarget(now).isEmpty()) {
             prefetches.decide(item, now.toEpochMilli(), now.toEpochMilli()).ifPresent(decisions::add);

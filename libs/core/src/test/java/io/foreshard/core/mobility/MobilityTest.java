@@ -78,13 +78,13 @@ class MobilityTest {
         List<RegionForecast> forecasts = List.of(demand(ASIA, 0.01));
         Mobility.Best best = Mobility.best(TOPOLOGY, EUROPE, forecasts, 24, new MoveCost(4));
         assertEquals(EUROPE, best.region());
-        assertEquals(Benefit.NONE, best.benefit());
+        assertEquals(MoveBenefit.NONE, best.benefit());
     }
 
     @Test
     void theBenefitsIntervalFollowsTheSkewOfTheForecast() {
         RegionForecast skewed = new RegionForecast(ASIA, 2, 1.5, 5, "mean", List.of(), 1);
-        Benefit benefit = Mobility.benefit(TOPOLOGY, EUROPE, ASIA, List.of(skewed), 10, new MoveCost(0.5));
+        MoveBenefit benefit = Mobility.benefit(TOPOLOGY, EUROPE, ASIA, List.of(skewed), 10, new MoveCost(0.5));
         // The six round trips have a mean of 130 ms.
         assertEquals(10 * 200 * 2 - 65, benefit.meanMillis(), 1e-9);
         assertEquals(10 * 200 * 1.5 - 65, benefit.lowerMillis(), 1e-9);
@@ -94,7 +94,7 @@ class MobilityTest {
     @Test
     void aShortMoveHasThePriceThatThePlannerPays() {
         RegionPrices planner = new RegionPrices(TOPOLOGY, 3);
-        Benefit benefit = Mobility.benefit(TOPOLOGY, ASIA, NOWHERE, List.of(), 24, new MoveCost(3));
+        MoveBenefit benefit = Mobility.benefit(TOPOLOGY, ASIA, NOWHERE, List.of(), 24, new MoveCost(3));
         assertEquals(-390, benefit.meanMillis(), 1e-9);
         assertEquals(390, planner.move() * planner.meanRoundTripMillis(), 1e-9);
     }

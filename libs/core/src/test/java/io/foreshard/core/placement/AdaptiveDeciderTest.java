@@ -59,7 +59,7 @@ class AdaptiveDeciderTest {
         double[] paid = new double[Rule.ALL.length];
         Arrays.fill(paid, 1e6);
         paid[Rule.PLAN_OR_5.index()] = 0;
-        fixture.population.experienceOf(ItemPrice.CONFIGURED_CLASS).book(true, paid);
+        fixture.population.statisticsOf(ItemPrice.CONFIGURED_CLASS).book(true, paid);
         fixture.access(US, at(0, 0, 1));
         fixture.access(EU, at(0, 0, 2));
         float[][] means = {new float[48], new float[48]};

@@ -166,7 +166,7 @@ class BusyItemsTest {
         double[] paid = new double[Rule.ALL.length];
         Arrays.fill(paid, 1e6);
         paid[Rule.PLAN_OR_5.index()] = 0;
-        fixture.population.experienceOf(ItemPrice.CONFIGURED_CLASS).book(true, paid);
+        fixture.population.statisticsOf(ItemPrice.CONFIGURED_CLASS).book(true, paid);
         visit(US, 1, SECOND);
         visit(EU, 1, SECOND);
         float[][] means = {new float[48]};
@@ -177,8 +177,8 @@ class BusyItemsTest {
         now = START.plus(Duration.ofHours(1));
     }
 
-    private Standing.Cause cause() {
-        return new Standings(Fixture.SETTINGS, fixture.constraints, fixture.decider)
+    private PlacementExplanation.Cause cause() {
+        return new PlacementExplainer(Fixture.SETTINGS, fixture.constraints, fixture.decider)
                 .of(fixture.item, now)
                 .cause();
     }
@@ -194,14 +194,14 @@ class BusyItemsTest {
         }
         expectAmericans(0.4f);
 
-        assertEquals(Standing.Cause.BENEFIT, cause());
+        assertEquals(PlacementExplanation.Cause.BENEFIT, cause());
     }
 
     @Test
     void a_move_on_probation_gives_way_to_accesses_from_a_third_region() {
         expectAmericans(1);
         assertEquals(Verdict.PROBATION, ((Move) fixture.tickUntil(now).get(0)).verdict());
-        assertEquals(Standing.Cause.PROBATION, cause());
+        assertEquals(PlacementExplanation.Cause.PROBATION, cause());
 
         assertEquals(
                 List.of(AP), visit(AP, 8, SECOND).stream().map(Move::target).toList());

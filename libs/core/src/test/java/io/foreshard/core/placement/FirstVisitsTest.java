@@ -12,8 +12,8 @@ import io.foreshard.core.Region;
 import io.foreshard.core.placement.observations.RunObservation;
 import io.foreshard.core.placement.prices.ItemPrice;
 import io.foreshard.core.placement.prices.RegionPrices;
-import io.foreshard.core.placement.rules.Experience;
 import io.foreshard.core.placement.rules.Rule;
+import io.foreshard.core.placement.rules.RuleStatistics;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -90,7 +90,7 @@ class FirstVisitsTest {
 
     @Test
     void suchKeysDoNotWashOutWhatOtherItemsHaveShown() {
-        Experience shared = planner.population.experienceOf(ItemPrice.CONFIGURED_CLASS);
+        RuleStatistics shared = planner.population.statisticsOf(ItemPrice.CONFIGURED_CLASS);
         double before = shared.costPerChange(Rule.WORK_FUNCTION, 3);
         useOnce(1000);
         assertEquals(before, shared.costPerChange(Rule.WORK_FUNCTION, 3), 1e-9);
@@ -100,7 +100,7 @@ class FirstVisitsTest {
     @ParameterizedTest
     @ValueSource(doubles = {1, 1.5})
     void keysThatEndBeforeAnyMoveCouldFavourNoRule(double roundTripsOfSecondAccess) {
-        Experience shared = planner.population.experienceOf(ItemPrice.CONFIGURED_CLASS);
+        RuleStatistics shared = planner.population.statisticsOf(ItemPrice.CONFIGURED_CLASS);
         shared.bookMove(1000);
         RunIntake intake = new RunIntake(new RegionPrices(planner.topology, 3), 4, planner.population);
         for (int key = 0; key < 100; key++) {

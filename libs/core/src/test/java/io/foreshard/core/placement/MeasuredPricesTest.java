@@ -9,8 +9,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.foreshard.core.Region;
 import io.foreshard.core.placement.prices.ItemPrice;
-import io.foreshard.core.placement.rules.Experience;
 import io.foreshard.core.placement.rules.Rule;
+import io.foreshard.core.placement.rules.RuleStatistics;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
@@ -42,7 +42,7 @@ class MeasuredPricesTest {
         Arrays.fill(paid, 2.1);
         paid[Rule.FOLLOW_LAST.index()] = 2;
         for (int change = 0; change < 200; change++) {
-            population.experienceOf(-1).book(true, paid);
+            population.statisticsOf(-1).book(true, paid);
         }
         customer.roundTripsPerAccess = ROUND_TRIPS_PER_PAGE;
         visit(US, 1);
@@ -55,13 +55,13 @@ class MeasuredPricesTest {
     void a_new_price_class_knows_what_the_rules_have_cost_and_how_long_a_move_takes() {
         learnFromStrayAccesses();
         for (int move = 0; move < 2_000; move++) {
-            population.experienceOf(ItemPrice.CONFIGURED_CLASS).bookMove(40_000);
+            population.statisticsOf(ItemPrice.CONFIGURED_CLASS).bookMove(40_000);
         }
         customer = new Fixture(population);
         customer.roundTripsPerAccess = ROUND_TRIPS_PER_PAGE;
         visit(EU, 1);
 
-        Experience cheaper = population.experienceOf(-1);
+        RuleStatistics cheaper = population.statisticsOf(-1);
         assertEquals(40_000, cheaper.moveMillis());
         assertTrue(cheaper.costPerChange(Rule.HOME_1_AWAY_13, 1) < cheaper.costPerChange(Rule.FOLLOW_LAST, 1));
     }

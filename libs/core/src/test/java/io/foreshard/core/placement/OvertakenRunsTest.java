@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.foreshard.core.Region;
 import io.foreshard.core.placement.observations.RunObservation;
 import io.foreshard.core.placement.prices.ItemPrice;
-import io.foreshard.core.placement.rules.Experience;
 import io.foreshard.core.placement.rules.Rule;
+import io.foreshard.core.placement.rules.RuleStatistics;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.function.UnaryOperator;
@@ -38,7 +38,7 @@ class OvertakenRunsTest {
             planner.item.withdrawMove();
             previous = new RunObservation.PreviousRun(region, start, end, 20);
         }
-        Experience shared = planner.population.experienceOf(ItemPrice.CONFIGURED_CLASS);
+        RuleStatistics shared = planner.population.statisticsOf(ItemPrice.CONFIGURED_CLASS);
         return shared.costPerChange(Rule.FOLLOW_LAST, 3) - shared.costPerChange(Rule.AHEAD_BY_HABIT, 3);
     }
 }

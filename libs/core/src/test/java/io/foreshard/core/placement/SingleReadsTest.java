@@ -86,7 +86,8 @@ class SingleReadsTest {
 
         assertEquals(0, count(Verdict.CONFIDENT));
         assertTrue(count(Verdict.PROBATION) <= 20, moves.size() + " shadows");
-        Standing last = new Standings(Fixture.SETTINGS, planner.constraints, decider).of(all.get(999).item, now);
+        PlacementExplanation last =
+                new PlacementExplainer(Fixture.SETTINGS, planner.constraints, decider).of(all.get(999).item, now);
         assertEquals("only single reads have come from us, and a copy there answers those", last.reason());
     }
 

@@ -15,7 +15,7 @@ import io.foreshard.core.forecast.ExpectedDemand;
 import io.foreshard.core.mobility.AnswerTally;
 import io.foreshard.core.placement.PlacementDecision.Move;
 import io.foreshard.core.placement.PlacementDecision.Prefetch;
-import io.foreshard.core.placement.Standing.Cause;
+import io.foreshard.core.placement.PlacementExplanation.Cause;
 import io.foreshard.core.placement.observations.MigrationOutcome;
 import io.foreshard.core.placement.observations.ScoreObservation;
 import io.foreshard.core.policy.OperatorPolicy;
@@ -268,8 +268,9 @@ class ThresholdDeciderTest {
 
     private void assertStays(Cause cause, String words) {
         assertRequested();
-        Standing standing = new Standings(SETTINGS, fixture.constraints, fixture.decider).of(fixture.item, now);
-        assertEquals(cause, standing.cause(), standing::toString);
-        assertTrue(standing.reason().contains(words), standing::toString);
+        PlacementExplanation explanation =
+                new PlacementExplainer(SETTINGS, fixture.constraints, fixture.decider).of(fixture.item, now);
+        assertEquals(cause, explanation.cause(), explanation::toString);
+        assertTrue(explanation.reason().contains(words), explanation::toString);
     }
 }

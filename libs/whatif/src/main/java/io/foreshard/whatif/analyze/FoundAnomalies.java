@@ -4,7 +4,7 @@ import io.foreshard.analysis.AnalyzerSettings;
 import io.foreshard.analysis.AnomalyGrouping;
 import io.foreshard.analysis.ItemResults;
 import io.foreshard.analysis.ItemResults.Omission;
-import io.foreshard.analysis.Moment;
+import io.foreshard.analysis.OperatorTime;
 import io.foreshard.schemas.AccessAnomaly;
 import io.foreshard.schemas.AccessRun;
 import io.foreshard.schemas.MobilityScore;
@@ -31,7 +31,7 @@ final class FoundAnomalies implements ItemResults {
         anomalies.add(AnomalyRow.of(grouping.add(anomaly, this::keep), sinceMillis));
     }
 
-    void advance(Moment moment) {
+    void advance(OperatorTime moment) {
         grouping.advance(moment, this::keep);
     }
 

@@ -7,7 +7,7 @@ import io.foreshard.analysis.AnalyzerSettings;
 import io.foreshard.analysis.Due;
 import io.foreshard.analysis.ItemContext;
 import io.foreshard.analysis.ItemEvaluation;
-import io.foreshard.analysis.Moment;
+import io.foreshard.analysis.OperatorTime;
 import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.Region;
@@ -44,7 +44,7 @@ final class LogAnalyzer {
     /** The items by the end of the window at which they are due. An item that has become due at another time is passed over. */
     private final NavigableMap<Long, List<ItemTable.Entry>> timers = new TreeMap<>();
 
-    private Moment moment = new Moment(Long.MIN_VALUE, Long.MIN_VALUE);
+    private OperatorTime moment = new OperatorTime(Long.MIN_VALUE, Long.MIN_VALUE);
     private long offset;
 
     /** @param home where all items live; null if each lives where it is first used */
@@ -112,7 +112,7 @@ final class LogAnalyzer {
     }
 
     private void setClock(long millis) {
-        moment = new Moment(millis - latenessMillis - 1, millis);
+        moment = new OperatorTime(millis - latenessMillis - 1, millis);
     }
 
     private ItemTable.Entry add(Access first, List<AccessSegment> segments) {

@@ -35,7 +35,7 @@ public final class SeriesDetector {
 
     private final LevelShift quickShift = new LevelShift(0.07, 0.006);
     private final LevelShift slowShift = new LevelShift(0.02, 0.0003);
-    private final WeekProfile profile = new WeekProfile();
+    private final WeeklyBaseline profile = new WeeklyBaseline();
     private final Range range = new Range();
     private final Refractory refractory = new Refractory();
     private final View quick = new View(1, View.KEPT);

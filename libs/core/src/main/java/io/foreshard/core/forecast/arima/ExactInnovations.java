@@ -139,7 +139,7 @@ final class ExactInnovations implements LeastSquares.Residuals {
         }
         ArimaModel model = arma.stationary(parameters);
         if (known == left.length) {
-            logVariances = QuickRecursions.standardize(model, left, residuals);
+            logVariances = ChandrasekharRecursions.standardize(model, left, residuals);
             counted = known;
         } else {
             StateSpace space = model.stateSpace();

@@ -1,7 +1,7 @@
 package io.foreshard.core.placement.habits;
 
 import io.foreshard.core.placement.StateBytes;
-import io.foreshard.core.placement.rules.Growth;
+import io.foreshard.core.placement.rules.RunIncrement;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
@@ -34,11 +34,11 @@ public final class FirstVisits {
     }
 
     /** Books the accesses by which a first visit has grown. */
-    public void book(Growth growth) {
-        if (growth.before() == 0) {
+    public void book(RunIncrement increment) {
+        if (increment.before() == 0) {
             Arrays.setAll(reached, index -> reached[index] * (1 - 1 / MEMORY_VISITS));
         }
-        for (long length = growth.before() + 1; length <= Math.min(growth.after(), MAX_LENGTH); length++) {
+        for (long length = increment.before() + 1; length <= Math.min(increment.after(), MAX_LENGTH); length++) {
             int index = (int) length - 1;
             // Many old visits may continue together, and no more can continue than are remembered.
             reached[index] = index == 0 ? reached[0] + 1 : Math.min(reached[index] + 1, reached[index - 1]);

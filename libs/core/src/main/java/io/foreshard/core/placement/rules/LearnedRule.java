@@ -16,12 +16,12 @@ import java.util.List;
  * {@link Rule#LEARNED} for one item. It follows a run if that has been cheaper than staying in similar situations, for this and all other items.
  *
  * <p>Each move that is considered, whether it is made or not, is played on virtually beside its omission until both are in the same place again
- * ({@link Comparison}). The difference of their costs teaches {@link Experience#movePrices}. This is policy iteration with rollouts (Bertsekas, Tsitsiklis and
+ * ({@link MoveCounterfactual}). The difference of their costs teaches {@link RuleStatistics#movePrices}. This is policy iteration with rollouts (Bertsekas, Tsitsiklis and
  * Wu 1997), done online and on the accesses that happened anyway. Not thread-safe.
  */
 public final class LearnedRule {
 
-    private static final int MAX_COMPARISONS = 16;
+    private static final int MAX_COUNTERFACTUALS = 16;
 
     /** Until the regression has this many examples, the rule does as the cheapest of {@link #TEACHERS}. */
     private static final double MIN_EXAMPLES = 100;
@@ -35,33 +35,33 @@ public final class LearnedRule {
 
     public final MoveInputs moveInputs = new MoveInputs();
 
-    private final List<Comparison> comparisons = new ArrayList<>();
+    private final List<MoveCounterfactual> counterfactuals = new ArrayList<>();
 
     /** An index is given to another region. */
     public void forget(int region, int replacement) {
         moveInputs.forget(region);
-        comparisons.forEach(comparison -> comparison.forget(region, replacement));
-        comparisons.removeIf(Comparison::isOver);
+        counterfactuals.forEach(counterfactual -> counterfactual.forget(region, replacement));
+        counterfactuals.removeIf(MoveCounterfactual::isOver);
     }
 
     /** Drops the comparisons that were begun under another price. */
     public void restart() {
-        comparisons.clear();
+        counterfactuals.clear();
     }
 
     /** Books the accesses by which a run has grown. */
-    public void book(Growth growth, AccessCosts prices, Experience shared) {
-        moveInputs.grow(growth);
-        comparisons.forEach(comparison -> comparison.serve(growth, prices));
+    public void book(RunIncrement increment, AccessCosts prices, RuleStatistics shared) {
+        moveInputs.grow(increment);
+        counterfactuals.forEach(counterfactual -> counterfactual.serve(increment, prices));
         learn(shared);
     }
 
-    private void learn(Experience shared) {
-        for (Iterator<Comparison> each = comparisons.iterator(); each.hasNext(); ) {
-            Comparison comparison = each.next();
-            if (comparison.isOver()) {
-                shared.movePrices.add(MoveFeatures.of(comparison.inputs), comparison.difference());
-                moveInputs.bookOutcome(comparison.difference());
+    private void learn(RuleStatistics shared) {
+        for (Iterator<MoveCounterfactual> each = counterfactuals.iterator(); each.hasNext(); ) {
+            MoveCounterfactual counterfactual = each.next();
+            if (counterfactual.isOver()) {
+                shared.movePrices.add(MoveFeatures.of(counterfactual.inputs), counterfactual.difference());
+                moveInputs.bookOutcome(counterfactual.difference());
                 each.remove();
             }
         }
@@ -69,10 +69,10 @@ public final class LearnedRule {
 
     /** Returns where the rule has the item after the latest record of its run, and opens the comparisons that this situation allows. */
     public int decide(
-            VirtualPlacements virtual, RunProgress run, HorizonPlan plan, AccessCosts prices, Experience shared) {
+            VirtualPlacements virtual, RunProgress run, HorizonPlan plan, AccessCosts prices, RuleStatistics shared) {
         int place = virtual.track(Rule.LEARNED).place();
         Choice choice = new Choice(virtual, run, plan, prices, shared);
-        comparisons.forEach(comparison -> comparison.follow(choice::next, prices.move()));
+        counterfactuals.forEach(counterfactual -> counterfactual.follow(choice::next, prices.move()));
         learn(shared);
         if (virtual.teaches(shared)) {
             open(choice, place);
@@ -84,12 +84,12 @@ public final class LearnedRule {
 
     @SuppressWarnings("ReferenceEquality") // a choice has one array for each place
     private void open(Choice choice, int place) {
-        if (place == choice.target || comparisons.size() >= MAX_COMPARISONS) {
+        if (place == choice.target || counterfactuals.size() >= MAX_COUNTERFACTUALS) {
             return;
         }
         float[] inputs = choice.inputs(place);
-        if (comparisons.stream().noneMatch(comparison -> comparison.inputs == inputs)) {
-            comparisons.add(new Comparison(inputs, choice.target, place, choice.prices.move()));
+        if (counterfactuals.stream().noneMatch(counterfactual -> counterfactual.inputs == inputs)) {
+            counterfactuals.add(new MoveCounterfactual(inputs, choice.target, place, choice.prices.move()));
         }
     }
 
@@ -101,12 +101,17 @@ public final class LearnedRule {
         private final RunProgress run;
         private final HorizonPlan plan;
         private final AccessCosts prices;
-        private final Experience shared;
+        private final RuleStatistics shared;
         private final int target;
         private final float[][] inputs = new float[RegionTable.CAPACITY][];
         private final int[] next = new int[RegionTable.CAPACITY];
 
-        Choice(VirtualPlacements virtual, RunProgress run, HorizonPlan plan, AccessCosts prices, Experience shared) {
+        Choice(
+                VirtualPlacements virtual,
+                RunProgress run,
+                HorizonPlan plan,
+                AccessCosts prices,
+                RuleStatistics shared) {
             this.virtual = virtual;
             this.run = run;
             this.plan = plan;
@@ -141,9 +146,9 @@ public final class LearnedRule {
 
     public void writeTo(DataOutput out) throws IOException {
         moveInputs.writeTo(out);
-        out.writeByte(comparisons.size());
-        for (Comparison comparison : comparisons) {
-            comparison.writeTo(out);
+        out.writeByte(counterfactuals.size());
+        for (MoveCounterfactual counterfactual : counterfactuals) {
+            counterfactual.writeTo(out);
         }
     }
 
@@ -155,9 +160,9 @@ public final class LearnedRule {
             if (released) {
                 in.readLong(); // when the move was considered
             }
-            Comparison comparison = Comparison.readFrom(in);
+            MoveCounterfactual counterfactual = MoveCounterfactual.readFrom(in);
             if (!betweenAccesses) {
-                comparisons.add(comparison);
+                counterfactuals.add(counterfactual);
             }
         }
     }

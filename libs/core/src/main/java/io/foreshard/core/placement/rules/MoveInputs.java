@@ -69,11 +69,11 @@ public final class MoveInputs {
     }
 
     /** The present run has grown. */
-    void grow(Growth growth) {
+    void grow(RunIncrement increment) {
         if (lastAccessMillis != PlacementTime.NEVER) {
-            gapMillis = (float) Math.max(0, growth.untilMillis() - lastAccessMillis) / growth.count();
+            gapMillis = (float) Math.max(0, increment.untilMillis() - lastAccessMillis) / increment.count();
         }
-        lastAccessMillis = growth.untilMillis();
+        lastAccessMillis = increment.untilMillis();
     }
 
     /** A comparison is over, in which moving has cost this much more than staying. */

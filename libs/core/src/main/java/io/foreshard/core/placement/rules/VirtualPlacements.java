@@ -41,12 +41,12 @@ public final class VirtualPlacements {
     private static final Rule[] TIMED = {Rule.AHEAD_BY_HABIT, Rule.AHEAD_WHEN_SURE};
     private static final int RULES = Rule.ALL.length;
 
-    private final Track[] tracks = new Track[RULES];
+    private final PlacementTrack[] tracks = new PlacementTrack[RULES];
     private final float[] costs = new float[RULES];
     private final float[] reserves = new float[RULES];
 
     /** Where the item really is. */
-    private final Track actual = new Track();
+    private final PlacementTrack actual = new PlacementTrack();
 
     /** Accesses by region, faded by age. */
     private final float[] visits = new float[RegionTable.CAPACITY];
@@ -55,7 +55,7 @@ public final class VirtualPlacements {
     private final float[] missed = new float[RegionTable.CAPACITY];
 
     private final WorkFunction work = new WorkFunction();
-    private final Guard guard = new Guard();
+    private final CostGuard guard = new CostGuard();
     private final Contention contention = new Contention();
     private Rule elected = Rule.AHEAD_BY_HABIT;
 
@@ -72,10 +72,10 @@ public final class VirtualPlacements {
     private boolean foreseen;
 
     public VirtualPlacements() {
-        Arrays.setAll(tracks, rule -> new Track());
+        Arrays.setAll(tracks, rule -> new PlacementTrack());
     }
 
-    public Track track(Rule rule) {
+    public PlacementTrack track(Rule rule) {
         return tracks[rule.index()];
     }
 
@@ -150,7 +150,7 @@ public final class VirtualPlacements {
     }
 
     /** Returns whether what happens to the item now may teach the other items. */
-    public boolean teaches(Experience shared) {
+    public boolean teaches(RuleStatistics shared) {
         return changesInHour <= MAX_SHARED_CHANGES_PER_HOUR
                 && (!isContended() || changes <= MAX_CONTENDED_SHARE * shared.changes());
     }
@@ -180,14 +180,14 @@ public final class VirtualPlacements {
     }
 
     /** Books the accesses by which a run has grown. They lie within one hour. */
-    public void book(Growth growth, AccessCosts prices, Experience shared) {
-        boolean change =
-                growth.before() == 0 && (bookedMillis != PlacementTime.NEVER || growth.region() != actual.place());
-        book(growth, change, prices, shared);
+    public void book(RunIncrement increment, AccessCosts prices, RuleStatistics shared) {
+        boolean change = increment.before() == 0
+                && (bookedMillis != PlacementTime.NEVER || increment.region() != actual.place());
+        book(increment, change, prices, shared);
     }
 
     /** Books a read that no rule follows. It counts towards their patience, but is no change of region, so a report teaches nothing. */
-    public void bookSingleRead(Growth read, AccessCosts prices, Experience shared) {
+    public void bookSingleRead(RunIncrement read, AccessCosts prices, RuleStatistics shared) {
         advance(read.untilMillis());
         double[] paid = new double[RULES];
         Arrays.setAll(paid, rule -> tracks[rule].serve(read, Rule.ENDLESS, prices));
@@ -197,14 +197,14 @@ public final class VirtualPlacements {
     }
 
     /** Books the accesses after a single read. They are a change of region unless the home simply goes on. */
-    public void bookAfterSingleRead(Growth growth, AccessCosts prices, Experience shared) {
-        book(growth, growth.before() > 0 || growth.region() != actual.place(), prices, shared);
+    public void bookAfterSingleRead(RunIncrement increment, AccessCosts prices, RuleStatistics shared) {
+        book(increment, increment.before() > 0 || increment.region() != actual.place(), prices, shared);
     }
 
-    private void book(Growth growth, boolean change, AccessCosts prices, Experience shared) {
-        int region = growth.region();
+    private void book(RunIncrement increment, boolean change, AccessCosts prices, RuleStatistics shared) {
+        int region = increment.region();
         boolean first = bookedMillis == PlacementTime.NEVER;
-        advance(growth.untilMillis());
+        advance(increment.untilMillis());
         if (change) {
             changes++;
             changesInHour++;
@@ -214,17 +214,17 @@ public final class VirtualPlacements {
         boolean misled = track(elected).awaitsAccessElsewhere(region);
         boolean toMain = region == mainRegion();
         boolean beforeFirstMove =
-                changes == 1 && !change && toMain && track(Rule.FOLLOW_LAST).servedAtPlace(growth) == 0;
+                changes == 1 && !change && toMain && track(Rule.FOLLOW_LAST).servedAtPlace(increment) == 0;
         double[] paid = new double[RULES];
         for (Rule rule : Rule.ALL) {
             paid[rule.index()] = rule == Rule.WORK_FUNCTION
-                    ? serveByWorkFunction(growth, prices)
-                    : track(rule).serve(growth, rule.patience(toMain, prices.move()), prices);
+                    ? serveByWorkFunction(increment, prices)
+                    : track(rule).serve(increment, rule.patience(toMain, prices.move()), prices);
         }
-        bookMissed(growth, prices);
-        double own = actual.serve(growth, Rule.ENDLESS, prices);
+        bookMissed(increment, prices);
+        double own = actual.serve(increment, Rule.ENDLESS, prices);
         guard.book(heldBack ? 0 : own, heldBack ? 0 : paid[Rule.WORK_FUNCTION.index()], prices);
-        visits[region] += (float) growth.count();
+        visits[region] += (float) increment.count();
         reserve(region, prices, paid);
         addOwnCosts(paid, change ? FADE : 1);
         if (!first && !beforeFirstMove && teaches(shared)) {
@@ -280,27 +280,27 @@ public final class VirtualPlacements {
         bookedMillis = nowMillis;
     }
 
-    private void bookMissed(Growth growth, AccessCosts prices) {
-        long count = actual.servedAtPlace(growth);
-        double paid = prices.access(actual.place(), growth.region());
+    private void bookMissed(RunIncrement increment, AccessCosts prices) {
+        long count = actual.servedAtPlace(increment);
+        double paid = prices.access(actual.place(), increment.region());
         for (int region = 0; region < prices.regions(); region++) {
-            double saved = count * (paid - prices.access(region, growth.region()));
+            double saved = count * (paid - prices.access(region, increment.region()));
             missed[region] = (float) Math.max(0, missed[region] + saved);
         }
     }
 
-    private double serveByWorkFunction(Growth growth, AccessCosts prices) {
-        Track track = track(Rule.WORK_FUNCTION);
+    private double serveByWorkFunction(RunIncrement increment, AccessCosts prices) {
+        PlacementTrack track = track(Rule.WORK_FUNCTION);
         double cost = 0;
-        Growth rest = growth;
-        for (long access = growth.before() + 1; access <= growth.after(); access++) {
-            int next = work.serve(growth.region(), track.place(), prices);
+        RunIncrement rest = increment;
+        for (long access = increment.before() + 1; access <= increment.after(); access++) {
+            int next = work.serve(increment.region(), track.place(), prices);
             if (next != track.place()) {
-                Growth until = rest.upTo(access);
+                RunIncrement until = rest.upTo(access);
                 cost += track.serve(until, Rule.ENDLESS, prices) + prices.move();
                 track.move(next, until.untilMillis() + prices.moveMillis(), Long.MAX_VALUE);
                 rest = rest.from(access);
-            } else if (work.settled(growth.region(), prices)) {
+            } else if (work.settled(increment.region(), prices)) {
                 break;
             }
         }
@@ -335,7 +335,7 @@ public final class VirtualPlacements {
     }
 
     /** Moves a rule's track, unless it is there already. */
-    public void move(Rule rule, int target, long nowMillis, AccessCosts prices, Experience shared) {
+    public void move(Rule rule, int target, long nowMillis, AccessCosts prices, RuleStatistics shared) {
         if (track(rule).place() != target) {
             track(rule).move(target, nowMillis + prices.moveMillis(), bookedMillis);
             double[] paid = new double[RULES];
@@ -352,7 +352,7 @@ public final class VirtualPlacements {
             guard.book(prices.move(), 0, prices);
             heldBack = false;
             Arrays.fill(missed, 0);
-            Arrays.stream(tracks).forEach(Track::dropAhead);
+            Arrays.stream(tracks).forEach(PlacementTrack::dropAhead);
         }
     }
 
@@ -378,19 +378,19 @@ public final class VirtualPlacements {
     }
 
     /** Books the price of a move or a refund, for this item and for those that learn from it. */
-    private void bookBetweenAccesses(double[] paid, Experience shared) {
+    private void bookBetweenAccesses(double[] paid, RuleStatistics shared) {
         addOwnCosts(paid);
         if (teaches(shared)) {
             shared.addCosts(paid);
         }
     }
 
-    private void elect(AccessCosts prices, Experience shared) {
+    private void elect(AccessCosts prices, RuleStatistics shared) {
         elected = cheapest(Rule.ALL, prices, shared);
     }
 
     /** Returns the rule that has been cheapest for this item and for others like it; of equal ones, the first. */
-    Rule cheapest(Rule[] candidates, AccessCosts prices, Experience shared) {
+    Rule cheapest(Rule[] candidates, AccessCosts prices, RuleStatistics shared) {
         Rule best = candidates[0];
         double least = Double.POSITIVE_INFINITY;
         double weight = weightOfOthers(prices, shared);
@@ -405,7 +405,7 @@ public final class VirtualPlacements {
     }
 
     /** Where other items gain by following the first access, their experience would only make a contended item commute. */
-    private double weightOfOthers(AccessCosts prices, Experience shared) {
+    private double weightOfOthers(AccessCosts prices, RuleStatistics shared) {
         boolean misleading = isContended()
                 && shared.costPerChange(Rule.FOLLOW_LAST, prices.move())
                         < shared.costPerChange(Rule.WORK_FUNCTION, prices.move());
@@ -418,7 +418,7 @@ public final class VirtualPlacements {
      *
      * @param weight what the past costs count from now on
      */
-    public void reprice(double weight, AccessCosts prices, Experience shared) {
+    public void reprice(double weight, AccessCosts prices, RuleStatistics shared) {
         for (int rule = 0; rule < RULES; rule++) {
             costs[rule] = (float) ((costs[rule] - reserves[rule]) * weight);
         }
@@ -436,7 +436,7 @@ public final class VirtualPlacements {
     }
 
     public void writeTo(DataOutput out) throws IOException {
-        for (Track track : tracks) {
+        for (PlacementTrack track : tracks) {
             track.writeTo(out);
         }
         actual.writeTo(out);
@@ -456,7 +456,7 @@ public final class VirtualPlacements {
 
     public void readFrom(DataInput in, StoredRules stored) throws IOException {
         for (StoredRules.Slot slot : stored.slots()) {
-            (slot.retired() ? new Track() : track(slot.rule())).readFrom(in);
+            (slot.retired() ? new PlacementTrack() : track(slot.rule())).readFrom(in);
         }
         actual.readFrom(in);
         readByRule(in, stored, costs);

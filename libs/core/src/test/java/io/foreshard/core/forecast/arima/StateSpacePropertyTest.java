@@ -77,7 +77,7 @@ class StateSpacePropertyTest {
             SplittableRandom random = new SplittableRandom(seed);
             double[] values = random.doubles(400, -3, 3).toArray();
             double[] found = new double[values.length];
-            double logVariances = QuickRecursions.standardize(model, values, found);
+            double logVariances = ChandrasekharRecursions.standardize(model, values, found);
             for (int t = 0; t < values.length; t++) {
                 double expected = (values[t] - space.mean()) / Math.sqrt(space.variance());
                 assertEquals(expected, found[t], 1e-5, "seed " + seed + ", " + t);

@@ -35,10 +35,10 @@ class StoredRulesTest {
             new FadingRidge(MoveFeatures.COUNT).writeTo(out);
         });
 
-        Experience read = StateBytes.unpack(stored, "experience", 1, 1, (in, version) -> {
-            Experience experience = new Experience();
-            experience.readFrom(in, StoredRules.FOURTEEN);
-            return experience;
+        RuleStatistics read = StateBytes.unpack(stored, "experience", 1, 1, (in, version) -> {
+            RuleStatistics statistics = new RuleStatistics();
+            statistics.readFrom(in, StoredRules.FOURTEEN);
+            return statistics;
         });
 
         for (Rule rule : Rule.ALL) {
