@@ -135,7 +135,7 @@ public final class Foreshard {
     }
 
     private static CommandLine configured(CommandLine root) {
-        return VersionProvider.on(CommandGroups.on(root))
+        return VersionProvider.on(GroupedHelp.on(root))
                 .setCaseInsensitiveEnumValuesAllowed(true)
                 .setExecutionExceptionHandler((failure, command, parsed) -> {
                     String text = describe(failure);

@@ -20,15 +20,15 @@ import org.postgresql.core.BaseConnection;
 final class CustomerConnection implements Proxies.Handler {
 
     private final String customer;
-    private final Sessions sessions;
-    private final Transactions transactions;
+    private final OpenSessions sessions;
+    private final TransactionControl transactions;
     private final Connection proxy;
 
     private CustomerConnection(String customer, Shared shared, Supplier<@Nullable CustomerScope> scope) {
         this.customer = customer;
-        this.sessions = new Sessions(customer, shared.homes(), shared.pools());
-        this.transactions =
-                new Transactions(customer, shared, sessions, new ScopeGuard(customer, shared.mismatches(), scope));
+        this.sessions = new OpenSessions(customer, shared.homes(), shared.pools());
+        this.transactions = new TransactionControl(
+                customer, shared, sessions, new ScopeGuard(customer, shared.mismatches(), scope));
         this.proxy = Proxies.create(BaseConnection.class, this);
     }
 
@@ -84,7 +84,7 @@ final class CustomerConnection implements Proxies.Handler {
 
     private @Nullable Object set(Call call) throws SQLException {
         Call setting = call.snapshot();
-        Session.Work apply = session -> session.call(setting);
+        PartitionSession.Work apply = session -> session.call(setting);
         Object result = call.name().equals("setNetworkTimeout")
                 ? transactions.withoutEntering(transactions.newWait(0), apply)
                 : transactions.prepare(apply);
@@ -139,7 +139,7 @@ final class CustomerConnection implements Proxies.Handler {
 
     /** A transaction enters before its first savepoint, since a rollback to the savepoint would undo the entering. */
     private @Nullable Object savepoint(Call call) throws SQLException {
-        Session.Work work = session -> session.call(call);
+        PartitionSession.Work work = session -> session.call(call);
         return isAutoCommit() ? transactions.prepare(work) : transactions.run(transactions.newWait(0), work);
     }
 
@@ -188,7 +188,7 @@ final class CustomerConnection implements Proxies.Handler {
 
     private void cancelQuery() throws SQLException {
         sessions.checkOpen();
-        Session session = sessions.current();
+        PartitionSession session = sessions.current();
         if (session != null) {
             session.postgres().cancelQuery();
         }

@@ -15,7 +15,7 @@ import org.postgresql.copy.CopyOut;
  */
 final class CustomerCopies extends CopyManager {
 
-    private final Transactions transactions;
+    private final TransactionControl transactions;
 
     @FunctionalInterface
     private interface Start {
@@ -23,7 +23,7 @@ final class CustomerCopies extends CopyManager {
     }
 
     /** @param any gives the superclass its encoding, which is the same in every session */
-    CustomerCopies(Session any, Transactions transactions) throws SQLException {
+    CustomerCopies(PartitionSession any, TransactionControl transactions) throws SQLException {
         super(any.postgres());
         this.transactions = transactions;
     }

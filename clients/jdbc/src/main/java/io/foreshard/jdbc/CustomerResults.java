@@ -13,11 +13,11 @@ final class CustomerResults implements Proxies.Handler {
 
     private final ResultSet rows;
     private final Statement statement;
-    private final Session session;
-    private final Transactions transactions;
+    private final PartitionSession session;
+    private final TransactionControl transactions;
     private final ResultSet proxy;
 
-    CustomerResults(ResultSet rows, Statement statement, Session session, Transactions transactions) {
+    CustomerResults(ResultSet rows, Statement statement, PartitionSession session, TransactionControl transactions) {
         this.rows = rows;
         this.statement = statement;
         this.session = session;
@@ -26,14 +26,14 @@ final class CustomerResults implements Proxies.Handler {
     }
 
     /** A result of {@link java.sql.DatabaseMetaData}, which by JDBC need not have a statement. */
-    static ResultSet ofCatalog(ResultSet rows, Session session) {
+    static ResultSet ofCatalog(ResultSet rows, PartitionSession session) {
         return Proxies.create(
                 ResultSet.class,
                 call -> call.name().equals("getStatement") ? null : noticeLargeObject(call.on(rows), session));
     }
 
     /** A large object reads and writes on the driver's connection. */
-    static @Nullable Object noticeLargeObject(@Nullable Object value, Session session) {
+    static @Nullable Object noticeLargeObject(@Nullable Object value, PartitionSession session) {
         if (value instanceof Blob || value instanceof Clob) {
             session.expose();
         }

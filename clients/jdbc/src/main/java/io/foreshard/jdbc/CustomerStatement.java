@@ -35,8 +35,8 @@ final class CustomerStatement implements Proxies.Handler {
     private static final String ALREADY_IN_TRANSACTION = "25001";
 
     private final Connection connection;
-    private final Sessions sessions;
-    private final Transactions transactions;
+    private final OpenSessions sessions;
+    private final TransactionControl transactions;
     private final Call factory;
     private final Statement proxy;
     private final StatementState state = new StatementState();
@@ -53,9 +53,10 @@ final class CustomerStatement implements Proxies.Handler {
     private int timeoutSeconds;
     private boolean closed;
 
-    private record Placed(Statement statement, Session session) {}
+    private record Placed(Statement statement, PartitionSession session) {}
 
-    private CustomerStatement(Connection connection, Sessions sessions, Transactions transactions, Call factory) {
+    private CustomerStatement(
+            Connection connection, OpenSessions sessions, TransactionControl transactions, Call factory) {
         this.connection = connection;
         this.sessions = sessions;
         this.transactions = transactions;
@@ -66,7 +67,7 @@ final class CustomerStatement implements Proxies.Handler {
     }
 
     /** @param factory a call of the connection, such as {@code prepareStatement} */
-    static Statement create(Connection connection, Sessions sessions, Transactions transactions, Call factory)
+    static Statement create(Connection connection, OpenSessions sessions, TransactionControl transactions, Call factory)
             throws SQLException {
         CustomerStatement statement = new CustomerStatement(connection, sessions, transactions, factory.snapshot());
         var unused = transactions.prepare(statement::at);
@@ -141,7 +142,7 @@ final class CustomerStatement implements Proxies.Handler {
     }
 
     /** The driver's statement on this session, in the state that the application has set. */
-    private Statement at(Session session) throws SQLException {
+    private Statement at(PartitionSession session) throws SQLException {
         Placed before = prepared;
         if (before != null && before.session().equals(session)) {
             return before.statement();
@@ -202,7 +203,7 @@ final class CustomerStatement implements Proxies.Handler {
     }
 
     /** Returns the statement to execute. The results of an execution at a former home end here. */
-    private Statement executeAt(Session session) throws SQLException {
+    private Statement executeAt(PartitionSession session) throws SQLException {
         Statement statement = at(session);
         Placed before = executed;
         if (!Objects.equals(before, prepared)) {
@@ -222,7 +223,8 @@ final class CustomerStatement implements Proxies.Handler {
     }
 
     /** Executes with autocommit, where the driver does not know of the transaction around the statement. */
-    private @Nullable Object executeAlone(Call call, Statement statement, Session session) throws SQLException {
+    private @Nullable Object executeAlone(Call call, Statement statement, PartitionSession session)
+            throws SQLException {
         int fetchSize = statement.getFetchSize();
         statement.setFetchSize(0); // a cursor would not outlive the transaction
         try {
@@ -259,7 +261,7 @@ final class CustomerStatement implements Proxies.Handler {
         return corrected;
     }
 
-    private @Nullable Object wrapped(@Nullable Object result, Session session) {
+    private @Nullable Object wrapped(@Nullable Object result, PartitionSession session) {
         if (!(result instanceof ResultSet rows)) {
             return CustomerResults.noticeLargeObject(result, session);
         }

@@ -36,7 +36,7 @@ public final class ForeshardDataSource extends AbstractDataSource implements Aut
 
     private ForeshardDataSource(Builder builder) {
         this.withoutCustomer = builder.withoutCustomer;
-        Homes homes = new Homes(builder.sidecar, builder.group);
+        HomeCache homes = new HomeCache(builder.sidecar, builder.group);
         this.shared = new Shared(
                 homes,
                 new Pools(new PoolSettings(builder.user, builder.password, builder.maximumWait, builder.pool, homes)),

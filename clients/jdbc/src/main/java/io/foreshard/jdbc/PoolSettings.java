@@ -18,7 +18,7 @@ final class PoolSettings {
     /** HikariCP accepts no less. */
     private static final long MIN_CONNECTION_TIMEOUT_MILLIS = 250;
 
-    private static final String ANSWER_SECONDS = Integer.toString(Session.ANSWER_MILLIS / 1000);
+    private static final String ANSWER_SECONDS = Integer.toString(PartitionSession.ANSWER_MILLIS / 1000);
 
     /** Bounds a login that the server does not finish, which would keep the pool from opening any other connection. */
     private static final int LOGIN_SECONDS_PER_HOST = 10;
@@ -38,14 +38,14 @@ final class PoolSettings {
     private final @Nullable String password;
     private final Duration maximumWait;
     private final BiConsumer<Home, HikariConfig> changes;
-    private final Homes homes;
+    private final HomeCache homes;
 
     PoolSettings(
             @Nullable String user,
             @Nullable String password,
             Duration maximumWait,
             BiConsumer<Home, HikariConfig> changes,
-            Homes homes) {
+            HomeCache homes) {
         this.homes = homes;
         this.user = user;
         this.password = password;
@@ -62,7 +62,7 @@ final class PoolSettings {
         config.setPassword(password);
         config.setMinimumIdle(0);
         config.setConnectionTimeout(Math.max(MIN_CONNECTION_TIMEOUT_MILLIS, maximumWait.toMillis()));
-        config.setValidationTimeout(Session.ANSWER_MILLIS);
+        config.setValidationTimeout(PartitionSession.ANSWER_MILLIS);
         config.setInitializationFailTimeout(-1);
         changes.accept(home, config);
         addKeepAlives(config);

@@ -25,7 +25,7 @@ final class Pools implements AutoCloseable {
         this.configuration = configuration;
     }
 
-    Session borrow(Location location) throws SQLException {
+    PartitionSession borrow(Location location) throws SQLException {
         checkOpen();
         HikariDataSource source = pools.get(location.server());
         if (source == null) {
@@ -44,7 +44,7 @@ final class Pools implements AutoCloseable {
             throw e;
         }
         try {
-            return new Session(location, pool, connection);
+            return new PartitionSession(location, pool, connection);
         } catch (SQLException e) {
             connection.close();
             throw e;

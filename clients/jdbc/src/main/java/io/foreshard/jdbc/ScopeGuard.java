@@ -114,7 +114,7 @@ final class ScopeGuard {
         try {
             return execution.run();
         } catch (SQLException e) {
-            if (!Fence.isElsewhere(e)) {
+            if (!FenceFunction.isElsewhere(e)) {
                 throw e;
             }
             refusal = new SQLException(mismatch(scope), INVALID_TRANSACTION_STATE, e);

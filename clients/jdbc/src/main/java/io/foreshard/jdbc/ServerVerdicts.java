@@ -68,7 +68,7 @@ final class ServerVerdicts {
     }
 
     /** Returns if the session may use the server that it has reached. Otherwise the session is closed, since the next one may reach the right server. */
-    void admit(Session session, String incarnation) throws SQLException {
+    void admit(PartitionSession session, String incarnation) throws SQLException {
         Location location = session.location();
         Server server = servers.computeIfAbsent(
                 new Identity(location.partition(), location.server(), incarnation), Server::new);
@@ -85,7 +85,7 @@ final class ServerVerdicts {
         private final RecurringWarning unverified = new RecurringWarning(LOG);
 
         /** They are closed if the server is refused, so that their open transactions do not commit there. */
-        private final Set<Session> unverifiedSessions = Collections.newSetFromMap(new WeakHashMap<>());
+        private final Set<PartitionSession> unverifiedSessions = Collections.newSetFromMap(new WeakHashMap<>());
 
         private volatile State state = State.NEW;
         private @Nullable Question question;
@@ -168,7 +168,7 @@ final class ServerVerdicts {
                 doubtedSinceNanos = System.nanoTime();
             } else if (System.nanoTime() - doubtedSinceNanos >= LASTING_OBJECTION_NANOS) {
                 state = State.REFUSED;
-                unverifiedSessions.forEach(Session::abortWithPool);
+                unverifiedSessions.forEach(PartitionSession::abortWithPool);
                 unverifiedSessions.clear();
             }
         }
@@ -187,7 +187,7 @@ final class ServerVerdicts {
                     why.toString());
         }
 
-        synchronized void admit(Session session) throws SQLException {
+        synchronized void admit(PartitionSession session) throws SQLException {
             if (state == State.UNVERIFIED) {
                 unverifiedSessions.add(session);
             } else if (state != State.TRUSTED) {

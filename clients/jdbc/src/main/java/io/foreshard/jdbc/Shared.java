@@ -9,4 +9,8 @@ import java.util.Optional;
  * @param maximumWait how long a transaction waits for its customer
  */
 record Shared(
-        Homes homes, Pools pools, Optional<AccessReports> accesses, Duration maximumWait, ScopeMismatches mismatches) {}
+        HomeCache homes,
+        Pools pools,
+        Optional<AccessReports> accesses,
+        Duration maximumWait,
+        ScopeMismatches mismatches) {}

@@ -53,7 +53,7 @@ final class Wait {
 
     /** How long the next attempt waits for the server's answer. */
     int answerMillis() {
-        return (int) Math.max(MIN_ANSWER_MILLIS, Math.min(remainingMillis(), Session.ANSWER_MILLIS));
+        return (int) Math.max(MIN_ANSWER_MILLIS, Math.min(remainingMillis(), PartitionSession.ANSWER_MILLIS));
     }
 
     /** Names the statement that waits in the server on the caller's behalf, so that it is cancelled too. */
@@ -96,7 +96,7 @@ final class Wait {
         if (endsWithTimeout) {
             return new SQLTimeoutException(message, CANCELLED, last);
         }
-        return Fence.isUnreachable(last)
+        return FenceFunction.isUnreachable(last)
                 ? new SQLTransientConnectionException(message, last.getSQLState(), last)
                 : new SQLTransactionRollbackException(message, last.getSQLState(), last);
     }

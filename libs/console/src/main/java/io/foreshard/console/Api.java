@@ -50,29 +50,29 @@ final class Api implements AutoCloseable {
     private record Question(String route, Map<String, String> values) {}
 
     private final List<Route> routes;
-    private final Access access;
+    private final RequestAuthorizer access;
     private final ExecutorService questions = DaemonThreads.boundedPool("console-read", QUESTION_THREADS, MAX_QUEUED);
 
     /** An operator must be able to pause migrations while every question waits for a server. */
     private final ExecutorService actions = DaemonThreads.boundedPool("console-act", ACTION_THREADS, MAX_QUEUED);
 
-    private final AsyncCache<Question, Reply> answers = Caffeine.newBuilder()
+    private final AsyncCache<Question, HttpReply> answers = Caffeine.newBuilder()
             .maximumSize(MAX_SHARED_ANSWERS)
             .expireAfterWrite(SHARED_FOR)
             .buildAsync();
 
-    Api(List<Route> routes, Access access) {
+    Api(List<Route> routes, RequestAuthorizer access) {
         this.routes = routes;
         this.access = access;
     }
 
     /** Does not block. A request that is refused immediately causes an exception, which {@link #failure} turns into its answer. */
-    CompletableFuture<Reply> answer(HttpServerRequest request, Buffer body) {
+    CompletableFuture<HttpReply> answer(HttpServerRequest request, Buffer body) {
         access.checkOrigin(request.headers());
         return access.authenticate(request).thenCompose(session -> answer(request, body, session));
     }
 
-    private CompletableFuture<Reply> answer(HttpServerRequest request, Buffer body, Session session) {
+    private CompletableFuture<HttpReply> answer(HttpServerRequest request, Buffer body, Session session) {
         Route route = route(request);
         return switch (route.kind()) {
             case IMMEDIATE -> CompletableFuture.completedFuture(run(route, route.call(session, query(request))));
@@ -107,32 +107,32 @@ final class Api implements AutoCloseable {
                         : session.user() + " is a viewer, and only an operator may " + route.name());
     }
 
-    private CompletableFuture<Reply> ask(Route route, Call call) {
+    private CompletableFuture<HttpReply> ask(Route route, Call call) {
         return answers.get(
                 new Question(route.name(), call.values()),
                 (question, unused) -> CompletableFuture.supplyAsync(() -> run(route, call), questions));
     }
 
-    private CompletableFuture<Reply> act(Route route, Call call) {
+    private CompletableFuture<HttpReply> act(Route route, Call call) {
         return CompletableFuture.supplyAsync(
                 () -> {
-                    Reply reply = run(route, call);
+                    HttpReply reply = run(route, call);
                     answers.synchronous().invalidateAll(); // so that the next question shows the effect
                     return reply;
                 },
                 actions);
     }
 
-    private static Reply run(Route route, Call call) {
+    private static HttpReply run(Route route, Call call) {
         try {
-            return Reply.json(200, OperationsJson.text(route.handler().apply(call)));
+            return HttpReply.json(200, OperationsJson.text(route.handler().apply(call)));
         } catch (RuntimeException e) {
             return failure(e);
         }
     }
 
     /** Maps a failure to its status. An unexpected one is logged, and its message stays out of the answer. */
-    static Reply failure(Throwable failure) {
+    static HttpReply failure(Throwable failure) {
         if (failure instanceof CompletionException && failure.getCause() != null) {
             return failure(failure.getCause());
         }
@@ -150,8 +150,8 @@ final class Api implements AutoCloseable {
         return failure(500, "the request has failed; the executor's log has the reason");
     }
 
-    private static Reply failure(int status, String message) {
-        return Reply.json(status, OperationsJson.text(new Failure(message)));
+    private static HttpReply failure(int status, String message) {
+        return HttpReply.json(status, OperationsJson.text(new Failure(message)));
     }
 
     private static Map<String, String> query(HttpServerRequest request) {

@@ -69,8 +69,9 @@ public final class ConsoleServer implements AutoCloseable {
     private void run(ForeshardConfiguration deployment, Region region) {
         try {
             List<Route> routes = Routes.of(resources.add(Operations.open(deployment, region)));
-            Access access = new Access(deployment, executor);
-            Requests requests = new Requests(access, resources.add(new Api(routes, access)), new Pages(routes));
+            RequestAuthorizer access = new RequestAuthorizer(deployment, executor);
+            ConsoleHandler requests =
+                    new ConsoleHandler(access, resources.add(new Api(routes, access)), new Pages(routes));
             Vertx vertx = newVertx();
             resources.add(() -> vertx.close().await(STOP_SECONDS, TimeUnit.SECONDS));
             port.complete(listen(vertx, requests));
@@ -84,7 +85,7 @@ public final class ConsoleServer implements AutoCloseable {
         }
     }
 
-    private int listen(Vertx vertx, Requests requests) throws InterruptedException {
+    private int listen(Vertx vertx, ConsoleHandler requests) throws InterruptedException {
         String address = configuration.bindAddress();
         HttpServerOptions options =
                 new HttpServerOptions().setIdleTimeout(IDLE_SECONDS).setHttp2ClearTextEnabled(false);

@@ -33,28 +33,28 @@ final class Pages {
     private static final Map<String, String> TYPES =
             Map.of("html", "text/html", "css", "text/css", "js", "text/javascript", "svg", "image/svg+xml");
 
-    private final Map<String, Reply> byPath = new HashMap<>();
+    private final Map<String, HttpReply> byPath = new HashMap<>();
 
     Pages(List<Route> routes) {
         byPath.put("/", resource("index.html"));
         FILES.forEach(file -> byPath.put("/" + file, resource(file)));
         byPath.put("/uplot.js", resource(UPLOT + "uPlot.esm.js"));
         byPath.put("/uplot.css", resource(UPLOT + "uPlot.min.css"));
-        byPath.put("/openapi.json", Reply.json(200, OpenApi.of(routes).toPrettyString()));
+        byPath.put("/openapi.json", HttpReply.json(200, OpenApi.of(routes).toPrettyString()));
     }
 
-    Reply get(String path) {
-        Reply page = byPath.get(path);
+    HttpReply get(String path) {
+        HttpReply page = byPath.get(path);
         if (page == null) {
             throw new HttpFailure(404, "there is no such page; the console is at /, and /openapi.json lists the API");
         }
         return page;
     }
 
-    private static Reply resource(String name) {
+    private static HttpReply resource(String name) {
         try (InputStream in = Objects.requireNonNull(Pages.class.getResourceAsStream(name), name)) {
             String type = TYPES.get(name.substring(name.lastIndexOf('.') + 1));
-            return new Reply(200, type + "; charset=utf-8", new String(in.readAllBytes(), UTF_8));
+            return new HttpReply(200, type + "; charset=utf-8", new String(in.readAllBytes(), UTF_8));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

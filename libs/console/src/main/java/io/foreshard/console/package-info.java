@@ -1,5 +1,5 @@
 /**
- * The HTTP API and the console. {@link io.foreshard.console.ConsoleServer} listens, {@code Access} decides who may ask, and {@code Routes} maps each
+ * The HTTP API and the console. {@link io.foreshard.console.ConsoleServer} listens, {@code RequestAuthorizer} decides who may ask, and {@code Routes} maps each
  * request to one call of {@link io.foreshard.operations.Operations}. The pages are plain JavaScript modules among this package's resources.
  *
  * <p>This package is internal and may change in any release.

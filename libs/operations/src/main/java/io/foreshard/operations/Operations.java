@@ -158,8 +158,8 @@ public final class Operations implements AutoCloseable {
 
     private Overview readOverview() {
         Instant now = Instant.now();
-        Answer<RecentFlows.Flows> ofFlows = Answer.ask(threads, () -> flows.read(now));
-        Answer<Benefit> ofLedger = Answer.ask(threads, benefit);
+        PendingAnswer<RecentFlows.Flows> ofFlows = PendingAnswer.ask(threads, () -> flows.read(now));
+        PendingAnswer<Benefit> ofLedger = PendingAnswer.ask(threads, benefit);
         List<Overview.RegionSummary> regions = new RegionSurvey(servers, threads).take(now);
         // While Kafka is down, the regions are still worth showing. The status says what has failed.
         RecentFlows.Flows recent = ofFlows.await(why -> {}).orElse(new RecentFlows.Flows(now, List.of()));

@@ -4,7 +4,7 @@ import io.foreshard.core.ItemId;
 import io.foreshard.core.Region;
 import io.foreshard.core.mobility.AnswerCounts;
 import io.foreshard.core.placement.prices.RegionPrices;
-import io.foreshard.whatif.Comparison.Move;
+import io.foreshard.whatif.StrategyCosts.Move;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -54,11 +54,11 @@ final class Gains {
     }
 
     private final AccessLog log;
-    private final List<Comparison.Move> moves;
+    private final List<StrategyCosts.Move> moves;
     private final Assumptions assumptions;
     private final Map<ItemId, Customer> items = new HashMap<>();
 
-    Gains(AccessLog log, List<Comparison.Move> moves, RegionPrices prices, Assumptions assumptions) {
+    Gains(AccessLog log, List<StrategyCosts.Move> moves, RegionPrices prices, Assumptions assumptions) {
         this.log = log;
         this.moves = List.copyOf(moves);
         this.assumptions = assumptions;
@@ -72,7 +72,7 @@ final class Gains {
         });
     }
 
-    private Map<ItemId, Counts> count(List<Comparison.Move> made, RegionPrices prices) {
+    private Map<ItemId, Counts> count(List<StrategyCosts.Move> made, RegionPrices prices) {
         Map<ItemId, Counts> counts = new HashMap<>();
         Function<ItemId, Counts> of = item -> counts.computeIfAbsent(item, unseen -> new Counts());
         new ItemPlaces(assumptions) {
@@ -120,7 +120,7 @@ final class Gains {
         SortedSet<Region> regions = new TreeSet<>(List.of(start));
         accesses.forEach(access -> regions.add(access.region()));
         List<Stay> homes = new ArrayList<>(List.of(new Stay(log.startMillis(), start.name())));
-        for (Comparison.Move move : moves) {
+        for (StrategyCosts.Move move : moves) {
             if (move.item().equals(item) && move.timeMillis() <= log.endMillis()) {
                 homes.add(new Stay(move.timeMillis(), move.target().name()));
                 regions.add(move.target());

@@ -46,7 +46,7 @@ public abstract class ItemPlaces {
      *
      * @param moves in the order of their times
      */
-    public void replay(List<Access> accesses, List<Comparison.Move> moves) {
+    public void replay(List<Access> accesses, List<StrategyCosts.Move> moves) {
         int made = 0;
         for (Access access : accesses) {
             for (; made < moves.size() && moves.get(made).timeMillis() < access.timestampMillis(); made++) {
@@ -58,7 +58,7 @@ public abstract class ItemPlaces {
         places.clear();
     }
 
-    private void move(Comparison.Move move) {
+    private void move(StrategyCosts.Move move) {
         move(move.timeMillis(), move.item(), move.target());
     }
 }

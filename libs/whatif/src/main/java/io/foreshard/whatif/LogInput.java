@@ -62,7 +62,7 @@ public final class LogInput {
         }
         AccessLog log = reading.read(files, options, this::show);
         if (log.skipped().count() + log.skipped().files() > 0) {
-            log(log.skipped() + "\nskipped " + Verdict.count(log.skipped().count(), "row") + ", read "
+            log(log.skipped() + "\nskipped " + WhatIfVerdict.count(log.skipped().count(), "row") + ", read "
                     + log.accesses().size());
         }
         showFirst(log.accesses().get(0));
@@ -71,7 +71,8 @@ public final class LogInput {
 
     /** Names the files that were read. */
     public String name() {
-        return files.get(0).path() + (files.size() == 1 ? "" : " and " + Verdict.count(files.size() - 1, "other file"));
+        return files.get(0).path()
+                + (files.size() == 1 ? "" : " and " + WhatIfVerdict.count(files.size() - 1, "other file"));
     }
 
     /** Returns the mappings that were used, as YAML. */

@@ -76,7 +76,7 @@ public final class Notes {
     }
 
     static String ofExcluded(long records) {
-        return "The mapping's 'only' leaves out " + Verdict.count(records, "request")
+        return "The mapping's 'only' leaves out " + WhatIfVerdict.count(records, "request")
                 + ", such as refused ones; --count-refused counts them.";
     }
 
@@ -84,8 +84,8 @@ public final class Notes {
         List<String> notes = new ArrayList<>();
         long skipped = log.skipped().count();
         if (skipped > 0) {
-            notes.add("The answer leaves out " + Verdict.count(skipped, "row") + ", "
-                    + Verdict.percent(log.skippedShare())
+            notes.add("The answer leaves out " + WhatIfVerdict.count(skipped, "row") + ", "
+                    + WhatIfVerdict.percent(log.skippedShare())
                     + " of the log, that could not be mapped.");
         }
         long excluded = log.skipped().excluded();
@@ -94,7 +94,7 @@ public final class Notes {
         }
         if (log.skipped().files() > 0) {
             notes.add(WARNING + "the answer leaves out "
-                    + Verdict.count(log.skipped().files(), "file") + " that could not be read as a log.");
+                    + WhatIfVerdict.count(log.skipped().files(), "file") + " that could not be read as a log.");
         }
         if (log.endMillis() - log.startMillis() < Duration.ofDays(1).toMillis()) {
             notes.add(
@@ -146,7 +146,7 @@ public final class Notes {
         Placement planned = result.placements().get(0);
         Double ratio = planned.overBestRule();
         if (ratio != null && !hasCopies && ratio > CLEARLY) {
-            notes.add("Foreshard costs " + Verdict.percent(ratio - 1)
+            notes.add("Foreshard costs " + WhatIfVerdict.percent(ratio - 1)
                     + " more than the fixed rule that turned out to be the best for this log.");
         }
         Region home = assumptions.home();

@@ -15,10 +15,10 @@ final class ThresholdReplay {
     /** This is a generous bound on what two analyzers and two planners keep of one item. */
     private static final long BYTES_PER_ITEM = 64 * 1024;
 
-    private final FutureTask<List<Comparison.Move>> task;
+    private final FutureTask<List<StrategyCosts.Move>> task;
 
     /** @param own a comparison that nothing else uses */
-    ThresholdReplay(Comparison own, PlacementSettings settings, Caching caching) {
+    ThresholdReplay(StrategyCosts own, PlacementSettings settings, Caching caching) {
         PlacementSettings threshold = settings.withRules(PlacementSettings.Rules.THRESHOLD);
         task = new FutureTask<>(() -> own.replay(WhatIfResult.THRESHOLD, threshold, forecast -> forecast, caching));
     }
@@ -34,7 +34,7 @@ final class ThresholdReplay {
     }
 
     /** Waits for the replay, or runs it now if it has not started. Its failure is thrown here. */
-    List<Comparison.Move> moves() {
+    List<StrategyCosts.Move> moves() {
         task.run();
         try {
             return task.get();

@@ -116,7 +116,7 @@ public final class WhatIf implements Callable<Integer> {
     public Integer call() throws IOException {
         PrintWriter out = spec.commandLine().getOut();
         try {
-            Answer answer = answer();
+            WhatIfReport answer = answer();
             answer.print(out);
             out.flush();
             if (json != null) {
@@ -133,7 +133,7 @@ public final class WhatIf implements Callable<Integer> {
         }
     }
 
-    private Answer answer() throws IOException {
+    private WhatIfReport answer() throws IOException {
         List<PolicyConfiguration> configurations = configurations();
         model.check();
         LogInput input = new LogInput(spec.commandLine(), mapping, configurations, roundTrips);
@@ -150,18 +150,20 @@ public final class WhatIf implements Callable<Integer> {
         double move = cost != null
                 ? cost
                 : configurations.get(0).planner().placement().moveCostRoundTrips();
-        Comparison comparison = new Comparison(log, topology, move, assumptions, input::log);
+        StrategyCosts strategies = new StrategyCosts(log, topology, move, assumptions, input::log);
         Caching caching = model.caching(log, tableGroups(), timeFactor(), isPlain());
         ThresholdReplay threshold = new ThresholdReplay(
-                new Comparison(log, topology, move, assumptions, input::log), settings(configurations.get(0)), caching);
+                new StrategyCosts(log, topology, move, assumptions, input::log),
+                settings(configurations.get(0)),
+                caching);
         threshold.startIfThereIsRoom(log);
-        List<Comparison.Move> moves = plan(comparison, configurations, caching);
-        List<Answer.Price> prices =
-                curve(comparison, settings(configurations.get(0)), moves, model.prices(log, cost != null), caching);
-        comparison.add(WhatIfResult.THRESHOLD, threshold.moves());
-        List<Breakdown.Step> steps = comparison.breakdown(caching).steps(moves);
-        Gains gains = comparison.gains(moves);
-        WhatIfResult withThreshold = comparison.result(input.name(), false);
+        List<StrategyCosts.Move> moves = plan(strategies, configurations, caching);
+        List<WhatIfReport.Price> prices =
+                curve(strategies, settings(configurations.get(0)), moves, model.prices(log, cost != null), caching);
+        strategies.add(WhatIfResult.THRESHOLD, threshold.moves());
+        List<Breakdown.Step> steps = strategies.breakdown(caching).steps(moves);
+        Gains gains = strategies.gains(moves);
+        WhatIfResult withThreshold = strategies.result(input.name(), false);
         WhatIfResult result = withThreshold.without(configurations.size());
         List<Gains.Customer> customers = gains.customers();
         List<Gains.Customer> top = customers.stream()
@@ -170,8 +172,8 @@ public final class WhatIf implements Callable<Integer> {
                 .toList();
         List<String> notes = new ArrayList<>(input.notes(log, assumptions.home(), distances));
         notes.addAll(Notes.ofModel(log, result, assumptions, !caching.equals(Caching.NONE)));
-        return new Answer(
-                Verdict.of(result, steps, log.skippedShare()),
+        return new WhatIfReport(
+                WhatIfVerdict.of(result, steps, log.skippedShare()),
                 result,
                 withThreshold.placements().get(configurations.size()),
                 steps,
@@ -207,10 +209,10 @@ public final class WhatIf implements Callable<Integer> {
     }
 
     /** @param moves those of these settings, which need not be replayed again */
-    private static List<Answer.Price> curve(
-            Comparison comparison,
+    private static List<WhatIfReport.Price> curve(
+            StrategyCosts strategies,
             PlacementSettings settings,
-            List<Comparison.Move> moves,
+            List<StrategyCosts.Move> moves,
             List<Double> prices,
             Caching caching) {
         double own = settings.moveCostRoundTrips();
@@ -218,14 +220,15 @@ public final class WhatIf implements Callable<Integer> {
                 .distinct()
                 .sorted()
                 .map(price -> {
-                    List<Comparison.Move> made = price == own
+                    List<StrategyCosts.Move> made = price == own
                             ? moves
-                            : comparison.replay(
+                            : strategies.replay(
                                     "a move at " + price + " round trips",
                                     settings.withMoveCost(price),
                                     forecast -> forecast,
                                     caching);
-                    return Answer.Price.of(price, comparison.breakdown(caching).withAllMeans(made));
+                    return WhatIfReport.Price.of(
+                            price, strategies.breakdown(caching).withAllMeans(made));
                 })
                 .toList();
     }
@@ -241,15 +244,15 @@ public final class WhatIf implements Callable<Integer> {
     }
 
     /** Replays all policies, and returns the moves of the first. */
-    private List<Comparison.Move> plan(
-            Comparison comparison, List<PolicyConfiguration> configurations, Caching caching) {
-        List<List<Comparison.Move>> moves = new ArrayList<>();
+    private List<StrategyCosts.Move> plan(
+            StrategyCosts strategies, List<PolicyConfiguration> configurations, Caching caching) {
+        List<List<StrategyCosts.Move>> moves = new ArrayList<>();
         for (int i = 0; i < configurations.size(); i++) {
             String name = policies.isEmpty()
                     ? WhatIfResult.FORESHARD
                     : policies.get(i).toString();
-            moves.add(comparison.replay(name, settings(configurations.get(i)), forecast -> forecast, caching));
-            comparison.add(name, moves.get(i));
+            moves.add(strategies.replay(name, settings(configurations.get(i)), forecast -> forecast, caching));
+            strategies.add(name, moves.get(i));
         }
         return moves.get(0);
     }

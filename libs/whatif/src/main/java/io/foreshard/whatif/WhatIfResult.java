@@ -91,10 +91,10 @@ public record WhatIfResult(
         out.printf(
                 Locale.ROOT,
                 "%s of %s in %s; a move costs %s round trips%s%n",
-                Verdict.count(accesses, "access"),
-                Verdict.count(items, "item"),
+                WhatIfVerdict.count(accesses, "access"),
+                WhatIfVerdict.count(items, "item"),
                 days < 1
-                        ? Verdict.duration(days * Duration.ofDays(1).toMillis())
+                        ? WhatIfVerdict.duration(days * Duration.ofDays(1).toMillis())
                         : String.format(Locale.ROOT, "%.1f days", days),
                 moveCost,
                 severalRegions ? String.format(Locale.ROOT, " of %.0f ms", meanRoundTripMs) : "");
@@ -106,8 +106,8 @@ public record WhatIfResult(
             out.printf(
                     row,
                     one.label(),
-                    Verdict.percent(one.remoteShare()),
-                    Verdict.duration(one.waitingMs()),
+                    WhatIfVerdict.percent(one.remoteShare()),
+                    WhatIfVerdict.duration(one.waitingMs()),
                     String.format(Locale.ROOT, "%,d", one.moves()),
                     String.format(Locale.ROOT, "%,.0f", one.cost()),
                     ratio(one.overOptimum()),

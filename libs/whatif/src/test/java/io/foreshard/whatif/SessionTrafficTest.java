@@ -37,9 +37,9 @@ class SessionTrafficTest {
 
     private WhatIfResult.Placement replay() {
         AccessLog log = AccessLog.of(accesses);
-        Comparison comparison = new Comparison(log, RoundTrips.alike(log.regions()), 3, line -> {});
-        comparison.plan("Foreshard", SettingRecords.defaults(PlacementSettings.class));
-        return comparison.result("sessions", false).placements().get(0);
+        StrategyCosts strategies = new StrategyCosts(log, RoundTrips.alike(log.regions()), 3, line -> {});
+        strategies.plan("Foreshard", SettingRecords.defaults(PlacementSettings.class));
+        return strategies.result("sessions", false).placements().get(0);
     }
 
     @Test

@@ -7,7 +7,7 @@ import io.foreshard.configuration.document.SettingRecords;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.Region;
 import io.foreshard.core.placement.PlacementSettings;
-import io.foreshard.whatif.Comparison.Move;
+import io.foreshard.whatif.StrategyCosts.Move;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -54,7 +54,7 @@ class ThresholdPropertyTest {
         }
 
         List<Move> moves() {
-            return new Comparison(AccessLog.of(accesses), RoundTrips.alike(List.of(HOME, FAR)), 3, line -> {})
+            return new StrategyCosts(AccessLog.of(accesses), RoundTrips.alike(List.of(HOME, FAR)), 3, line -> {})
                     .plan(
                             WhatIfResult.THRESHOLD,
                             SettingRecords.defaults(PlacementSettings.class)

@@ -62,7 +62,7 @@ class WorstCasePropertyTest {
         }
         AccessLog log =
                 AccessLog.of(items.values().stream().flatMap(List::stream).toList());
-        List<Comparison.Move> moves = new Comparison(log, TOPOLOGY, MOVE, line -> {}).plan("Foreshard", DEFAULTS);
+        List<StrategyCosts.Move> moves = new StrategyCosts(log, TOPOLOGY, MOVE, line -> {}).plan("Foreshard", DEFAULTS);
 
         items.forEach((item, accesses) -> {
             double cost = cost(
@@ -94,7 +94,7 @@ class WorstCasePropertyTest {
         return accesses;
     }
 
-    private static double cost(List<Access> accesses, List<Comparison.Move> moves) {
+    private static double cost(List<Access> accesses, List<StrategyCosts.Move> moves) {
         Region place = accesses.get(0).region();
         double cost = moves.size() * MOVE;
         int done = 0;

@@ -4,7 +4,7 @@ import io.foreshard.core.ItemId;
 import io.foreshard.core.Region;
 import io.foreshard.whatif.Access;
 import io.foreshard.whatif.AccessLog;
-import io.foreshard.whatif.Comparison.Move;
+import io.foreshard.whatif.StrategyCosts.Move;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -13,8 +13,8 @@ import io.foreshard.report.Report;
 import io.foreshard.stack.report.ProgressLog;
 import io.foreshard.whatif.AccessLog;
 import io.foreshard.whatif.Assumptions;
-import io.foreshard.whatif.Comparison;
 import io.foreshard.whatif.RoundTrips;
+import io.foreshard.whatif.StrategyCosts;
 import io.foreshard.whatif.WhatIfResult;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -121,28 +121,28 @@ public final class PlacementBenchmark extends BenchmarkCommand {
             progress.log("%s", log.skipped());
         }
         Topology topology = RoundTrips.read(roundTrips, log.regions());
-        compare(log, new Comparison(log, topology, cost, assumptions, progress::log));
+        compare(log, new StrategyCosts(log, topology, cost, assumptions, progress::log));
     }
 
     private AccessLog generate() {
         return habit == null ? Tides.generate(seed, DAYS, customers, 1) : habit.generate(seed, DAYS, customers);
     }
 
-    private void compare(AccessLog log, Comparison comparison) throws IOException {
+    private void compare(AccessLog log, StrategyCosts strategies) throws IOException {
         PlacementSettings shipped = DEFAULTS.withMoveCost(cost);
-        TimedReplay replay = planTimed(log, comparison, shipped);
-        List<Comparison.Move> unhindered =
-                comparison.plan("Foreshard without threshold, cooldown and lead time", settings(cost));
+        TimedReplay replay = planTimed(log, strategies, shipped);
+        List<StrategyCosts.Move> unhindered =
+                strategies.plan("Foreshard without threshold, cooldown and lead time", settings(cost));
         if (decisions != null) {
             write(unhindered, decisions);
         }
         Map<String, ServedArrivals> served = new LinkedHashMap<>();
         served.put(SHIPPED, ServedArrivals.of(log, replay.moves()));
-        served.put(MEANS, ServedArrivals.of(log, comparison.plan(MEANS, shipped, PlacementBenchmark::mean)));
+        served.put(MEANS, ServedArrivals.of(log, strategies.plan(MEANS, shipped, PlacementBenchmark::mean)));
         String name = trace == null ? "generated, seed " + seed : trace.toString();
-        WhatIfResult result = comparison.result(name, true);
-        comparison.plan(WhatIfResult.THRESHOLD, shipped.withRules(PlacementSettings.Rules.THRESHOLD));
-        WhatIfResult all = comparison.result(name, true);
+        WhatIfResult result = strategies.result(name, true);
+        strategies.plan(WhatIfResult.THRESHOLD, shipped.withRules(PlacementSettings.Rules.THRESHOLD));
+        WhatIfResult all = strategies.result(name, true);
         report(all, replay, new PlacementFigures(result, PlacementFigures.named(THRESHOLD, all), served));
     }
 
@@ -162,12 +162,12 @@ public final class PlacementBenchmark extends BenchmarkCommand {
         }
     }
 
-    private record TimedReplay(List<Comparison.Move> moves, long ahead, double cpuSeconds) {}
+    private record TimedReplay(List<StrategyCosts.Move> moves, long ahead, double cpuSeconds) {}
 
-    private static TimedReplay planTimed(AccessLog log, Comparison comparison, PlacementSettings settings) {
+    private static TimedReplay planTimed(AccessLog log, StrategyCosts strategies, PlacementSettings settings) {
         ThreadMXBean threads = ManagementFactory.getThreadMXBean();
         long startNanos = threads.getCurrentThreadCpuTime();
-        List<Comparison.Move> moves = comparison.plan(SHIPPED, settings);
+        List<StrategyCosts.Move> moves = strategies.plan(SHIPPED, settings);
         double cpuSeconds = (threads.getCurrentThreadCpuTime() - startNanos) / 1e9;
         return new TimedReplay(moves, MovesAhead.count(log, moves), cpuSeconds);
     }
@@ -199,10 +199,10 @@ public final class PlacementBenchmark extends BenchmarkCommand {
         return new ExpectedDemand(0, Duration.ofHours(1).toMillis(), regions, means, uncertainties);
     }
 
-    private static void write(List<Comparison.Move> moves, Path decisions) throws IOException {
+    private static void write(List<StrategyCosts.Move> moves, Path decisions) throws IOException {
         try (PrintWriter file = new PrintWriter(Files.newBufferedWriter(decisions))) {
             file.println("timestamp_ms,customer_id,data_item,target_region");
-            for (Comparison.Move move : moves) {
+            for (StrategyCosts.Move move : moves) {
                 ItemId item = move.item();
                 file.println(move.timeMillis() + "," + item.customerId() + "," + item.itemId() + ","
                         + move.target().name());

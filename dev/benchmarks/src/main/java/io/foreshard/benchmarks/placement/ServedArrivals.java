@@ -5,8 +5,8 @@ import io.foreshard.core.ItemId;
 import io.foreshard.core.Region;
 import io.foreshard.whatif.Access;
 import io.foreshard.whatif.AccessLog;
-import io.foreshard.whatif.Comparison;
 import io.foreshard.whatif.ItemPlaces;
+import io.foreshard.whatif.StrategyCosts;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -40,7 +40,7 @@ public record ServedArrivals(AheadCount all, AheadCount fromFourthWeek) {
     }
 
     /** @param moves in the order of their times; each item starts in the region of its first access */
-    public static ServedArrivals of(AccessLog log, List<Comparison.Move> moves) {
+    public static ServedArrivals of(AccessLog log, List<StrategyCosts.Move> moves) {
         ArrivalCounter counter = new ArrivalCounter();
         counter.replay(log.accesses(), moves);
         return new ServedArrivals(counter.all, counter.fromFourthWeek);

@@ -7,9 +7,9 @@ import io.foreshard.core.Region;
 import io.foreshard.core.placement.prices.OfflineOptimum;
 import io.foreshard.whatif.Access;
 import io.foreshard.whatif.AccessLog;
-import io.foreshard.whatif.Comparison;
 import io.foreshard.whatif.Replay;
 import io.foreshard.whatif.RoundTrips;
+import io.foreshard.whatif.StrategyCosts;
 import io.foreshard.whatif.Timeline;
 import io.foreshard.whatif.WhatIfResult;
 import java.util.ArrayList;
@@ -46,9 +46,10 @@ class GuaranteesTest {
                     REGIONS.get(from.applyAsInt(item, i / ITEMS)),
                     false));
         }
-        Comparison comparison = new Comparison(AccessLog.of(accesses), RoundTrips.alike(REGIONS), MOVE, line -> {});
-        comparison.plan("Foreshard", PlacementBenchmark.settings(MOVE));
-        double[] costs = comparison.result("generated", true).placements().stream()
+        StrategyCosts strategies =
+                new StrategyCosts(AccessLog.of(accesses), RoundTrips.alike(REGIONS), MOVE, line -> {});
+        strategies.plan("Foreshard", PlacementBenchmark.settings(MOVE));
+        double[] costs = strategies.result("generated", true).placements().stream()
                 .mapToDouble(GuaranteesTest::inLastHalf)
                 .toArray();
         return costs[0] / Arrays.stream(costs).skip(1).min().orElseThrow();

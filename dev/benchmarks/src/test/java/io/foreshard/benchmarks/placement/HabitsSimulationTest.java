@@ -11,8 +11,8 @@ import io.foreshard.core.placement.PlacementSettings;
 import io.foreshard.whatif.Access;
 import io.foreshard.whatif.AccessLog;
 import io.foreshard.whatif.Assumptions;
-import io.foreshard.whatif.Comparison;
 import io.foreshard.whatif.RoundTrips;
+import io.foreshard.whatif.StrategyCosts;
 import java.time.Duration;
 import java.time.LocalDate;
 import java.time.ZoneId;
@@ -68,16 +68,16 @@ class HabitsSimulationTest {
         }
     }
 
-    private static List<Comparison.Move> plan(AccessLog log) {
+    private static List<StrategyCosts.Move> plan(AccessLog log) {
         Assumptions assumptions = new Assumptions(null, Duration.ofSeconds(2));
-        return new Comparison(log, RoundTrips.alike(log.regions()), 3, assumptions, line -> {})
+        return new StrategyCosts(log, RoundTrips.alike(log.regions()), 3, assumptions, line -> {})
                 .plan("Foreshard", SettingRecords.defaults(PlacementSettings.class));
     }
 
     /** A move in vain and its way back are two moves more than following makes. */
     private void assertAtMost(int missedArrivals, long movesInVain) {
         AccessLog log = AccessLog.of(accesses);
-        List<Comparison.Move> moves = plan(log);
+        List<StrategyCosts.Move> moves = plan(log);
         ServedArrivals served = ServedArrivals.of(log, moves);
         String figures = served + " with " + moves.size() + " moves";
         assertTrue(served.fromFourthWeek().arrivals() - served.fromFourthWeek().ahead() <= missedArrivals + 1, figures);
@@ -101,7 +101,7 @@ class HabitsSimulationTest {
         }
         AccessLog log = AccessLog.of(accesses);
 
-        List<Comparison.Move> moves = plan(log);
+        List<StrategyCosts.Move> moves = plan(log);
 
         assertTrue(ServedArrivals.of(log, moves).fromFourthWeek().ahead() >= 36);
         assertTrue(moves.size() <= 80, moves.size() + " moves");
@@ -173,7 +173,7 @@ class HabitsSimulationTest {
             stay(day % 7 == 2 && day != 58 ? OFFICE : HOME, day, 9, 17);
         }
         AccessLog log = AccessLog.of(accesses);
-        List<Comparison.Move> moves = plan(log);
+        List<StrategyCosts.Move> moves = plan(log);
         assertEquals(new AheadCount(12, 12), ServedArrivals.of(log, moves).fromFourthWeek());
     }
 
@@ -182,8 +182,8 @@ class HabitsSimulationTest {
         for (int week = 0; week < 5; week++) {
             accesses.add(new Access(at(7 * week, 9), ITEM, week % 2 == 0 ? HOME : OFFICE, false));
         }
-        List<Comparison.Move> moves =
-                List.of(new Comparison.Move(at(21, 8), ITEM, OFFICE), new Comparison.Move(at(28, 9), ITEM, HOME));
+        List<StrategyCosts.Move> moves =
+                List.of(new StrategyCosts.Move(at(21, 8), ITEM, OFFICE), new StrategyCosts.Move(at(28, 9), ITEM, HOME));
         assertEquals(
                 new ServedArrivals(new AheadCount(4, 1), new AheadCount(2, 1)),
                 ServedArrivals.of(AccessLog.of(accesses), moves));

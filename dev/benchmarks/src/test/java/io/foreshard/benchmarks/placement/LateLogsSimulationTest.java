@@ -12,8 +12,8 @@ import io.foreshard.core.placement.PlacementSettings;
 import io.foreshard.whatif.Access;
 import io.foreshard.whatif.AccessLog;
 import io.foreshard.whatif.Assumptions;
-import io.foreshard.whatif.Comparison;
 import io.foreshard.whatif.RoundTrips;
+import io.foreshard.whatif.StrategyCosts;
 import io.foreshard.whatif.WhatIfResult;
 import java.io.IOException;
 import java.time.Duration;
@@ -30,8 +30,8 @@ class LateLogsSimulationTest {
             new Assumptions(null, Duration.ZERO, Duration.ofHours(1), SeriesFamily.AUTO);
     private static final PlacementSettings SHIPPED = SettingRecords.defaults(PlacementSettings.class);
 
-    private static Comparison comparison(AccessLog log) throws IOException {
-        return new Comparison(
+    private static StrategyCosts comparison(AccessLog log) throws IOException {
+        return new StrategyCosts(
                 log, RoundTrips.read(null, log.regions()), SHIPPED.moveCostRoundTrips(), LATE, line -> {});
     }
 
@@ -39,13 +39,13 @@ class LateLogsSimulationTest {
     @EnumSource
     void customersWithADailyHabitMoveAheadOfDemand(DailyHabit habit) throws IOException {
         AccessLog log = habit.generate(7, 21, 8);
-        Comparison comparison = comparison(log);
+        StrategyCosts strategies = comparison(log);
 
-        List<Comparison.Move> moves = comparison.plan("Foreshard", SHIPPED);
+        List<StrategyCosts.Move> moves = strategies.plan("Foreshard", SHIPPED);
 
         long ahead = MovesAhead.count(log, moves);
         double overBestRule =
-                requireNonNull(comparison.result("", false).placements().get(0).overBestRule());
+                requireNonNull(strategies.result("", false).placements().get(0).overBestRule());
         assertTrue(ahead > moves.size() / 5, ahead + " of " + moves.size());
         assertTrue(overBestRule < 0.8, "cost " + overBestRule);
     }
@@ -58,14 +58,14 @@ class LateLogsSimulationTest {
                         new Access(i * 1_500_000L, new ItemId("ann", "doc"), new Region(i < 2 ? "eu" : "us"), false))
                 .toList();
         AccessLog log = AccessLog.of(accesses);
-        Comparison comparison = comparison(log);
+        StrategyCosts strategies = comparison(log);
 
-        List<Comparison.Move> moves = comparison.plan("Foreshard", SHIPPED);
+        List<StrategyCosts.Move> moves = strategies.plan("Foreshard", SHIPPED);
 
         assertEquals(0, MovesAhead.count(log, moves));
         assertEquals(
                 List.of(3L, 3L),
-                comparison.result("", true).placements().stream()
+                strategies.result("", true).placements().stream()
                         .filter(one -> one.policy() || one.name().equals("follow the last access"))
                         .map(WhatIfResult.Placement::remote)
                         .toList());

@@ -90,7 +90,7 @@ final class ConfigurationReader {
 
     private void read(Option option, List<String> path) {
         List<String> text = elements(option, path);
-        if (text == null && option.type().equals(ValueType.SECRET)) {
+        if (text == null && option.type().equals(OptionType.SECRET)) {
             readSecretFile(path);
         } else if (text == null && option.required()) {
             violations.add(new Violation(name(path), "", option.type().expected(), "Set it: " + option.description()));
@@ -111,7 +111,7 @@ final class ConfigurationReader {
             return list.stream().map(String::valueOf).toList();
         }
         if (written instanceof Collection<?> || written instanceof Map<?, ?>) {
-            String shown = option.type().equals(ValueType.SECRET) ? HIDDEN : written.toString();
+            String shown = option.type().equals(OptionType.SECRET) ? HIDDEN : written.toString();
             violations.add(new Violation(name(path), shown, option.type().expected(), "Write a single value."));
         } else if (written != null
                 && (!isVariable(path, written.toString()) || acceptLiteral(option, path, written.toString()))) {
@@ -169,7 +169,7 @@ final class ConfigurationReader {
     }
 
     private void parse(Option option, List<String> path, List<String> text) {
-        String shown = option.type().equals(ValueType.SECRET) ? HIDDEN : String.join(",", text);
+        String shown = option.type().equals(OptionType.SECRET) ? HIDDEN : String.join(",", text);
         Object value;
         try {
             value = option.type().parse(text);
@@ -183,7 +183,7 @@ final class ConfigurationReader {
         }
         if (!option.admits(value)) {
             violations.add(new Violation(name(path), shown, option.limits(), remedy(option, path)));
-        } else if (option.type().equals(ValueType.FILE)) {
+        } else if (option.type().equals(OptionType.FILE)) {
             values.put(path, folder.resolve((String) value).toString());
         } else {
             values.put(path, effective(option, path, value, shown));

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record Option(
         List<String> segments,
-        ValueType type,
+        OptionType type,
         @Nullable String defaultText,
         boolean required,
         String range,

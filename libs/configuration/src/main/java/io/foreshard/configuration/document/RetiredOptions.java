@@ -78,6 +78,6 @@ final class RetiredOptions {
 
     private static Option retired(String path, Type type, String defaultText, String range, String instead) {
         return new Option(
-                List.of(path.split("\\.")), ValueType.of(type).orElseThrow(), defaultText, false, range, "", instead);
+                List.of(path.split("\\.")), OptionType.of(type).orElseThrow(), defaultText, false, range, "", instead);
     }
 }

@@ -65,7 +65,7 @@ public final class SettingRecords {
             Setting setting = component.getAnnotation(Setting.class);
             if (setting != null) {
                 options.addAll(options(path, held, setting, isNullable(component)));
-            } else if (held instanceof Class<?> record && ValueType.of(record).isEmpty()) {
+            } else if (held instanceof Class<?> record && OptionType.of(record).isEmpty()) {
                 List<Option> inner = options(record, path);
                 options.addAll(
                         isNullable(component)
@@ -78,20 +78,20 @@ public final class SettingRecords {
 
     private static List<Option> options(List<String> path, Type held, Setting setting, boolean nullable) {
         String key = path.get(path.size() - 1);
-        ValueType type = held == String.class && key.endsWith("File")
-                ? ValueType.FILE
-                : ValueType.of(held).orElseThrow(() -> new IllegalStateException(path + " has no form in the file"));
+        OptionType type = held == String.class && key.endsWith("File")
+                ? OptionType.FILE
+                : OptionType.of(held).orElseThrow(() -> new IllegalStateException(path + " has no form in the file"));
         String defaultText = setting.value().equals(Setting.NONE) ? null : setting.value();
-        boolean required = defaultText == null && !nullable && !key.equals("*") && !type.equals(ValueType.SECRET);
+        boolean required = defaultText == null && !nullable && !key.equals("*") && !type.equals(OptionType.SECRET);
         Option option = new Option(
                 path, type, defaultText, required, setting.range(), setting.effectiveRange(), setting.text());
-        return type.equals(ValueType.SECRET) && !key.equals("*") ? List.of(option, fileOf(option)) : List.of(option);
+        return type.equals(OptionType.SECRET) && !key.equals("*") ? List.of(option, fileOf(option)) : List.of(option);
     }
 
     /** The option that reads a secret from a file instead. */
     private static Option fileOf(Option secret) {
         return new Option(
-                fileOf(secret.segments()), ValueType.FILE, null, false, "", "", "File that contains this secret");
+                fileOf(secret.segments()), OptionType.FILE, null, false, "", "", "File that contains this secret");
     }
 
     static List<String> fileOf(List<String> secret) {
@@ -128,8 +128,8 @@ public final class SettingRecords {
         Type held = component.getGenericType();
         List<String> path = pathOf(component, section);
         boolean isOption = component.isAnnotationPresent(Setting.class);
-        if (!isOption && ValueType.of(held).isPresent()) {
-            return ValueType.of(held).orElseThrow().parse(section.subList(section.size() - 1, section.size()));
+        if (!isOption && OptionType.of(held).isPresent()) {
+            return OptionType.of(held).orElseThrow().parse(section.subList(section.size() - 1, section.size()));
         }
         boolean absent = !isOption && isNullable(component) && !isGiven((Class<?>) held, path, values);
         return absent ? null : read(held, path, values);
@@ -143,14 +143,14 @@ public final class SettingRecords {
 
     private static @Nullable Object read(Type held, List<String> path, Values values) {
         if (isMap(held)) {
-            ValueType name = ValueType.of(argument(held, 0)).orElseThrow();
+            OptionType name = OptionType.of(argument(held, 0)).orElseThrow();
             Map<Object, @Nullable Object> byName = new TreeMap<>();
             for (String given : values.names(path)) {
                 byName.put(name.parse(List.of(given)), read(argument(held, 1), append(path, given), values));
             }
             return byName;
         }
-        return ValueType.of(held).isPresent()
+        return OptionType.of(held).isPresent()
                 ? values.byPath().get(path)
                 : read(((Class<?>) held).asSubclass(Record.class), path, values);
     }
@@ -165,11 +165,11 @@ public final class SettingRecords {
     private static void collect(@Nullable Object value, Type held, List<String> path, Map<String, String> texts) {
         if (value instanceof Map<?, ?> byName) {
             byName.forEach((name, inner) -> collect(inner, argument(held, 1), append(path, name.toString()), texts));
-        } else if (value instanceof Record section && ValueType.of(held).isEmpty()) {
+        } else if (value instanceof Record section && OptionType.of(held).isEmpty()) {
             for (RecordComponent component : section.getClass().getRecordComponents()) {
                 Type type = component.getGenericType();
                 if (component.isAnnotationPresent(Setting.class)
-                        || ValueType.of(type).isEmpty()) {
+                        || OptionType.of(type).isEmpty()) {
                     collect(valueOf(component, section), type, pathOf(component, path), texts);
                 }
             }
@@ -185,7 +185,7 @@ public final class SettingRecords {
         if (value instanceof Double number) {
             return BigDecimal.valueOf(number).stripTrailingZeros().toPlainString();
         }
-        return value instanceof Enum<?> choice ? ValueType.choiceName(choice.name()) : value.toString();
+        return value instanceof Enum<?> choice ? OptionType.choiceName(choice.name()) : value.toString();
     }
 
     private static List<String> pathOf(RecordComponent component, List<String> section) {

@@ -12,7 +12,7 @@ import io.foreshard.core.migration.StoredRecord;
 import io.foreshard.core.store.ItemSnapshot;
 import io.foreshard.core.store.ItemValue.RowsValue;
 import io.foreshard.core.store.PartitionStore;
-import io.foreshard.operations.Answer;
+import io.foreshard.operations.PendingAnswer;
 import io.foreshard.operations.Servers;
 import io.foreshard.operations.Words;
 import io.foreshard.operations.actions.Controls;
@@ -73,8 +73,9 @@ public final class CustomerSurvey {
     }
 
     public Explanation explain(JobQueries queries, KnownPolicies knownPolicies, DemandSurvey demand) {
-        Answer<Map<ReportingJob, CustomerReport>> ofJobs = Answer.ask(threads, () -> queries.ask(customer, wantedItem));
-        Answer<KnownPolicies.Content> ofPolicies = Answer.ask(threads, knownPolicies::read);
+        PendingAnswer<Map<ReportingJob, CustomerReport>> ofJobs =
+                PendingAnswer.ask(threads, () -> queries.ask(customer, wantedItem));
+        PendingAnswer<KnownPolicies.Content> ofPolicies = PendingAnswer.ask(threads, knownPolicies::read);
         PartitionId newItems = map.homeOfCustomer(customer).partition();
         if (new ErasureRegister(servers.etcd()).unfinished().containsKey(customer)) {
             warnings.add("The customer is being erased, and is refused until a run of foreshard erase ends.");
@@ -88,7 +89,7 @@ public final class CustomerSurvey {
                 .filter(job -> !known.containsKey(job))
                 .forEach(job -> warnings.add("The " + JobQueries.nameOf(job) + " " + queries.silence() + ".")));
         JobReports reports = new JobReports(answers.orElse(Map.of()));
-        Answer<AnomalyList> anomalies = Answer.ask(threads, () -> anomalies(demand, ofJobs));
+        PendingAnswer<AnomalyList> anomalies = PendingAnswer.ask(threads, () -> anomalies(demand, ofJobs));
 
         // The jobs' items come first, since they are the ones in use.
         List<String> names = Stream.concat(reports.items().stream(), stored.stream())
@@ -141,7 +142,7 @@ public final class CustomerSurvey {
     }
 
     /** Programs take a warning for an incomplete explanation, which the lack of anomalies does not make it. */
-    private AnomalyList anomalies(DemandSurvey demand, Answer<Map<ReportingJob, CustomerReport>> ofJobs) {
+    private AnomalyList anomalies(DemandSurvey demand, PendingAnswer<Map<ReportingJob, CustomerReport>> ofJobs) {
         try {
             // That answer has come. If Kafka has failed it, this throws, and the outage costs no second timeout.
             JobReports reports = new JobReports(ofJobs.get());
@@ -170,7 +171,7 @@ public final class CustomerSurvey {
 
     /** Returns some of the items that have data, and more than {@link #MAX_ITEMS} if there are that many. */
     private Set<String> storedItems() {
-        List<Answer<List<String>>> answers = new ArrayList<>();
+        List<PendingAnswer<List<String>>> answers = new ArrayList<>();
         if (wantedItem != null) {
             answers.add(askHome(wantedItem));
         } else {
@@ -178,14 +179,14 @@ public final class CustomerSurvey {
             servers.configuration()
                     .partitions()
                     .keySet()
-                    .forEach(id -> answers.add(Answer.ask(threads, () -> ownedBy(id))));
+                    .forEach(id -> answers.add(PendingAnswer.ask(threads, () -> ownedBy(id))));
         }
         return awaitAll(answers);
     }
 
-    private Set<String> awaitAll(List<Answer<List<String>>> answers) {
+    private Set<String> awaitAll(List<PendingAnswer<List<String>>> answers) {
         Set<String> names = new TreeSet<>();
-        for (Answer<List<String>> answer : answers) {
+        for (PendingAnswer<List<String>> answer : answers) {
             answer.await(this::warnOfStore).ifPresent(names::addAll);
         }
         return names;
@@ -196,8 +197,8 @@ public final class CustomerSurvey {
         warn("A store cannot be asked", why);
     }
 
-    private Answer<List<String>> askHome(String item) {
-        return Answer.ask(threads, () -> hasData(new ItemId(customer, item)) ? List.of(item) : List.of());
+    private PendingAnswer<List<String>> askHome(String item) {
+        return PendingAnswer.ask(threads, () -> hasData(new ItemId(customer, item)) ? List.of(item) : List.of());
     }
 
     /** A customer of a table group that was erased or has only signed up has a record, but no rows. */
@@ -244,7 +245,8 @@ public final class CustomerSurvey {
         boolean complete = reports.hasPlanner()
                 && items.stream().flatMap(item -> item.movedBy().stream()).allMatch(reported::contains);
         if (!complete) {
-            var unused = Answer.ask(threads, () -> new HistorySearch(servers).search(filter, moves, MAX_EVENTS, now))
+            var unused = PendingAnswer.ask(
+                            threads, () -> new HistorySearch(servers).search(filter, moves, MAX_EVENTS, now))
                     .await(why -> warn("The past moves cannot be read", why));
         }
         return moves.list();

@@ -9,8 +9,8 @@ import io.foreshard.core.DefaultRule;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.store.Holding;
 import io.foreshard.core.store.StoreException;
-import io.foreshard.operations.Answer;
 import io.foreshard.operations.OperationException;
+import io.foreshard.operations.PendingAnswer;
 import io.foreshard.operations.Servers;
 import io.foreshard.operations.ledger.AdvisedMove.Basis;
 import io.foreshard.partitions.AsyncPartitionStore;
@@ -46,7 +46,7 @@ public final class AdvisedHomes {
     private final Map<ItemAt, Checked> known = new ConcurrentHashMap<>();
 
     /** The latest round of questions, which a silent server may keep running beyond its call. */
-    private @Nullable Answer<Optional<String>> asking;
+    private @Nullable PendingAnswer<Optional<String>> asking;
 
     private record ItemAt(String customer, String item, String region) {
 
@@ -89,7 +89,7 @@ public final class AdvisedHomes {
         if (asking != null && !asking.endsWithin(Duration.ZERO)) {
             return Optional.empty();
         }
-        asking = Answer.ask(task -> DaemonThreads.start("advised-homes", task), () -> askAll(items, now));
+        asking = PendingAnswer.ask(task -> DaemonThreads.start("advised-homes", task), () -> askAll(items, now));
         return asking.endsWithin(budget) ? asking.get() : Optional.empty();
     }
 

@@ -5,7 +5,7 @@ import io.foreshard.configuration.PartitionConfiguration;
 import io.foreshard.controlplane.controls.ControlEntry;
 import io.foreshard.core.Region;
 import io.foreshard.core.store.PartitionStore;
-import io.foreshard.operations.Answer;
+import io.foreshard.operations.PendingAnswer;
 import io.foreshard.operations.Servers;
 import io.foreshard.operations.actions.Controls;
 import java.time.Instant;
@@ -21,9 +21,9 @@ public record RegionSurvey(Servers servers, Executor threads) {
 
     public List<Overview.RegionSummary> take(Instant now) {
         ForeshardConfiguration configuration = servers.configuration();
-        Map<PartitionConfiguration, Answer<PartitionStore.Size>> sizes = new LinkedHashMap<>();
+        Map<PartitionConfiguration, PendingAnswer<PartitionStore.Size>> sizes = new LinkedHashMap<>();
         for (PartitionConfiguration partition : configuration.partitions().values()) {
-            sizes.put(partition, Answer.ask(threads, () -> servers.ask(partition.id(), store -> store.size())));
+            sizes.put(partition, PendingAnswer.ask(threads, () -> servers.ask(partition.id(), store -> store.size())));
         }
         Controls controls = Controls.read(servers, now);
         Map<String, Integer> sidecars = StatusSurvey.sidecarsByRegion(servers);

@@ -8,9 +8,9 @@ import io.foreshard.controlplane.homes.ErasureRegister;
 import io.foreshard.controlplane.members.KeyRuleRegister;
 import io.foreshard.controlplane.members.Membership;
 import io.foreshard.core.Region;
-import io.foreshard.operations.Answer;
 import io.foreshard.operations.NoAnswer;
 import io.foreshard.operations.OperationException;
+import io.foreshard.operations.PendingAnswer;
 import io.foreshard.operations.Servers;
 import io.foreshard.operations.Words;
 import io.foreshard.operations.actions.Controls;
@@ -59,14 +59,14 @@ public record StatusSurvey(
     private static final Duration MAX_ERASURE_TIME = Duration.ofMinutes(5);
 
     public Status take() {
-        Answer<List<Part>> ofJobs = Answer.ask(threads, jobs);
-        Answer<LiveMoves> ofMoves = Answer.ask(threads, moves);
-        Answer<Benefit> ofLedger = Answer.ask(threads, benefit);
-        Answer<Controls> controls = Answer.ask(threads, () -> Controls.read(servers, Instant.now()));
-        Answer<Part> deadLetters = ask(Kind.DEAD_LETTERS, "dead letters", this::deadLetters);
-        Answer<List<Part>> erasures = Answer.ask(threads, this::erasures);
+        PendingAnswer<List<Part>> ofJobs = PendingAnswer.ask(threads, jobs);
+        PendingAnswer<LiveMoves> ofMoves = PendingAnswer.ask(threads, moves);
+        PendingAnswer<Benefit> ofLedger = PendingAnswer.ask(threads, benefit);
+        PendingAnswer<Controls> controls = PendingAnswer.ask(threads, () -> Controls.read(servers, Instant.now()));
+        PendingAnswer<Part> deadLetters = ask(Kind.DEAD_LETTERS, "dead letters", this::deadLetters);
+        PendingAnswer<List<Part>> erasures = PendingAnswer.ask(threads, this::erasures);
 
-        Answer<List<Part>> policies = Answer.ask(threads, this::policies);
+        PendingAnswer<List<Part>> policies = PendingAnswer.ask(threads, this::policies);
         List<Part> parts = new ArrayList<>();
         askServersAndProcesses().forEach(answer -> parts.add(answer.get()));
         ofJobs.await(why -> {
@@ -96,10 +96,10 @@ public record StatusSurvey(
                 ofLedger.await(why -> {}).orElse(null));
     }
 
-    private List<Answer<Part>> askServersAndProcesses() {
+    private List<PendingAnswer<Part>> askServersAndProcesses() {
         ServerChecks checks = new ServerChecks(servers);
         ForeshardConfiguration configuration = servers.configuration();
-        List<Answer<Part>> answers = new ArrayList<>();
+        List<PendingAnswer<Part>> answers = new ArrayList<>();
         answers.add(askServer(Kind.KAFKA, "kafka", checks::kafka));
         answers.add(askServer(Kind.ETCD, "etcd", checks::etcd));
         for (PartitionConfiguration partition : configuration.partitions().values()) {
@@ -123,12 +123,13 @@ public record StatusSurvey(
         return answers;
     }
 
-    private Answer<Part> askServer(Kind kind, String name, Supplier<String> check) {
+    private PendingAnswer<Part> askServer(Kind kind, String name, Supplier<String> check) {
         return askServer(kind, name, check, Optional::empty);
     }
 
-    private Answer<Part> askServer(Kind kind, String name, Supplier<String> check, Supplier<Optional<String>> warning) {
-        return Answer.ask(threads, () -> {
+    private PendingAnswer<Part> askServer(
+            Kind kind, String name, Supplier<String> check, Supplier<Optional<String>> warning) {
+        return PendingAnswer.ask(threads, () -> {
             try {
                 Part works = new Part(kind, name, Health.OK, check.get());
                 return warning.get()
@@ -141,8 +142,8 @@ public record StatusSurvey(
         });
     }
 
-    private Answer<Part> ask(Kind kind, String name, Supplier<Part> check) {
-        return Answer.ask(threads, () -> {
+    private PendingAnswer<Part> ask(Kind kind, String name, Supplier<Part> check) {
+        return PendingAnswer.ask(threads, () -> {
             try {
                 return check.get();
             } catch (RuntimeException e) {

@@ -13,7 +13,7 @@ import io.foreshard.whatif.AccessLog;
 import io.foreshard.whatif.LogInput;
 import io.foreshard.whatif.Notes;
 import io.foreshard.whatif.Progress;
-import io.foreshard.whatif.Verdict;
+import io.foreshard.whatif.WhatIfVerdict;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -132,8 +132,9 @@ final class AnalysisRun {
     }
 
     private String summary() {
-        return input.name() + ": " + Verdict.count(log.accesses().size(), "access") + " of "
-                + Verdict.count(itemCount, "item") + ", from " + AnalysisText.minute(RowValues.time(log.startMillis()))
+        return input.name() + ": " + WhatIfVerdict.count(log.accesses().size(), "access") + " of "
+                + WhatIfVerdict.count(itemCount, "item") + ", from "
+                + AnalysisText.minute(RowValues.time(log.startMillis()))
                 + " to " + AnalysisText.minute(RowValues.time(log.endMillis())) + " UTC.";
     }
 
@@ -146,7 +147,7 @@ final class AnalysisRun {
         notes.add(
                 "A score is the share of the forecast demand that comes from afar, or more during a visit from afar.");
         if (scored < itemCount) {
-            notes.add("There is no score for " + Verdict.count(itemCount - scored, "item")
+            notes.add("There is no score for " + WhatIfVerdict.count(itemCount - scored, "item")
                     + " without an access in the log's last "
                     + DurationText.format(settings.analyzer().stateTimeToLive()) + " (analyzer.stateTimeToLive).");
         }

@@ -3,7 +3,7 @@ package io.foreshard.whatif.analyze;
 import io.foreshard.core.ItemId;
 import io.foreshard.runtime.TextTable;
 import io.foreshard.runtime.VisibleText;
-import io.foreshard.whatif.Verdict;
+import io.foreshard.whatif.WhatIfVerdict;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.time.Instant;
@@ -114,14 +114,14 @@ record AnalysisText(AnalysisReport report, int top, PrintWriter out) {
                             + report.horizon() + ".");
             return;
         }
-        heading("The error of " + Verdict.count(accuracy.forecasts(), "forecast") + " for "
-                + Verdict.count(accuracy.items(), "item") + " during this log, in accesses per region and "
+        heading("The error of " + WhatIfVerdict.count(accuracy.forecasts(), "forecast") + " for "
+                + WhatIfVerdict.count(accuracy.items(), "item") + " during this log, in accesses per region and "
                 + report.window() + ":");
         TextTable table = new TextTable("METHOD", "ROOT MEAN SQUARE", "MEAN ABSOLUTE");
         addErrors(table, "these forecasts", accuracy.ofForecasts());
         addErrors(table, "the same hour last week", accuracy.ofLastWeek());
         table.print(out);
-        out.println(Verdict.percent(accuracy.coverage()) + " of the 95 % intervals held what came.");
+        out.println(WhatIfVerdict.percent(accuracy.coverage()) + " of the 95 % intervals held what came.");
     }
 
     private static void addErrors(TextTable table, String method, ForecastAccuracy.Errors errors) {
@@ -136,7 +136,7 @@ record AnalysisText(AnalysisReport report, int top, PrintWriter out) {
     private static String period(AnomalyRow anomaly) {
         long millis = Duration.between(Instant.parse(anomaly.since()), Instant.parse(anomaly.time()))
                 .toMillis();
-        return millis > 0 ? " in " + Verdict.duration((double) millis) : "";
+        return millis > 0 ? " in " + WhatIfVerdict.duration((double) millis) : "";
     }
 
     private static String name(String customerId, String itemId) {

@@ -3,7 +3,7 @@ package io.foreshard.whatif.analyze;
 import io.foreshard.whatif.Access;
 import io.foreshard.whatif.AccessLog;
 import io.foreshard.whatif.Notes;
-import io.foreshard.whatif.Verdict;
+import io.foreshard.whatif.WhatIfVerdict;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -50,7 +50,8 @@ record StrayEnd(int count, long firstMillis, long othersEndMillis) {
 
     String warning() {
         return Notes.warning("The log ends at " + RowValues.time(othersEndMillis) + ", except for "
-                + Verdict.count(count, "access") + " at " + RowValues.time(firstMillis) + (count > 1 ? " or later" : "")
+                + WhatIfVerdict.count(count, "access") + " at " + RowValues.time(firstMillis)
+                + (count > 1 ? " or later" : "")
                 + ". All scores and forecasts are those after that silence. If a clock was wrong, remove such rows.");
     }
 }

@@ -28,23 +28,23 @@ import java.util.function.Function;
  * @param list whether a YAML list (or comma-separated text) is read
  * @param parser of the text, or of each element; throws IllegalArgumentException, ArithmeticException or DateTimeException on bad text
  */
-public record ValueType(String name, String expected, boolean list, Function<String, ?> parser) {
+public record OptionType(String name, String expected, boolean list, Function<String, ?> parser) {
 
-    static final ValueType SECRET = scalar("secret", "text", Secret::new);
+    static final OptionType SECRET = scalar("secret", "text", Secret::new);
 
     /** The path of a file, as text; a relative one is looked for beside the configuration. */
-    static final ValueType FILE = scalar("file", "the path of a file", text -> text);
+    static final OptionType FILE = scalar("file", "the path of a file", text -> text);
 
-    private static final ValueType INTEGER =
+    private static final OptionType INTEGER =
             scalar("whole number", "a whole number", text -> Integer.valueOf(text.replace("_", "")));
-    private static final ValueType NUMBER = scalar("number", "a number", ValueType::parseNumber);
-    private static final ValueType BOOLEAN = scalar("true or false", "true or false", ValueType::parseBoolean);
+    private static final OptionType NUMBER = scalar("number", "a number", OptionType::parseNumber);
+    private static final OptionType BOOLEAN = scalar("true or false", "true or false", OptionType::parseBoolean);
 
     /** Whole numbers that need 64 bits are sizes in bytes. */
-    private static final ValueType SIZE =
+    private static final OptionType SIZE =
             scalar("size", "a size such as 512B, 64KiB, 64MiB or 1GiB", text -> SizeText.parse(text.replace("_", "")));
 
-    private static final Map<Type, ValueType> SCALARS = Map.ofEntries(
+    private static final Map<Type, OptionType> SCALARS = Map.ofEntries(
             Map.entry(String.class, scalar("text", "text", text -> text)),
             Map.entry(Secret.class, SECRET),
             Map.entry(boolean.class, BOOLEAN),
@@ -70,29 +70,29 @@ public record ValueType(String name, String expected, boolean list, Function<Str
                             LogField::parse)),
             Map.entry(Endpoint.class, scalar("host:port", "host:port", Endpoint::parse)));
 
-    private static final Map<Type, ValueType> LISTS = Map.of(
+    private static final Map<Type, OptionType> LISTS = Map.of(
             Endpoint.class,
-            new ValueType("list of host:port", "a list of host:port", true, Endpoint::parse),
+            new OptionType("list of host:port", "a list of host:port", true, Endpoint::parse),
             GroupedTable.class,
-            new ValueType(
+            new OptionType(
                     "list of tables",
                     "a list of tables such as orders, customers(id) or {table: order_lines, through: orders}",
                     true,
                     GroupedTable::parse),
             KeyRuleEntry.class,
-            new ValueType(
+            new OptionType(
                     "list of key rules",
                     "a list of patterns with {customer} once, such as \"sess:{customer}\" or \"user:{customer}:* bounded\","
                             + " or of mappings such as {rule: \"user:{customer}:* bounded\", staleIfError: 10m} and {keys: \"*:profile\", staleIfError: 1h}",
                     true,
                     KeyRuleEntry::parse),
             Region.class,
-            new ValueType("list of regions", "a list of region names", true, Region::new),
+            new OptionType("list of regions", "a list of region names", true, Region::new),
             String.class,
-            new ValueType("list of text", "a list of text", true, text -> text));
+            new OptionType("list of text", "a list of text", true, text -> text));
 
     /** The type of an option that a component of this type holds; empty for a section. */
-    static Optional<ValueType> of(Type type) {
+    static Optional<OptionType> of(Type type) {
         if (type instanceof ParameterizedType list && list.getRawType() == List.class) {
             return Optional.ofNullable(LISTS.get(list.getActualTypeArguments()[0]));
         }
@@ -101,12 +101,12 @@ public record ValueType(String name, String expected, boolean list, Function<Str
                 : Optional.ofNullable(SCALARS.get(type));
     }
 
-    private static ValueType scalar(String name, String expected, Function<String, ?> parser) {
-        return new ValueType(name, expected, false, parser);
+    private static OptionType scalar(String name, String expected, Function<String, ?> parser) {
+        return new OptionType(name, expected, false, parser);
     }
 
     /** One of the constants, written in lower case with dashes. */
-    private static ValueType choice(Class<?> type) {
+    private static OptionType choice(Class<?> type) {
         Map<String, Object> constants = new LinkedHashMap<>();
         for (Object constant : type.getEnumConstants()) {
             constants.put(choiceName(((Enum<?>) constant).name()), constant);

@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
  * @param notes what the replay assumed, and what limits its answer
  * @param mappings by which the files were read, as YAML
  */
-record Answer(
-        Verdict verdict,
+record WhatIfReport(
+        WhatIfVerdict verdict,
         @JsonUnwrapped WhatIfResult result,
         WhatIfResult.Placement thresholdPlacement,
         List<Breakdown.Step> steps,
@@ -82,7 +82,11 @@ record Answer(
 
     private static void printRow(PrintWriter out, String label, double share, double millis, long moves) {
         out.printf(
-                ROW, label, Verdict.percent(share), Verdict.duration(millis), String.format(Locale.ROOT, "%,d", moves));
+                ROW,
+                label,
+                WhatIfVerdict.percent(share),
+                WhatIfVerdict.duration(millis),
+                String.format(Locale.ROOT, "%,d", moves));
     }
 
     private static void printCustomers(List<Gains.Customer> shown, PrintWriter out) {
@@ -97,10 +101,10 @@ record Answer(
                     row,
                     VisibleText.of(one.customer()),
                     String.format(Locale.ROOT, "%,d", one.accesses()),
-                    Verdict.percent(one.remoteBefore() / (double) one.accesses()),
-                    Verdict.percent(one.remote() / (double) one.accesses()),
+                    WhatIfVerdict.percent(one.remoteBefore() / (double) one.accesses()),
+                    WhatIfVerdict.percent(one.remote() / (double) one.accesses()),
                     String.format(Locale.ROOT, "%,d", one.moves()),
-                    Verdict.duration(one.savedMs()));
+                    WhatIfVerdict.duration(one.savedMs()));
         }
     }
 }

@@ -36,13 +36,13 @@ import org.slf4j.LoggerFactory;
  * <p>An operator's browser can reach the console even on loopback, and other sites can make that browser send requests. There are no cookies, so such a
  * request never carries a token. The checks of host and origin protect a console that has no tokens.
  */
-final class Access {
+final class RequestAuthorizer {
 
     private static final Pattern HOST = Pattern.compile("(\\[[0-9a-f:.]+]|[a-z0-9._-]+)(:\\d{1,5})?");
     private static final Pattern NOT_IN_DNS = Pattern.compile("localhost|\\d{1,3}(\\.\\d{1,3}){3}|\\[.*]");
     private static final Pattern BEARER = Pattern.compile("(?i)Bearer +(\\S+)");
     private static final Pattern PROXY_HEADER = Pattern.compile("(?i)Forwarded|Via|X-Forwarded-.*|X-Real-IP");
-    private static final Logger LOG = LoggerFactory.getLogger(Access.class);
+    private static final Logger LOG = LoggerFactory.getLogger(RequestAuthorizer.class);
 
     private final LimitedLog warnings = LimitedLog.oncePer(Duration.ofMinutes(1), LOG);
     private final FailedLogins failedLogins = new FailedLogins();
@@ -50,7 +50,7 @@ final class Access {
     private final String executor;
     private final Map<String, List<String>> regions = new LinkedHashMap<>();
 
-    Access(ForeshardConfiguration deployment, String executor) {
+    RequestAuthorizer(ForeshardConfiguration deployment, String executor) {
         this.configuration = deployment.console();
         this.executor = executor;
         for (Region region : deployment.regions()) {

@@ -14,18 +14,18 @@ import java.util.function.Supplier;
  * The answer to a question that is asked on another thread, so that servers that are down take their timeouts together and not one after the other.
  * Thread-safe.
  */
-public final class Answer<T> {
+public final class PendingAnswer<T> {
 
     private final CompletableFuture<T> result;
 
-    private Answer(CompletableFuture<T> result) {
+    private PendingAnswer(CompletableFuture<T> result) {
         this.result = result;
     }
 
     /** @param question must end within a bounded time, and must not wait for another answer */
-    public static <T> Answer<T> ask(Executor threads, Supplier<T> question) {
+    public static <T> PendingAnswer<T> ask(Executor threads, Supplier<T> question) {
         try {
-            return new Answer<>(CompletableFuture.supplyAsync(question, threads));
+            return new PendingAnswer<>(CompletableFuture.supplyAsync(question, threads));
         } catch (RejectedExecutionException e) {
             throw OperationException.unavailable("too many questions are being answered now; try again", e);
         }

@@ -10,7 +10,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 
-class CommandGroupsTest {
+class GroupedHelpTest {
 
     @Test
     void theHelpBeginsWithTheCommandsThatMostUsersNeed() {

@@ -9,7 +9,7 @@ import picocli.CommandLine.Help;
 import picocli.CommandLine.Model.UsageMessageSpec;
 
 /** Lists the commands by task in {@code foreshard --help}, beginning with those that most users need. */
-final class CommandGroups {
+final class GroupedHelp {
 
     private record Group(String heading, List<String> commands) {}
 
@@ -22,7 +22,7 @@ final class CommandGroups {
             new Group("To manage data and the deployment", List.of("adopt", "erase", "drain", "reload")),
             new Group("To recover, and to take data out and in", List.of("reconcile", "export", "import", "epochs")));
 
-    private CommandGroups() {}
+    private GroupedHelp() {}
 
     /** Changes the help of this command only, and not that of its subcommands. */
     static CommandLine on(CommandLine root) {

@@ -11,7 +11,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 
 /** Reads a request up to a limit, passes it to the API or the pages, and sends the reply with the headers that confine a browser. Thread-safe. */
-final class Requests implements Handler<HttpServerRequest> {
+final class ConsoleHandler implements Handler<HttpServerRequest> {
 
     private static final int MAX_BODY_BYTES = 16 * 1024;
 
@@ -27,11 +27,11 @@ final class Requests implements Handler<HttpServerRequest> {
             "Referrer-Policy", "same-origin",
             "Cache-Control", "no-store");
 
-    private final Access access;
+    private final RequestAuthorizer access;
     private final Api api;
     private final Pages pages;
 
-    Requests(Access access, Api api, Pages pages) {
+    ConsoleHandler(RequestAuthorizer access, Api api, Pages pages) {
         this.access = access;
         this.api = api;
         this.pages = pages;
@@ -52,7 +52,7 @@ final class Requests implements Handler<HttpServerRequest> {
         });
     }
 
-    private CompletableFuture<Reply> reply(HttpServerRequest request, Buffer body) {
+    private CompletableFuture<HttpReply> reply(HttpServerRequest request, Buffer body) {
         try {
             access.checkHost(request.headers());
             if (body.length() > MAX_BODY_BYTES) {
@@ -72,7 +72,7 @@ final class Requests implements Handler<HttpServerRequest> {
         }
     }
 
-    private static void send(Reply reply, HttpServerResponse response) {
+    private static void send(HttpReply reply, HttpServerResponse response) {
         if (response.closed()) {
             return;
         }

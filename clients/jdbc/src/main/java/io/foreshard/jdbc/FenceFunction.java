@@ -9,7 +9,7 @@ import org.postgresql.util.PSQLException;
 import org.postgresql.util.ServerErrorMessage;
 
 /** The function {@code foreshard_tables.enter} of a partition, which admits a transaction to a customer, and its errors. */
-final class Fence {
+final class FenceFunction {
 
     /** Changes with every start of the server, and differs between its databases. The sidecars ask for the same text. */
     private static final String INCARNATION =
@@ -21,7 +21,7 @@ final class Fence {
     private static final Set<String> TEMPORARY = Set.of("FS002", "40001", "40P01", "55P03");
     private static final Set<String> NOT_INSTALLED = Set.of("3F000", "42704", "42883");
 
-    private Fence() {}
+    private FenceFunction() {}
 
     /** What a refused transaction can do. */
     enum Refusal {
@@ -36,7 +36,7 @@ final class Fence {
      * Begins a transaction and admits it, in one round trip. With autocommit it begins by SQL, so that the driver stays in the mode that the
      * application has chosen.
      */
-    static void enter(Session session, Homes homes, String customer, Wait wait) throws SQLException {
+    static void enter(PartitionSession session, HomeCache homes, String customer, Wait wait) throws SQLException {
         boolean begin = session.driver().getAutoCommit() && session.isIdle();
         try (PreparedStatement enter = session.driver().prepareStatement(begin ? "BEGIN; " + ENTER : ENTER)) {
             enter.setString(1, homes.group());
@@ -59,7 +59,7 @@ final class Fence {
      * A standby may not know yet that the customer has left, and no move waits for its transactions. The driver's {@code targetServerType}
      * would not do: it does not see past a pooler, and it takes a primary for a standby if the role is read-only by default.
      */
-    private static void requirePrimary(Session session, ResultSet entered) throws SQLException {
+    private static void requirePrimary(PartitionSession session, ResultSet entered) throws SQLException {
         if (entered.next() && entered.getBoolean(1)) {
             session.abort();
             throw new SQLException(
@@ -68,7 +68,7 @@ final class Fence {
         }
     }
 
-    private static SQLException explained(SQLException e, Session session) {
+    private static SQLException explained(SQLException e, PartitionSession session) {
         if (!NOT_INSTALLED.contains(String.valueOf(e.getSQLState()))) {
             return e;
         }

@@ -17,7 +17,7 @@ import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
 /** What a log costs under analyzer and planner, under the fixed rules, and at best. One thread. */
-public final class Comparison {
+public final class StrategyCosts {
 
     private static final double MILLIS_PER_DAY = 86_400_000;
 
@@ -48,11 +48,11 @@ public final class Comparison {
      * @param moveCost in mean round trips between two regions
      * @param progress gets a line now and then
      */
-    public Comparison(AccessLog log, Topology topology, double moveCost, Consumer<String> progress) {
+    public StrategyCosts(AccessLog log, Topology topology, double moveCost, Consumer<String> progress) {
         this(log, topology, moveCost, Assumptions.DEFAULT, progress);
     }
 
-    public Comparison(
+    public StrategyCosts(
             AccessLog log, Topology topology, double moveCost, Assumptions assumptions, Consumer<String> progress) {
         if (!(moveCost > 0 && moveCost < 1e6)) {
             throw new IllegalArgumentException("--cost " + moveCost + ": expected above 0 and below 1,000,000");

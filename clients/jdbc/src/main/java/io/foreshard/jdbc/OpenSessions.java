@@ -12,17 +12,17 @@ import org.jspecify.annotations.Nullable;
  * application still reads results, at most one for each partition. This is the only place that connects. Not thread-safe, except for
  * {@link #abort} and {@link #close}.
  */
-final class Sessions {
+final class OpenSessions {
 
     /** A home that was just learned is tried even if the time is over, but two partitions may name each other for a while. */
     private static final int MAX_LATE_ATTEMPTS = 2;
 
     private final String customer;
-    private final Homes homes;
+    private final HomeCache homes;
     private final Pools pools;
-    private final Map<String, Session> held = new ConcurrentHashMap<>();
+    private final Map<String, PartitionSession> held = new ConcurrentHashMap<>();
     private final Map<String, Call> settings = new LinkedHashMap<>();
-    private volatile @Nullable Session current;
+    private volatile @Nullable PartitionSession current;
     private volatile boolean closed;
 
     /** Where the latest attempt went; null if the sidecar did not name a home. */
@@ -31,7 +31,7 @@ final class Sessions {
     /** Null until the application sets it or the first session shows how its pool is configured. */
     private @Nullable Boolean autoCommit;
 
-    Sessions(String customer, Homes homes, Pools pools) {
+    OpenSessions(String customer, HomeCache homes, Pools pools) {
         this.customer = customer;
         this.homes = homes;
         this.pools = pools;
@@ -42,7 +42,7 @@ final class Sessions {
      * at the next home until the wait is over. So the work must be harmless to repeat: none of the application's statements is.
      */
     @Nullable
-    Object atHome(Wait wait, Session.Work work) throws SQLException {
+    Object atHome(Wait wait, PartitionSession.Work work) throws SQLException {
         int lateAttempts = 0;
         while (true) {
             checkOpen();
@@ -50,8 +50,8 @@ final class Sessions {
             try {
                 return work.on(connect(wait));
             } catch (SQLException e) {
-                Fence.Refusal refusal = Fence.refusal(e);
-                if (refusal == Fence.Refusal.FINAL || closed) {
+                FenceFunction.Refusal refusal = FenceFunction.refusal(e);
+                if (refusal == FenceFunction.Refusal.FINAL || closed) {
                     throw e;
                 }
                 boolean moved = follow(refusal, e);
@@ -65,8 +65,8 @@ final class Sessions {
         }
     }
 
-    private Session connect(Wait wait) throws SQLException {
-        Session session = current;
+    private PartitionSession connect(Wait wait) throws SQLException {
+        PartitionSession session = current;
         if (session != null && !session.isBroken()) {
             return session;
         }
@@ -103,7 +103,7 @@ final class Sessions {
         return session;
     }
 
-    private @Nullable Object configure(Session session) throws SQLException {
+    private @Nullable Object configure(PartitionSession session) throws SQLException {
         if (autoCommit == null) {
             autoCommit = session.driver().getAutoCommit();
         }
@@ -116,21 +116,21 @@ final class Sessions {
     }
 
     /** Leaves the session that was refused, and returns whether another home is known now. */
-    private boolean follow(Fence.Refusal refusal, SQLException e) throws SQLException {
-        Session session = current;
+    private boolean follow(FenceFunction.Refusal refusal, SQLException e) throws SQLException {
+        PartitionSession session = current;
         // A move may be aborted, so a session with the application's state is kept. Any other serves other customers
         // meanwhile.
-        if (refusal != Fence.Refusal.WAIT || session == null || !session.isUsed()) {
+        if (refusal != FenceFunction.Refusal.WAIT || session == null || !session.isUsed()) {
             leave();
         }
         Location refused = tried;
-        return refusal == Fence.Refusal.ELSEWHERE
+        return refusal == FenceFunction.Refusal.ELSEWHERE
                 && refused != null
-                && !homes.after(refused, customer, Fence.successor(e)).equals(refused);
+                && !homes.after(refused, customer, FenceFunction.successor(e)).equals(refused);
     }
 
     private void leave() throws SQLException {
-        Session session = current;
+        PartitionSession session = current;
         if (session != null && session.isBroken()) {
             release(session);
         }
@@ -140,7 +140,7 @@ final class Sessions {
 
     /** Returns the sessions at former homes to their pools, as soon as the application holds nothing of them. */
     void releaseUnneeded() {
-        for (Session session : held.values()) {
+        for (PartitionSession session : held.values()) {
             if (!session.equals(current) && !session.isNeeded()) {
                 release(session);
             }
@@ -149,14 +149,14 @@ final class Sessions {
 
     /** Between two transactions, a session that has broken is given up, so that the next transaction gets a new one. */
     void releaseBroken() throws SQLException {
-        for (Session session : held.values()) {
+        for (PartitionSession session : held.values()) {
             if (session.isBroken()) {
                 release(session);
             }
         }
     }
 
-    private void release(Session session) {
+    private void release(PartitionSession session) {
         if (session.equals(current)) {
             current = null;
         }
@@ -166,11 +166,11 @@ final class Sessions {
 
     /** The session of the latest call, which may be at a home that the customer has left since. */
     @Nullable
-    Session current() {
+    PartitionSession current() {
         return current;
     }
 
-    Collection<Session> all() {
+    Collection<PartitionSession> all() {
         return held.values();
     }
 
@@ -192,7 +192,7 @@ final class Sessions {
     /** No transaction may be open when autocommit is switched on. */
     void setAutoCommit(boolean wanted) throws SQLException {
         autoCommit = wanted;
-        for (Session session : held.values()) {
+        for (PartitionSession session : held.values()) {
             if (!session.isBroken()) {
                 session.setAutoCommit(wanted);
             }
@@ -212,7 +212,7 @@ final class Sessions {
     /** Closes the sockets without waiting for a statement that is running. */
     void abort() {
         closed = true;
-        held.values().forEach(Session::abort);
+        held.values().forEach(PartitionSession::abort);
         close();
     }
 

@@ -18,12 +18,12 @@ import org.slf4j.LoggerFactory;
  * A connection to one partition, borrowed from its pool. Whether a transaction is open is always read from the driver, which knows it from
  * the server. Not thread-safe, except for aborting and releasing.
  */
-final class Session {
+final class PartitionSession {
 
     /** How long the server may take to answer a call that does none of the application's work. */
     static final int ANSWER_MILLIS = 3000;
 
-    private static final Logger LOG = LoggerFactory.getLogger(Session.class);
+    private static final Logger LOG = LoggerFactory.getLogger(PartitionSession.class);
 
     private final Location location;
     private final HikariPool pool;
@@ -41,10 +41,10 @@ final class Session {
     @FunctionalInterface
     interface Work {
         @Nullable
-        Object on(Session session) throws SQLException;
+        Object on(PartitionSession session) throws SQLException;
     }
 
-    Session(Location location, HikariPool pool, Connection pooled) throws SQLException {
+    PartitionSession(Location location, HikariPool pool, Connection pooled) throws SQLException {
         this.location = location;
         this.pool = pool;
         this.pooled = pooled;

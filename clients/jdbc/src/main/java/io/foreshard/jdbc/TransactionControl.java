@@ -10,15 +10,15 @@ import org.jspecify.annotations.Nullable;
  * nothing of the application's has been sent, so it can wait or go to another home. From then on it stays on its session whatever happens,
  * and nothing is repeated. Not thread-safe.
  */
-final class Transactions {
+final class TransactionControl {
 
     private final String customer;
     private final Shared shared;
-    private final Sessions sessions;
+    private final OpenSessions sessions;
     private final ScopeGuard guard;
 
     /** The session on which the open transaction has entered. */
-    private @Nullable Session entered;
+    private @Nullable PartitionSession entered;
 
     /** Whether the open transaction exists for one statement of a connection with autocommit, and ends with it. */
     private boolean implicit;
@@ -26,7 +26,7 @@ final class Transactions {
     private boolean wrote;
     private long databaseNanos;
 
-    Transactions(String customer, Shared shared, Sessions sessions, ScopeGuard guard) {
+    TransactionControl(String customer, Shared shared, OpenSessions sessions, ScopeGuard guard) {
         this.customer = customer;
         this.shared = shared;
         this.sessions = sessions;
@@ -44,21 +44,21 @@ final class Transactions {
 
     /** Runs work of the application exactly once, in a transaction that has entered. */
     @Nullable
-    Object run(Wait wait, Session.Work work) throws SQLException {
+    Object run(Wait wait, PartitionSession.Work work) throws SQLException {
         sessions.checkOpen();
         guard.reportMismatch();
         long since = System.nanoTime();
-        Session session = enter(wait);
-        Session.Work statement = same -> runStatement(session, wait, work, since);
+        PartitionSession session = enter(wait);
+        PartitionSession.Work statement = same -> runStatement(session, wait, work, since);
         if (wait.timeoutSeconds() == 0) {
             return statement.on(session);
         }
         // The driver enforces a timeout by asking the server to cancel, which a silent server never does.
-        long silenceMillis = TimeUnit.SECONDS.toMillis(wait.timeoutSeconds()) + Session.ANSWER_MILLIS;
+        long silenceMillis = TimeUnit.SECONDS.toMillis(wait.timeoutSeconds()) + PartitionSession.ANSWER_MILLIS;
         return session.within((int) Math.min(silenceMillis, Integer.MAX_VALUE), statement);
     }
 
-    private @Nullable Object runStatement(Session session, Wait wait, Session.Work work, long since)
+    private @Nullable Object runStatement(PartitionSession session, Wait wait, PartitionSession.Work work, long since)
             throws SQLException {
         Object result;
         try {
@@ -76,9 +76,9 @@ final class Transactions {
         return result;
     }
 
-    private Session enter(Wait wait) throws SQLException {
+    private PartitionSession enter(Wait wait) throws SQLException {
         forgetIfEnded();
-        Session session = entered;
+        PartitionSession session = entered;
         if (session != null) {
             return session;
         }
@@ -86,9 +86,9 @@ final class Transactions {
         boolean wasBegun = session != null && hasUnseenWork(session);
         if (session != null && wasBegun) {
             // A rollback would lose that work, so a refusal is the application's to handle.
-            Fence.enter(session, shared.homes(), customer, wait);
+            FenceFunction.enter(session, shared.homes(), customer, wait);
         } else {
-            session = (Session) Objects.requireNonNull(sessions.atHome(
+            session = (PartitionSession) Objects.requireNonNull(sessions.atHome(
                     wait, home -> home.within(wait.answerMillis(), same -> admit(home, wait))));
         }
         implicit = !wasBegun && Boolean.TRUE.equals(sessions.autoCommit());
@@ -96,9 +96,9 @@ final class Transactions {
         return session;
     }
 
-    private Session admit(Session session, Wait wait) throws SQLException {
+    private PartitionSession admit(PartitionSession session, Wait wait) throws SQLException {
         try {
-            Fence.enter(session, shared.homes(), customer, wait);
+            FenceFunction.enter(session, shared.homes(), customer, wait);
             return session;
         } catch (SQLException refused) {
             try {
@@ -112,7 +112,7 @@ final class Transactions {
     }
 
     /** Whether the application has begun a transaction on an object of the driver. */
-    private static boolean hasUnseenWork(Session session) {
+    private static boolean hasUnseenWork(PartitionSession session) {
         return session.isExposed() && !session.isIdle();
     }
 
@@ -141,9 +141,9 @@ final class Transactions {
      * fails outside of a transaction.
      */
     @Nullable
-    Object prepare(Session.Work work) throws SQLException {
+    Object prepare(PartitionSession.Work work) throws SQLException {
         Wait wait = newWait(0);
-        Session open = open();
+        PartitionSession open = open();
         return open != null
                 ? work.on(open)
                 : withoutEntering(wait, session -> session.within(wait.answerMillis(), work));
@@ -151,8 +151,8 @@ final class Transactions {
 
     /** As {@link #prepare}, for calls that may take long, such as queries of the catalog. */
     @Nullable
-    Object withoutEntering(Wait wait, Session.Work work) throws SQLException {
-        Session open = open();
+    Object withoutEntering(Wait wait, PartitionSession.Work work) throws SQLException {
+        PartitionSession open = open();
         if (open != null) {
             return work.on(open);
         }
@@ -167,10 +167,10 @@ final class Transactions {
     }
 
     /** The session of the application's open transaction, or null. */
-    private @Nullable Session open() throws SQLException {
+    private @Nullable PartitionSession open() throws SQLException {
         sessions.checkOpen();
         forgetIfEnded();
-        Session current = sessions.current();
+        PartitionSession current = sessions.current();
         return entered == null && current != null && hasUnseenWork(current) ? current : entered;
     }
 
@@ -190,7 +190,7 @@ final class Transactions {
 
     /** Ends an implicit transaction. A COPY keeps it until its last row, and then calls this again. */
     void statementEnded() throws SQLException {
-        Session session = entered;
+        PartitionSession session = entered;
         if (session != null && implicit && !session.isCopying()) {
             end(!session.hasFailedTransaction());
         }
@@ -217,7 +217,7 @@ final class Transactions {
     /** Commits or rolls back. It reaches every session, since the application may have worked on objects of the driver. */
     void end(boolean commit) throws SQLException {
         long since = System.nanoTime();
-        Session own = entered;
+        PartitionSession own = entered;
         boolean committed = false;
         SQLException failure = null;
         try {
@@ -226,7 +226,7 @@ final class Transactions {
                 failure = tryToEnd(own, commit, commit ? guard.takeRefusal(failed) : null);
                 committed = commit && !failed && failure == null;
             }
-            for (Session session : sessions.all()) {
+            for (PartitionSession session : sessions.all()) {
                 failure = tryToEnd(session, commit && failure == null, failure);
             }
         } finally {
@@ -240,7 +240,8 @@ final class Transactions {
     }
 
     /** Returns the first failure. */
-    private static @Nullable SQLException tryToEnd(Session session, boolean commit, @Nullable SQLException earlier) {
+    private static @Nullable SQLException tryToEnd(
+            PartitionSession session, boolean commit, @Nullable SQLException earlier) {
         try {
             session.end(commit);
             return earlier;

@@ -11,7 +11,7 @@ import java.util.Locale;
  *
  * @param sentence the answer with its figures
  */
-public record Verdict(boolean worthIt, String sentence, Means recommendation) {
+public record WhatIfVerdict(boolean worthIt, String sentence, Means recommendation) {
 
     /** Running Foreshard is work too, so a gain below these shares does not count. */
     private static final double MIN_REMOTE_SHARE_SAVED = 0.01;
@@ -27,7 +27,7 @@ public record Verdict(boolean worthIt, String sentence, Means recommendation) {
     /** A simpler means is recommended if it gets this share of the best one's gain. */
     private static final double ENOUGH_GAIN = 0.8;
 
-    private Verdict(Means recommendation, String reason) {
+    private WhatIfVerdict(Means recommendation, String reason) {
         this(
                 needsForeshard(recommendation),
                 (needsForeshard(recommendation) ? "Worth it: " : "Not worth it: ") + reason,
@@ -42,29 +42,29 @@ public record Verdict(boolean worthIt, String sentence, Means recommendation) {
      * @param steps those of the first policy, from today to the whole product
      * @param skippedShare the share of the log's rows that could not be mapped
      */
-    static Verdict of(WhatIfResult result, List<Step> steps, double skippedShare) {
-        Verdict verdict = ofSteps(result, steps);
+    static WhatIfVerdict of(WhatIfResult result, List<Step> steps, double skippedShare) {
+        WhatIfVerdict verdict = ofSteps(result, steps);
         if (skippedShare > MAX_UNMENTIONED_SHARE) {
             return verdict.but("this leaves out " + percent(skippedShare) + " of the log, which could not be mapped");
         }
         return verdict.worthIt() && result.days() < 1 ? verdict.but("the log covers less than a day") : verdict;
     }
 
-    private Verdict but(String caveat) {
-        return new Verdict(worthIt, sentence.replaceFirst("\\.$", "; but " + caveat + "."), recommendation);
+    private WhatIfVerdict but(String caveat) {
+        return new WhatIfVerdict(worthIt, sentence.replaceFirst("\\.$", "; but " + caveat + "."), recommendation);
     }
 
-    private static Verdict ofSteps(WhatIfResult result, List<Step> steps) {
+    private static WhatIfVerdict ofSteps(WhatIfResult result, List<Step> steps) {
         Step today = steps.get(0);
         Step product = steps.get(steps.size() - 1);
         if (today.waitingShare() < MIN_REMOTE_SHARE_SAVED) {
-            return new Verdict(
+            return new WhatIfVerdict(
                     Means.NOTHING,
                     "even if nothing moves, only " + percent(today.waitingShare()) + " of the accesses are remote.");
         }
         double roundTrip = today.waitingMs() / (today.waitingShare() * result.accesses());
         if (roundTrip < MIN_ROUND_TRIP_MILLIS) {
-            return new Verdict(
+            return new WhatIfVerdict(
                     Means.NOTHING,
                     percent(today.waitingShare())
                             + " of the accesses are remote, but the places are so near that each waits only "
@@ -81,8 +81,8 @@ public record Verdict(boolean worthIt, String sentence, Means recommendation) {
         return paying.stream()
                 .filter(step -> today.waitingMs() - step.waitingMs() >= ENOUGH_GAIN * bestGain)
                 .findFirst()
-                .map(simplest -> new Verdict(simplest.means(), reasonFor(simplest, steps, result)))
-                .orElseGet(() -> new Verdict(
+                .map(simplest -> new WhatIfVerdict(simplest.means(), reasonFor(simplest, steps, result)))
+                .orElseGet(() -> new WhatIfVerdict(
                         Means.NOTHING, reasonAgainst(today, product, netShareSaved(result, today, product))));
     }
 

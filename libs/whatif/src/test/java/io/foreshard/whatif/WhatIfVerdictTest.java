@@ -18,7 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Logs that invite a wrong "Worth it", with the shipped defaults. */
-class VerdictTest {
+class WhatIfVerdictTest {
 
     private static final String CASES = "src/test/resources/cases/";
 

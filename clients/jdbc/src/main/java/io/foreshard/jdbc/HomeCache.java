@@ -23,9 +23,9 @@ import org.slf4j.LoggerFactory;
  * The customers' homes as the sidecar knows them. A home is kept until its partition refuses the customer or does not answer: an old one costs a refused
  * transaction and is never wrong. Thread-safe.
  */
-final class Homes implements AutoCloseable {
+final class HomeCache implements AutoCloseable {
 
-    private static final Logger LOG = LoggerFactory.getLogger(Homes.class);
+    private static final Logger LOG = LoggerFactory.getLogger(HomeCache.class);
     private static final int MAX_CUSTOMERS = 100_000;
     private static final int MAX_IDLE_CONNECTIONS = 8;
 
@@ -43,7 +43,7 @@ final class Homes implements AutoCloseable {
     private final Deque<SidecarConnection> idle = new ConcurrentLinkedDeque<>();
     private volatile boolean closed;
 
-    Homes(URI sidecar, String group) {
+    HomeCache(URI sidecar, String group) {
         this.sidecar = sidecar;
         this.group = group;
     }
