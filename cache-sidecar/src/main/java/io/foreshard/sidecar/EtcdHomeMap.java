@@ -35,13 +35,13 @@ final class EtcdHomeMap implements HomeMap {
     private static final Logger LOG = LoggerFactory.getLogger(EtcdHomeMap.class);
 
     /** A request waits this long for etcd, because it needs the rest of its time for the home. */
-    private static final Duration PATIENCE = Duration.ofSeconds(1);
+    private static final Duration ETCD_TIMEOUT = Duration.ofSeconds(1);
 
     /** Together with the wait for etcd, this stays below the three seconds that data sources give a sidecar. */
-    private static final Duration PATIENCE_WITH_STORES = Duration.ofMillis(1_800);
+    private static final Duration STORES_TIMEOUT = Duration.ofMillis(1_800);
 
     /** While the default partition is down, giving up on a busy store of the region gains nothing. This is the default timeout of a request. */
-    private static final Duration PATIENCE_WITHOUT_GUESS = Duration.ofSeconds(5);
+    private static final Duration TIMEOUT_WITHOUT_GUESS = Duration.ofSeconds(5);
 
     /** After this time without contact, requests do not wait for etcd. */
     private static final Duration SILENCE = Duration.ofSeconds(2);
@@ -100,14 +100,14 @@ final class EtcdHomeMap implements HomeMap {
             return CompletableFuture.completedFuture(guess);
         }
         CompletableFuture<Optional<Home>> claimed = homeOf(
-                        claim(nearby, item, StoreClaims.MAX_AGE, patienceBefore(guess)))
+                        claim(nearby, item, StoreClaims.MAX_AGE, timeoutBefore(guess)))
                 .thenApply(home -> home.or(() -> Optional.of(guess).filter(this::isAskedAtOnce)));
-        return FirstAnswer.of(List.of(FirstAnswer.within(PATIENCE, mapped), claimed))
+        return FirstAnswer.of(List.of(FirstAnswer.within(ETCD_TIMEOUT, mapped), claimed))
                 .thenApply(home -> home.orElseGet(() -> lostHomeOrGuess(item)));
     }
 
-    private Duration patienceBefore(Home guess) {
-        return isDown(guess) ? PATIENCE_WITHOUT_GUESS : PATIENCE_WITH_STORES;
+    private Duration timeoutBefore(Home guess) {
+        return isDown(guess) ? TIMEOUT_WITHOUT_GUESS : STORES_TIMEOUT;
     }
 
     private boolean isDown(Home home) {
@@ -146,9 +146,9 @@ final class EtcdHomeMap implements HomeMap {
         CompletableFuture<Optional<Home>> mapped = readMap(item, minEpoch);
         CompletableFuture<Optional<Home>> near = mappedOrNearby(item, mapped, maxAge);
         return FirstAnswer.orElse(
-                        FirstAnswer.within(PATIENCE, near),
+                        FirstAnswer.within(ETCD_TIMEOUT, near),
                         () -> FirstAnswer.of(List.of(
-                                FirstAnswer.within(PATIENCE_WITH_STORES, FirstAnswer.of(List.of(mapped, near))),
+                                FirstAnswer.within(STORES_TIMEOUT, FirstAnswer.of(List.of(mapped, near))),
                                 claimedAnywhere(item, maxAge))))
                 .thenApply(home -> home.or(() -> known(item)).orElseThrow(() -> HomeMap.notConfirmed(item)));
     }
@@ -156,7 +156,7 @@ final class EtcdHomeMap implements HomeMap {
     /** For a customer that is loaded, the stores are asked only if etcd does not answer. */
     private CompletableFuture<Optional<Home>> mappedOrNearby(
             ItemId item, CompletableFuture<Optional<Home>> mapped, Duration maxAge) {
-        CompletableFuture<Optional<Home>> inTime = FirstAnswer.within(PATIENCE, mapped);
+        CompletableFuture<Optional<Home>> inTime = FirstAnswer.within(ETCD_TIMEOUT, mapped);
         return known(item).isPresent() && reader.staleness().isZero()
                 ? FirstAnswer.orElse(inTime, () -> claimed(nearby, item, maxAge))
                 : FirstAnswer.of(List.of(inTime, claimed(nearby, item, maxAge)));
@@ -168,7 +168,7 @@ final class EtcdHomeMap implements HomeMap {
         CompletableFuture<Optional<Home>> unaudited =
                 byRule == null || byRule.isCredible() || known(item).isPresent()
                         ? FirstAnswer.none()
-                        : homeOf(FirstAnswer.within(PATIENCE_WITH_STORES, byRule.unaudited(item, maxAge)));
+                        : homeOf(FirstAnswer.within(STORES_TIMEOUT, byRule.unaudited(item, maxAge)));
         return FirstAnswer.orElse(claimed(stores.keySet(), item, maxAge), () -> unaudited);
     }
 
@@ -177,7 +177,7 @@ final class EtcdHomeMap implements HomeMap {
         boolean isInDoubt = isDown(loaded)
                 || (!nearby.contains(loaded.partition()) && !reader.staleness().isZero());
         return isInDoubt
-                ? claim(nearby, item, maxAge, PATIENCE_WITH_STORES)
+                ? claim(nearby, item, maxAge, STORES_TIMEOUT)
                         .thenApply(
                                 claim -> claim.map(own -> own.orLater(loaded)).orElse(loaded))
                 : CompletableFuture.completedFuture(loaded);
@@ -191,7 +191,7 @@ final class EtcdHomeMap implements HomeMap {
     @Override
     public CompletableFuture<Optional<Home>> settledHere(ItemId item) {
         return FirstAnswer.within(
-                PATIENCE_WITH_STORES,
+                STORES_TIMEOUT,
                 FirstAnswer.of(
                         nearby.stream().map(id -> store(id).settled(item)).toList()));
     }
@@ -202,13 +202,13 @@ final class EtcdHomeMap implements HomeMap {
     }
 
     private CompletableFuture<Optional<Home>> claimed(Set<PartitionId> asked, ItemId item, Duration maxAge) {
-        return homeOf(claim(asked, item, maxAge, PATIENCE_WITH_STORES));
+        return homeOf(claim(asked, item, maxAge, STORES_TIMEOUT));
     }
 
     private CompletableFuture<Optional<HomeClaim>> claim(
-            Set<PartitionId> asked, ItemId item, Duration maxAge, Duration patience) {
+            Set<PartitionId> asked, ItemId item, Duration maxAge, Duration timeout) {
         return FirstAnswer.within(
-                patience,
+                timeout,
                 FirstAnswer.of(asked.stream()
                         .map(id -> store(id).credible(item, maxAge))
                         .toList()));

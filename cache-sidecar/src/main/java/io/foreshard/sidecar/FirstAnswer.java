@@ -33,8 +33,8 @@ final class FirstAnswer {
     }
 
     /** The result is empty if the source takes longer. The source itself continues. */
-    static <T> CompletableFuture<Optional<T>> within(Duration patience, CompletableFuture<Optional<T>> source) {
-        return source.copy().completeOnTimeout(Optional.empty(), patience.toMillis(), TimeUnit.MILLISECONDS);
+    static <T> CompletableFuture<Optional<T>> within(Duration timeout, CompletableFuture<Optional<T>> source) {
+        return source.copy().completeOnTimeout(Optional.empty(), timeout.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     /** Asks the second source only if the first is empty. */

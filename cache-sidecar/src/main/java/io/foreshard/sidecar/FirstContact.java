@@ -37,10 +37,10 @@ import org.slf4j.LoggerFactory;
 final class FirstContact {
 
     private static final Logger LOG = LoggerFactory.getLogger(FirstContact.class);
-    private static final Duration PATIENCE_WITH_ETCD = Duration.ofSeconds(5);
+    private static final Duration ETCD_TIMEOUT = Duration.ofSeconds(5);
 
     private static final Duration ASK_EVERY = Duration.ofSeconds(1);
-    private static final Duration MIN_PATIENCE = Duration.ofSeconds(3);
+    private static final Duration MIN_TIMEOUT = Duration.ofSeconds(3);
 
     /** A login with TLS and SCRAM, the setup of its session, and the examination and initialization of the store take about this many. */
     private static final int ROUND_TRIPS = 25;
@@ -48,22 +48,22 @@ final class FirstContact {
     private FirstContact() {}
 
     /** Returns how long a start waits for the partitions, which is enough for the most distant one. */
-    static Duration patience(Topology topology, Region here) {
+    static Duration timeout(Topology topology, Region here) {
         double farthestMillis = topology.partitions().values().stream()
                 .mapToDouble(region -> topology.roundTripMillis(here, region))
                 .max()
                 .orElse(0);
-        return Duration.ofMillis(Math.max(MIN_PATIENCE.toMillis(), Math.round(ROUND_TRIPS * farthestMillis)));
+        return Duration.ofMillis(Math.max(MIN_TIMEOUT.toMillis(), Math.round(ROUND_TRIPS * farthestMillis)));
     }
 
     /** Waits for the rule in etcd or, while etcd does not answer, takes the one that the stores go by. Returns whether etcd has answered. */
     static boolean awaitRule(ShardMapReader map, List<Endpoint> etcd, SidecarStores stores, Duration atMost)
             throws InterruptedException {
         LimitedLog waiting = LimitedLog.oncePerOutage(LOG);
-        long patienceUntil = System.nanoTime() + PATIENCE_WITH_ETCD.toNanos();
+        long deadlineNanos = System.nanoTime() + ETCD_TIMEOUT.toNanos();
         long askedAt = System.nanoTime();
         while (!map.awaitRule(ASK_EVERY)) {
-            if (System.nanoTime() > patienceUntil) {
+            if (System.nanoTime() > deadlineNanos) {
                 Optional<DefaultRule> held = map.staleness().isZero() ? Optional.empty() : nearestRule(stores, atMost);
                 if (held.isPresent()) {
                     LOG.warn("etcd at {} does not answer; starting with the default rule that the stores hold", etcd);
@@ -82,29 +82,29 @@ final class FirstContact {
         return true;
     }
 
-    private static Optional<DefaultRule> nearestRule(SidecarStores stores, Duration patience)
+    private static Optional<DefaultRule> nearestRule(SidecarStores stores, Duration timeout)
             throws InterruptedException {
-        Optional<DefaultRule> local = heldRule(stores.local().values(), patience);
-        return local.isPresent() ? local : heldRule(stores.all().values(), patience);
+        Optional<DefaultRule> local = heldRule(stores.local().values(), timeout);
+        return local.isPresent() ? local : heldRule(stores.all().values(), timeout);
     }
 
     /** The newest rule that any of the stores goes by, but not one that only closes its own store. */
-    static Optional<DefaultRule> heldRule(Collection<? extends PartitionStore> stores, Duration patience)
+    static Optional<DefaultRule> heldRule(Collection<? extends PartitionStore> stores, Duration timeout)
             throws InterruptedException {
         Queue<DefaultRule> held = new ConcurrentLinkedQueue<>();
-        all(stores, patience, store -> store.heldRule().ifPresent(held::add));
+        all(stores, timeout, store -> store.heldRule().ifPresent(held::add));
         return RuleHandover.newestOpen(held);
     }
 
     /**
      * Returns the partitions that it has initialized.
      *
-     * @param patience with those that do not answer
+     * @param timeout how long to wait for those that do not answer
      */
-    static Set<PartitionId> initialize(SidecarStores stores, DefaultRule rule, boolean etcdAnswers, Duration patience)
+    static Set<PartitionId> initialize(SidecarStores stores, DefaultRule rule, boolean etcdAnswers, Duration timeout)
             throws InterruptedException {
         Set<PartitionId> initialized = ConcurrentHashMap.newKeySet();
-        all(etcdAnswers ? stores.all().values() : inReach(stores), patience, store -> {
+        all(etcdAnswers ? stores.all().values() : inReach(stores), timeout, store -> {
             if (etcdAnswers) {
                 stores.guard(store.id()).initialize(rule);
             } else {
@@ -125,7 +125,7 @@ final class FirstContact {
     }
 
     /** Runs the task for all stores in parallel, and logs the failures. */
-    static void all(Collection<? extends PartitionStore> stores, Duration patience, Consumer<PartitionStore> task)
+    static void all(Collection<? extends PartitionStore> stores, Duration timeout, Consumer<PartitionStore> task)
             throws InterruptedException {
         ExecutorService threads =
                 Executors.newFixedThreadPool(Math.max(1, stores.size()), DaemonThreads.named("first-contact"));
@@ -134,14 +134,14 @@ final class FirstContact {
                     stores.stream()
                             .map(store -> Executors.callable(Callbacks.reporting(() -> contact(store, task))))
                             .toList(),
-                    patience.toMillis(),
+                    timeout.toMillis(),
                     TimeUnit.MILLISECONDS);
         } finally {
             List<Runnable> unused = threads.shutdownNow();
         }
     }
 
-    /** A distant login outlasts one wait for the pool. The thread is interrupted when the patience is over. */
+    /** A distant login outlasts one wait for the pool. The thread is interrupted at the timeout. */
     private static void contact(PartitionStore store, Consumer<PartitionStore> task) {
         while (!Thread.currentThread().isInterrupted()) {
             try {

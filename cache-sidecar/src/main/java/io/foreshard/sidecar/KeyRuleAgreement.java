@@ -36,9 +36,9 @@ final class KeyRuleAgreement {
     private static final long PAUSE_MILLIS = 100;
 
     /** The lease of a sidecar that was killed outlives it by some seconds. */
-    private static final Duration PATIENCE_WITH_SIDECARS = Duration.ofSeconds(8);
+    private static final Duration SIDECARS_TIMEOUT = Duration.ofSeconds(8);
 
-    private static final Duration PATIENCE_WITH_STORES = Duration.ofMinutes(1);
+    private static final Duration STORES_TIMEOUT = Duration.ofMinutes(1);
 
     private final KeyRules own;
     private final ForeshardConfiguration configuration;
@@ -78,11 +78,11 @@ final class KeyRuleAgreement {
     void join(String sidecar, SessionLease lease, boolean etcdAnswers, Resources resources)
             throws InterruptedException {
         LimitedLog waiting = LimitedLog.oncePerOutage(LOG);
-        long patienceUntil = System.nanoTime() + PATIENCE_WITH_SIDECARS.toNanos();
+        long deadlineNanos = System.nanoTime() + SIDECARS_TIMEOUT.toNanos();
         boolean mayStart = !etcdAnswers && mayStartWithoutEtcd();
         while (!mayStart) {
             try {
-                mayStart = tryToJoin(sidecar, lease, System.nanoTime() < patienceUntil);
+                mayStart = tryToJoin(sidecar, lease, System.nanoTime() < deadlineNanos);
                 if (mayStart) {
                     snapshots.replaceOtherThan(register.read().rules());
                 }
@@ -161,13 +161,13 @@ final class KeyRuleAgreement {
 
     /** The first contact of a new process can time out on a busy machine, which is no reason to refuse the start. */
     private void awaitAnswer(PartitionStore store) throws InterruptedException {
-        long patienceUntil = System.nanoTime() + PATIENCE_WITH_STORES.toNanos();
+        long deadlineNanos = System.nanoTime() + STORES_TIMEOUT.toNanos();
         while (true) {
             try {
                 store.initialize(rule);
                 return;
             } catch (StoreException e) {
-                if (System.nanoTime() - patienceUntil > 0) {
+                if (System.nanoTime() - deadlineNanos > 0) {
                     throw e;
                 }
                 TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);

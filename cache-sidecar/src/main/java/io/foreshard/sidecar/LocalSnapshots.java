@@ -30,8 +30,8 @@ final class LocalSnapshots {
     private static final Logger LOG = LoggerFactory.getLogger(LocalSnapshots.class);
     private static final int ATTEMPTS_BESIDE_OTHER_WRITERS = 5;
     private static final Duration RENEW_EVERY = Duration.ofSeconds(1);
-    private static final Duration PATIENCE_WITH_STORES = Duration.ofSeconds(3);
-    static final Duration PATIENCE_WITH_SERVERS = Duration.ofSeconds(3);
+    private static final Duration STORES_TIMEOUT = Duration.ofSeconds(3);
+    static final Duration SERVERS_TIMEOUT = Duration.ofSeconds(3);
 
     private final SidecarStores stores;
     private final SnapshotWriter writer;
@@ -57,7 +57,7 @@ final class LocalSnapshots {
     private void forEachLoan(Consumer<SnapshotLoan> work) throws InterruptedException {
         FirstContact.all(
                 stores.local().values(),
-                PATIENCE_WITH_STORES,
+                STORES_TIMEOUT,
                 store -> work.accept(Objects.requireNonNull(loans.get(store.id()))));
     }
 
@@ -96,11 +96,11 @@ final class LocalSnapshots {
     /**
      * Returns when the policies are known, or when neither the servers nor the snapshots have given them in time. Until then nothing is cached or created.
      *
-     * @param patience how long etcd and Kafka get before the snapshots are asked
+     * @param timeout how long etcd and Kafka get before the snapshots are asked
      */
-    void awaitPolicies(PolicyFollower follower, RegionPolicies policies, KeyRuleAgreement keyRules, Duration patience)
+    void awaitPolicies(PolicyFollower follower, RegionPolicies policies, KeyRuleAgreement keyRules, Duration timeout)
             throws InterruptedException {
-        policies.awaitKnown(patience);
+        policies.awaitKnown(timeout);
         if (policies.areKnown() && follower.hasReadEtcd()) {
             return;
         }
@@ -118,7 +118,7 @@ final class LocalSnapshots {
         forEachLoan(loan -> loan.renew(obey));
         loans.forEach((partition, loan) -> supervisor.start(renewing(partition, () -> loan.renew(obey))
                 .when(() -> !follower.hasEverSigned() || !follower.hasServersWord())));
-        policies.awaitKnown(PATIENCE_WITH_SERVERS.minus(patience));
+        policies.awaitKnown(SERVERS_TIMEOUT.minus(timeout));
     }
 
     private boolean hasValidLoan() {

@@ -173,13 +173,13 @@ final class SidecarProcess implements Service {
         messaging.follow(Topic.PARTITION_STATUS, PartitionStatus.class, PartitionStates.MAX_AGE, states);
         metrics = new SidecarMetrics(messaging.openAccessLog(), clock);
         serveHealth();
-        Duration patience = FirstContact.patience(topology, region);
+        Duration timeout = FirstContact.timeout(topology, region);
         boolean etcdAnswers =
-                FirstContact.awaitRule(map, configuration.etcd().endpointsFrom(region), partitions, patience);
+                FirstContact.awaitRule(map, configuration.etcd().endpointsFrom(region), partitions, timeout);
         SessionLease lease = resources.add(new SessionLease(etcd, leaseTime, LEASE_MARGIN).startInBackground());
         metrics.watch(region, lease);
         Set<PartitionId> reached =
-                FirstContact.initialize(partitions, map.rule().orElseThrow(), etcdAnswers, patience);
+                FirstContact.initialize(partitions, map.rule().orElseThrow(), etcdAnswers, timeout);
         var snapshots = new LocalSnapshots(partitions, new SnapshotWriter(etcd, configuration), supervisor);
         keyRules = new KeyRuleAgreement(
                 configuration,
@@ -224,7 +224,7 @@ final class SidecarProcess implements Service {
         publishChanges(map.rule().orElseThrow(), reached, lease);
         // No cache is used until the policies are known, so the first clients would wait for every item.
         snapshots.awaitPolicies(
-                follower, policies, keyRules, etcdAnswers ? LocalSnapshots.PATIENCE_WITH_SERVERS : Duration.ZERO);
+                follower, policies, keyRules, etcdAnswers ? LocalSnapshots.SERVERS_TIMEOUT : Duration.ZERO);
         listeners.server().acceptClients();
         supervisor.start(Task.every("secrets", SECRETS_EVERY, listeners::refreshSecrets)
                 .after(SECRETS_EVERY)

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ExactlyOnceIT {
 
     private static final int HOURS = 200;
-    private static final Duration PATIENCE = Duration.ofSeconds(90);
+    private static final Duration TIMEOUT = Duration.ofSeconds(90);
 
     @TempDir
     static Path folder;
@@ -40,15 +40,15 @@ class ExactlyOnceIT {
             for (int i = 0; i < 12; i++) {
                 accesses.sendHour(true);
             }
-            Eventually.holds(PATIENCE, () -> !scores.read().isEmpty(), () -> "a score");
-            Eventually.holds(PATIENCE, () -> accesses.isAllIn(letters.read()), () -> accesses.rejected(letters.read()));
+            Eventually.holds(TIMEOUT, () -> !scores.read().isEmpty(), () -> "a score");
+            Eventually.holds(TIMEOUT, () -> accesses.isAllIn(letters.read()), () -> accesses.rejected(letters.read()));
             assertFalse(flink.wasRestarted(two), "bad data restarted the job");
             flink.replaceTaskManager();
             for (int i = 0; i < 6; i++) {
                 accesses.sendHour(false);
             }
 
-            Eventually.holds(PATIENCE, () -> flink.status(two) == JobStatus.RUNNING, () -> "the job runs again");
+            Eventually.holds(TIMEOUT, () -> flink.status(two) == JobStatus.RUNNING, () -> "the job runs again");
             JobID four = rescaled(flink, topics, kafka, two, 4);
             for (int i = 0; i < 6; i++) {
                 accesses.sendHour(true);
@@ -63,11 +63,11 @@ class ExactlyOnceIT {
             }
             accesses.sendClocks();
             Eventually.holds(
-                    PATIENCE,
+                    TIMEOUT,
                     () -> accesses.areAllInAsTimePasses(scores.read()),
                     () -> accesses.difference(scores.read()) + accesses.rejected(letters.read()));
             accesses.requireNothingTwice(scores.read());
-            Eventually.holds(PATIENCE, () -> accesses.isAllIn(letters.read()), () -> accesses.rejected(letters.read()));
+            Eventually.holds(TIMEOUT, () -> accesses.isAllIn(letters.read()), () -> accesses.rejected(letters.read()));
             assertEquals(JobStatus.RUNNING, flink.status(one));
             flink.cancel(one);
         }

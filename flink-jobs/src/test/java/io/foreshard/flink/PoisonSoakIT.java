@@ -33,7 +33,7 @@ class PoisonSoakIT {
     private static final int HOURS_TO_END = 20;
     private static final long HOUR_NANOS = 1_000_000_000;
     private static final long REPORT_EVERY_HOURS = 15;
-    private static final Duration PATIENCE = Duration.ofMinutes(3);
+    private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
     @TempDir
     static Path folder;
@@ -62,10 +62,9 @@ class PoisonSoakIT {
                 }
             }
             accesses.sendClocks();
-            Eventually.holds(
-                    PATIENCE, () -> accesses.areAllIn(scores.read()), () -> accesses.difference(scores.read()));
+            Eventually.holds(TIMEOUT, () -> accesses.areAllIn(scores.read()), () -> accesses.difference(scores.read()));
             accesses.requireNothingTwice(scores.read());
-            Eventually.holds(PATIENCE, () -> accesses.isAllIn(letters.read()), () -> accesses.rejected(letters.read()));
+            Eventually.holds(TIMEOUT, () -> accesses.isAllIn(letters.read()), () -> accesses.rejected(letters.read()));
             assertEquals(accesses.poison(), letters.read().size(), "dead letters, none twice");
             requireUndisturbed(flink, job);
             report(hours, accesses, scores, letters);

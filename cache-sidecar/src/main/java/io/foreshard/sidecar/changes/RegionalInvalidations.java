@@ -17,7 +17,7 @@ final class RegionalInvalidations {
     private static final int MAX_SKIPPED = 5000;
 
     /** A lease can lapse briefly on an overloaded machine, where more invalidations would not help. */
-    private static final Duration PATIENCE = Duration.ofSeconds(10);
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     private final RegionalCache regional;
     private final StaleBounds staleBounds;
@@ -73,7 +73,7 @@ final class RegionalInvalidations {
         if (holdsLease.getAsBoolean()) {
             leaseSeenNanos = ticker.nanos();
         }
-        isEtcdMissing = ticker.nanos() - leaseSeenNanos >= PATIENCE.toNanos();
+        isEtcdMissing = ticker.nanos() - leaseSeenNanos >= TIMEOUT.toNanos();
         if (elected || isEtcdMissing) {
             skippedWrites.forEach(this::apply);
             skippedWrites.clear();

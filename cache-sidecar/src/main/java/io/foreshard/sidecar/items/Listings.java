@@ -80,7 +80,7 @@ public final class Listings implements AutoCloseable {
         CompletableFuture<Set<ItemId>> everywhere = listEverywhere(customers, wanted);
         CompletableFuture<Set<ItemId>> answer = everywhere
                 .handle((items, failure) -> failure == null)
-                .completeOnTimeout(false, MissedMoves.PATIENCE.toMillis(), TimeUnit.MILLISECONDS)
+                .completeOnTimeout(false, MissedMoves.TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                 .thenCompose(isListed -> isListed
                         ? everywhere
                         : listNearby(customers, wanted).exceptionallyCompose(failure -> {

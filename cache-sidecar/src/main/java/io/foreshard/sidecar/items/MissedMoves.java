@@ -18,7 +18,7 @@ import java.util.function.BiConsumer;
 final class MissedMoves {
 
     /** This is longer than a round trip to any region, and much shorter than it takes until a home counts as down. */
-    static final Duration PATIENCE = Duration.ofSeconds(1);
+    static final Duration TIMEOUT = Duration.ofSeconds(1);
 
     /** Nearly all requests are answered in time, so they share one timer, which runs only while some are abroad. */
     private static final Executor NEXT_SWEEP =
@@ -57,7 +57,7 @@ final class MissedMoves {
         isSweepScheduled.set(false);
         long now = System.nanoTime();
         sentAtNanos.forEach((request, sent) -> {
-            if (now - sent < PATIENCE.toNanos()) {
+            if (now - sent < TIMEOUT.toNanos()) {
                 scheduleSweep();
             } else if (sentAtNanos.remove(request) != null && request.isAbroad()) {
                 bringBack(request);
@@ -78,7 +78,7 @@ final class MissedMoves {
             return;
         }
         Callbacks.onSuccess(
-                map.ownedHere(request.key().item(), PATIENCE),
+                map.ownedHere(request.key().item(), TIMEOUT),
                 owner -> owner.filter(home -> home.epoch() > request.home().epoch())
                         .ifPresentOrElse(home -> dispatch.accept(request, home), otherwise));
     }

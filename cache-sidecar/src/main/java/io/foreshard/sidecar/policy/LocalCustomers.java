@@ -37,12 +37,12 @@ public final class LocalCustomers implements HomeAssigner, AutoCloseable {
     private static final int MAX_QUEUED = 20_000;
 
     /** The wait comes on top of the request's timeout, and both must fit into the time for which stores remember an operation. */
-    private static final Duration MAX_PATIENCE = Duration.ofSeconds(20);
+    private static final Duration MAX_TIMEOUT = Duration.ofSeconds(20);
 
     /** After this time without contact, writes do not wait for etcd. */
     private static final Duration SILENCE = Duration.ofSeconds(2);
 
-    private final long patienceMillis;
+    private final long timeoutMillis;
     private final ShardMapReader map;
     private final CustomerAssignments assignments;
     private final NearestHome nearest;
@@ -54,14 +54,14 @@ public final class LocalCustomers implements HomeAssigner, AutoCloseable {
 
     private record Request(String customerId, PartitionId wanted, CompletableFuture<Home> home) {}
 
-    /** @param patience how long a write waits for the home of its customer */
+    /** @param timeout how long a write waits for the home of its customer */
     public LocalCustomers(
             NearestHome nearest,
             ShardMapReader map,
             CustomerAssignments assignments,
-            Duration patience,
+            Duration timeout,
             MeterRegistry registry) {
-        this.patienceMillis = Math.min(patience.toMillis(), MAX_PATIENCE.toMillis());
+        this.timeoutMillis = Math.min(timeout.toMillis(), MAX_TIMEOUT.toMillis());
         this.nearest = nearest;
         this.map = map;
         this.assignments = assignments;
@@ -110,7 +110,7 @@ public final class LocalCustomers implements HomeAssigner, AutoCloseable {
         } else if (!lane.offer(request)) {
             fail(List.of(request), MAX_QUEUED + " customers wait for a home");
         } else {
-            var unused = request.home().orTimeout(patienceMillis, TimeUnit.MILLISECONDS);
+            var unused = request.home().orTimeout(timeoutMillis, TimeUnit.MILLISECONDS);
         }
     }
 

@@ -40,7 +40,7 @@ public final class TableSignUps implements HomeCommands.TableHomes, AutoCloseabl
     private static final int MAX_QUEUED = 1_000;
 
     /** Data sources give a sidecar three seconds for an answer. The migration continues after this time, and the next call finds it. */
-    private static final Duration PATIENCE = Duration.ofSeconds(2);
+    private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
     private final Region here;
     private final AllowedHomes allowed;
@@ -80,7 +80,7 @@ public final class TableSignUps implements HomeCommands.TableHomes, AutoCloseabl
         CompletableFuture<Home> earlier = underWay.putIfAbsent(item, home);
         if (earlier == null) {
             Callbacks.whenDone(
-                    home.orTimeout(PATIENCE.toMillis(), TimeUnit.MILLISECONDS),
+                    home.orTimeout(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS),
                     (found, failure) -> underWay.remove(item, home));
             try {
                 threads.execute(() -> begin(item, home));

@@ -21,7 +21,7 @@ import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 public final class TopicTail<T extends SpecificRecord> implements AutoCloseable {
 
     private static final Duration POLL = Duration.ofMillis(200);
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     private final KafkaConsumer<byte[], byte[]> consumer;
     private final Thread thread;
@@ -42,11 +42,11 @@ public final class TopicTail<T extends SpecificRecord> implements AutoCloseable 
                 .kafka()
                 .clientProperties(configuration.controlPlaneRegions().get(0)));
         SchemaDirectory schemas =
-                new SchemaDirectory(properties, configuration.kafka().name(Topic.SCHEMAS), PATIENCE);
+                new SchemaDirectory(properties, configuration.kafka().name(Topic.SCHEMAS), TIMEOUT);
         properties.putAll(settings);
         this.consumer = new KafkaConsumer<>(properties, new ByteArrayDeserializer(), new ByteArrayDeserializer());
         String name = configuration.kafka().name(topic);
-        List<TopicPartition> partitions = consumer.partitionsFor(name, PATIENCE).stream()
+        List<TopicPartition> partitions = consumer.partitionsFor(name, TIMEOUT).stream()
                 .map(info -> new TopicPartition(name, info.partition()))
                 .toList();
         consumer.assign(partitions);
@@ -75,7 +75,7 @@ public final class TopicTail<T extends SpecificRecord> implements AutoCloseable 
         closed = true;
         consumer.wakeup();
         try {
-            thread.join(PATIENCE.toMillis());
+            thread.join(TIMEOUT.toMillis());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

@@ -39,7 +39,7 @@ import org.junit.jupiter.api.Test;
 @Tag("release")
 class AnalyzerAloneIT {
 
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final ObjectMapper JSON = new ObjectMapper();
 
     private final TemporaryFolder folder = TemporaryFolder.create("analyzer-alone-it");
@@ -147,7 +147,7 @@ class AnalyzerAloneIT {
             throws IOException, InterruptedException {
         HttpRequest request = HttpRequest.newBuilder(uri)
                 .version(HttpClient.Version.HTTP_1_1)
-                .timeout(PATIENCE)
+                .timeout(TIMEOUT)
                 .header("Content-Type", type)
                 .POST(body)
                 .build();
@@ -177,14 +177,14 @@ class AnalyzerAloneIT {
                 .lines()
                 .filter(line -> line.contains('"' + customer + '"'))
                 .findFirst();
-        Await.atMost(PATIENCE)
+        Await.atMost(TIMEOUT)
                 .everyMillis(500)
                 .until(customer + " in " + topic, () -> first.get().isPresent());
         return JSON.readTree(first.get().orElseThrow());
     }
 
     private String awaitReason(String part) {
-        Await.atMost(PATIENCE)
+        Await.atMost(TIMEOUT)
                 .everyMillis(500)
                 .until(
                         () -> "'" + part + "' in: " + whyEmpty(),

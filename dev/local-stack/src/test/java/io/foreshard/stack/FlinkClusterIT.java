@@ -48,7 +48,7 @@ class FlinkClusterIT {
 
     private static final Region NEAR = new Region("us-east");
     private static final Region FAR = new Region("eu-west");
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final int ITEMS_BEFORE = 300;
     private static final int ITEMS_WITHOUT = 300;
     private static final int ITEMS_AFTER = 100;
@@ -156,7 +156,7 @@ class FlinkClusterIT {
 
     private void awaitScores(KafkaConsumer<byte[], byte[]> consumer, int items) {
         RecordCodec<MobilityScore> codec = RecordCodec.of(MobilityScore.class);
-        Await.atMost(PATIENCE).until(() -> "the scores of " + items + " items, not " + firstScoresByItem.size(), () -> {
+        Await.atMost(TIMEOUT).until(() -> "the scores of " + items + " items, not " + firstScoresByItem.size(), () -> {
             consumer.poll(Duration.ofMillis(200))
                     .forEach(message -> codec.tryDecode(message.value()).ifDecodedOrElse(this::take, rejected -> {
                         throw new AssertionError(rejected);
@@ -181,7 +181,7 @@ class FlinkClusterIT {
     }
 
     private static void awaitJobs(FlinkRest flink) throws IOException, InterruptedException {
-        Await.atMost(PATIENCE).everyMillis(100).until("the jobs run again", () -> flink.run(FlinkJobs.JOBS.size()));
+        Await.atMost(TIMEOUT).everyMillis(100).until("the jobs run again", () -> flink.run(FlinkJobs.JOBS.size()));
     }
 
     private static ComponentRecord record(LocalStack stack, String name) {

@@ -11,7 +11,7 @@ import java.util.List;
  */
 public final class RedisSwitchover implements AutoCloseable {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     private final int address;
     private final RedisServer successor;
@@ -44,7 +44,7 @@ public final class RedisSwitchover implements AutoCloseable {
     }
 
     private void awaitReplication(String state) {
-        Await.atMost(PATIENCE)
+        Await.atMost(TIMEOUT)
                 .until(state, () -> ask(address, "INFO replication").contains(state));
     }
 

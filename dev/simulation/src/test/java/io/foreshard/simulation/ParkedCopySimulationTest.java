@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 /** This order of events is scripted, because few seeds have it, and any change of the simulation changes which ones. */
 class ParkedCopySimulationTest {
 
-    private static final long PATIENCE_MICROS = 60_000_000;
+    private static final long TIMEOUT_MICROS = 60_000_000;
 
     private final Cluster cluster = LongStream.range(1, 1_000)
             .mapToObj(seed -> new Cluster(new World(seed, Optional.empty(), false)))
@@ -71,7 +71,7 @@ class ParkedCopySimulationTest {
     }
 
     private void runUntil(String what, BooleanSupplier condition) {
-        long untilMicros = cluster.world.scheduler.nowMicros() + PATIENCE_MICROS;
+        long untilMicros = cluster.world.scheduler.nowMicros() + TIMEOUT_MICROS;
         while (!condition.getAsBoolean()) {
             assertTrue(cluster.world.scheduler.step(untilMicros), what);
             cluster.invariants.check();

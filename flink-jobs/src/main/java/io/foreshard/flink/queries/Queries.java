@@ -36,7 +36,7 @@ public final class Queries {
     public static final int MAX_ITEMS = 20;
 
     /** Nobody waits this long for an explanation. The margin is for clocks that differ. */
-    private static final Duration PATIENCE = Duration.ofMinutes(10);
+    private static final Duration TIMEOUT = Duration.ofMinutes(10);
 
     private Queries() {}
 
@@ -75,7 +75,7 @@ public final class Queries {
     /** Returns whether the query asks for an explanation and is recent. A job that starts without a savepoint reads all old ones. */
     public static boolean wantsExplanation(CustomerQuery query, TimerService timers) {
         return query.getKind() == QueryKind.EXPLAIN
-                && query.getTimestamp() >= timers.currentProcessingTime() - PATIENCE.toMillis();
+                && query.getTimestamp() >= timers.currentProcessingTime() - TIMEOUT.toMillis();
     }
 
     /** Begins a report with the fields that both jobs fill. */

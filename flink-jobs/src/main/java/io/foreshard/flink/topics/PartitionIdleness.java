@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 final class PartitionIdleness {
 
     /** Timeouts after which a partition is idle while there is a backlog. */
-    static final int PATIENCE = 10;
+    static final int TIMEOUTS_DURING_BACKLOG = 10;
 
     private final Backlog backlog;
     private final long timeoutNanos;
@@ -62,7 +62,8 @@ final class PartitionIdleness {
         }
         active = false;
         long lasting = silent ? now - sinceNanos : 0;
-        boolean lasts = lasting >= timeoutNanos && (backlog.isOver() || lasting >= PATIENCE * timeoutNanos);
+        boolean lasts =
+                lasting >= timeoutNanos && (backlog.isOver() || lasting >= TIMEOUTS_DURING_BACKLOG * timeoutNanos);
         idle = lasts ? output : null;
         if (lasts) {
             output.markIdle();

@@ -21,7 +21,7 @@ final class WatermarkStrategies {
 
     /**
      * Follows the records, between two batches of the source. A partition that is silent for the timeout of clock time no longer holds the others
-     * back; after a start, and until the records are as young as the clock, only after {@value PartitionIdleness#PATIENCE} times as long: it may hold
+     * back; after a start, and until the records are as young as the clock, only after {@value PartitionIdleness#TIMEOUTS_DURING_BACKLOG} times as long: it may hold
      * unread ones. So when old records come after a silence, all partitions of the instance are waited for again.
      *
      * <p>While all partitions of an instance are silent, event time follows the clock, so that windows end although nothing comes. It trails by a

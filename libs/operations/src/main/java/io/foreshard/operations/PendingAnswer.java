@@ -42,9 +42,9 @@ public final class PendingAnswer<T> {
     }
 
     /** Waits for at most this long, and returns whether the question has ended. It continues otherwise. */
-    public boolean endsWithin(Duration patience) {
+    public boolean endsWithin(Duration timeout) {
         return result.handle((answer, failure) -> true)
-                .completeOnTimeout(false, patience.toMillis(), TimeUnit.MILLISECONDS)
+                .completeOnTimeout(false, timeout.toMillis(), TimeUnit.MILLISECONDS)
                 .join();
     }
 

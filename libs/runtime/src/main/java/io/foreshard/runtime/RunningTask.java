@@ -92,20 +92,20 @@ public final class RunningTask {
     }
 
     /** Asks the task to end, and waits for that for at most this long. */
-    public void stop(Duration patience) throws InterruptedException {
+    public void stop(Duration timeout) throws InterruptedException {
         stopped = true;
         if (stopSignal == null) {
             thread.interrupt();
         } else {
             stopSignal.run();
         }
-        TimeUnit.NANOSECONDS.timedJoin(thread, patience.toNanos());
+        TimeUnit.NANOSECONDS.timedJoin(thread, timeout.toNanos());
     }
 
     /** Stops the task, and interrupts it if it has not ended in time. */
-    public void close(Duration patience) throws InterruptedException {
+    public void close(Duration timeout) throws InterruptedException {
         try {
-            stop(patience);
+            stop(timeout);
         } finally {
             thread.interrupt();
         }

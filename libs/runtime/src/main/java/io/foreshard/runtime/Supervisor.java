@@ -12,7 +12,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
  */
 public final class Supervisor {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(2);
+    private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
     private final Resources resources;
     private final Ticker ticker;
@@ -37,30 +37,30 @@ public final class Supervisor {
     /** Repeats a task. A process that stops waits for its elected tasks only, because those should end before another process takes them over. */
     public RunningTask start(Task task) {
         Rounds rounds = new Rounds(task, ticker, this::isOutage);
-        return launch(new RunningTask(task.name, rounds, task.delay), task.election == null ? Duration.ZERO : PATIENCE);
+        return launch(new RunningTask(task.name, rounds, task.delay), task.election == null ? Duration.ZERO : TIMEOUT);
     }
 
     /** Runs a loop that handles outages itself, such as that of a Kafka consumer. It reports to {@link CurrentTask}, and must not end until it is interrupted. */
     public RunningTask startLoop(String name, Runnable loop) {
-        return launch(new RunningTask(name, loop::run, null, false, ticker), PATIENCE);
+        return launch(new RunningTask(name, loop::run, null, false, ticker), TIMEOUT);
     }
 
     /** Runs a loop that handles outages itself, and that must not end until {@code stop} is called. */
     public RunningTask startLoop(String name, Runnable loop, Runnable stop) {
-        return launch(new RunningTask(name, loop::run, stop, false, ticker), PATIENCE);
+        return launch(new RunningTask(name, loop::run, stop, false, ticker), TIMEOUT);
     }
 
     /** Runs work that has to complete once, such as a start. The task is dead if it throws. */
     public RunningTask startOnce(String name, Task.Round work) {
-        return launch(new RunningTask(name, work, null, true, ticker), PATIENCE);
+        return launch(new RunningTask(name, work, null, true, ticker), TIMEOUT);
     }
 
-    private RunningTask launch(RunningTask task, Duration patience) {
+    private RunningTask launch(RunningTask task, Duration timeout) {
         if (tasks.putIfAbsent(task.name(), task) != null) {
             throw new IllegalArgumentException("there is already a task named " + task.name());
         }
         task.start();
-        resources.add(() -> task.close(patience));
+        resources.add(() -> task.close(timeout));
         return task;
     }
 

@@ -33,7 +33,7 @@ abstract class ChangeCommand extends DeploymentCommand {
     private static final int MAX_TIMEOUT_SECONDS = 3_600;
 
     /** This is enough for a store that works, even if a sidecar has just borrowed its snapshot. */
-    private static final Duration PATIENCE_WITH_SNAPSHOTS = Duration.ofSeconds(15);
+    private static final Duration SNAPSHOTS_TIMEOUT = Duration.ofSeconds(15);
 
     @Option(
             names = "--timeout",
@@ -78,7 +78,7 @@ abstract class ChangeCommand extends DeploymentCommand {
     private List<String> awaitConfirmation(Servers servers, long revision) throws InterruptedException {
         Duration timeout = Duration.ofSeconds(timeoutSeconds);
         PolicyConfirmation.Unconfirmed left =
-                new PolicyConfirmation(servers).await(revision, timeout, strict ? timeout : PATIENCE_WITH_SNAPSHOTS);
+                new PolicyConfirmation(servers).await(revision, timeout, strict ? timeout : SNAPSHOTS_TIMEOUT);
         if (strict) {
             return Stream.concat(left.processes().stream(), left.snapshots().stream())
                     .toList();

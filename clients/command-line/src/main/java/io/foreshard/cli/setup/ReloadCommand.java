@@ -42,7 +42,7 @@ public final class ReloadCommand extends DeploymentCommand {
 
     @Override
     protected int run() {
-        Duration patience = timeout.duration(this);
+        Duration answerTimeout = timeout.duration(this);
         AnalyzerParameters parameters = AnalyzerParameters.newBuilder(
                         LiveParameters.of(deployment.configuration()).toRecord(Instant.now()))
                 .setEnded(end)
@@ -51,22 +51,22 @@ public final class ReloadCommand extends DeploymentCommand {
         Publication.send(deployment, Topic.ANALYZER_PARAMETERS, key, AnalyzerParameters.class, List.of(parameters));
         out().println(end ? "the analyzer returns to what it was started with" : "sent to the analyzer: " + parameters);
         if (!end) {
-            printRestarts(patience);
+            printRestarts(answerTimeout);
         }
         return 0;
     }
 
     /** The parameters have been sent by now, so a failure does not change the exit code. */
-    private void printRestarts(Duration patience) {
+    private void printRestarts(Duration answerTimeout) {
         RestartNotes notes = new RestartNotes(deployment.configuration());
-        compareJobs(notes, patience);
-        compareServices(notes, patience);
+        compareJobs(notes, answerTimeout);
+        compareServices(notes, answerTimeout);
         out().println("Addresses, prefixes, logins, certificates and kafka.properties were not compared.");
     }
 
-    private void compareJobs(RestartNotes notes, Duration patience) {
+    private void compareJobs(RestartNotes notes, Duration answerTimeout) {
         try (Servers servers = deployment.servers()) {
-            JobQueries queries = new JobQueries(servers, patience);
+            JobQueries queries = new JobQueries(servers, answerTimeout);
             Map<ReportingJob, JobQueries.JobReply> replies = queries.probe();
             for (ReportingJob job : JobQueries.JOBS) {
                 JobQueries.JobReply reply = replies.get(job);
@@ -81,10 +81,10 @@ public final class ReloadCommand extends DeploymentCommand {
         }
     }
 
-    private void compareServices(RestartNotes notes, Duration patience) {
+    private void compareServices(RestartNotes notes, Duration answerTimeout) {
         try (EtcdClient etcd = EtcdClient.open(
                 ConfiguredEtcd.options(deployment.configuration().etcd(), deployment.region())
-                        .withCallTimeout(patience))) {
+                        .withCallTimeout(answerTimeout))) {
             print(notes.ofExecutors(RunningService.executors(etcd)));
             print(notes.ofSidecars(RunningService.sidecars(etcd)));
         } catch (RuntimeException e) {

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 
 /** Sets up the stacks of this benchmark. The results page names each setting that differs from the shipped ones. */
 final class CostStacks {
-    static final Duration PATIENCE = Duration.ofMinutes(10);
+    static final Duration TIMEOUT = Duration.ofMinutes(10);
 
     /** Within this time, a job that keeps up completes a checkpoint and commits its offsets, which may wait for two fetches from a quiet topic. */
     static final Duration CHECKPOINT_WAIT = Duration.ofSeconds(18);

@@ -16,7 +16,7 @@ import redis.clients.jedis.exceptions.JedisDataException;
 final class SidecarTarget implements LiveClients.Target {
     private static final int TIMEOUT_MILLIS = 30_000;
     private static final int PIPELINE = 200;
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     private final List<Jedis> sidecars;
 
@@ -31,7 +31,7 @@ final class SidecarTarget implements LiveClients.Target {
         writes.stream().collect(Collectors.groupingBy(CustomerRequest::region)).forEach((region, local) -> {
             for (int from = 0; from < local.size(); from += PIPELINE) {
                 List<CustomerRequest> some = local.subList(from, Math.min(local.size(), from + PIPELINE));
-                Await.atMost(PATIENCE).until("the sidecar stores the items", () -> setAll(sidecars.get(region), some));
+                Await.atMost(TIMEOUT).until("the sidecar stores the items", () -> setAll(sidecars.get(region), some));
             }
         });
     }

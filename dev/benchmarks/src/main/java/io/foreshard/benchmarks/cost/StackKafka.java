@@ -131,7 +131,7 @@ final class StackKafka implements AutoCloseable {
 
     /** Waits until a job has read what lies before these offsets. */
     void awaitRead(String group, Map<TopicPartition, Long> ends) {
-        Await.atMost(CostStacks.PATIENCE)
+        Await.atMost(CostStacks.TIMEOUT)
                 .everyMillis(POLL_MILLIS)
                 .until(group + " reads up to " + ends, () -> hasRead(group, ends));
     }

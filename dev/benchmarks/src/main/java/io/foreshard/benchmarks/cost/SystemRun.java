@@ -114,7 +114,7 @@ final class SystemRun implements AutoCloseable {
     }
 
     private void awaitCurrent() {
-        Await.atMost(CostStacks.PATIENCE)
+        Await.atMost(CostStacks.TIMEOUT)
                 .everyMillis(2_000)
                 .until("the jobs catch up; on a slow or busy machine, lower --requests-per-second", () -> {
                     double lag = witness.lagSeconds();
@@ -149,7 +149,7 @@ final class SystemRun implements AutoCloseable {
     }
 
     private double secondsToFinish(Instant end) {
-        Await.atMost(CostStacks.PATIENCE)
+        Await.atMost(CostStacks.TIMEOUT)
                 .until("the jobs finish the day", () -> witness.hasReached(end.minusSeconds(plan.lagSeconds())));
         return Duration.between(end, Instant.now()).toMillis() / 1e3;
     }

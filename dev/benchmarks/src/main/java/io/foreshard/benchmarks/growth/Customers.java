@@ -27,7 +27,7 @@ import java.util.concurrent.ConcurrentHashMap;
 final class Customers implements AutoCloseable {
     private static final int VALUE_BYTES = 1024;
     private static final int WRITERS = 64;
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final int SECONDS_BETWEEN_REPORTS = 10;
 
     private final DirectStores stores;
@@ -58,7 +58,7 @@ final class Customers implements AutoCloseable {
             plan.mobileCustomers()
                     .mapToObj(GrowthPlan::itemOf)
                     .forEach(item -> writers.start(() -> write(item, requireNonNull(homes.get(item.customerId())))));
-            writers.awaitAll(PATIENCE);
+            writers.awaitAll(TIMEOUT);
         }
     }
 

@@ -25,7 +25,7 @@ import redis.clients.jedis.Jedis;
 /** Measures one size on a stack of its own. For one thread. */
 final class GrowthRun {
     private static final Duration DEFAULT_COOLDOWN = Duration.ofMinutes(30);
-    private static final Duration PATIENCE = Duration.ofMinutes(3);
+    private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
     /** After the last move, the executor still parks cooldowns and hands customers over. It has finished when etcd is not written for this long. */
     private static final Duration SETTLED_AFTER = Duration.ofSeconds(15);
@@ -135,7 +135,7 @@ final class GrowthRun {
             awaitSent(plan.accesses() * 3 / 4, sessions, moves);
             long explainMillis = slowestExplanation();
             awaitSent(plan.accesses(), sessions, moves);
-            player.awaitAll(PATIENCE);
+            player.awaitAll(TIMEOUT);
             long all = awaitAllCounted();
             Map<String, Double> micros = new LinkedHashMap<>();
             processes
@@ -166,7 +166,7 @@ final class GrowthRun {
         long counted = jobs.countOfAnalyzer("accesses");
         for (Stopwatch stalled = new Stopwatch(); counted < plan.accesses(); ) {
             stalled = counted > before ? new Stopwatch() : stalled;
-            if (stalled.seconds() > PATIENCE.toSeconds()) {
+            if (stalled.seconds() > TIMEOUT.toSeconds()) {
                 throw new IllegalStateException("the analyzer has counted only " + counted + " of " + plan.accesses()
                         + " accesses; on a slow or busy machine, lower --accesses-per-second");
             }
@@ -221,7 +221,7 @@ final class GrowthRun {
             Thread.sleep(SETTLED_AFTER.toMillis());
             before = writes;
             writes = writesToEtcd();
-        } while (writes != before && watch.seconds() < PATIENCE.toSeconds());
+        } while (writes != before && watch.seconds() < TIMEOUT.toSeconds());
     }
 
     private double writesToEtcd() throws IOException {

@@ -29,7 +29,7 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 /** Counts the moves of the planner, and measures how many per second the executor makes when it is asked for more. Thread-safe. */
 final class MoveCounter implements AutoCloseable {
     private static final String OWN = "growth-";
-    private static final Duration PATIENCE = Duration.ofMinutes(3);
+    private static final Duration TIMEOUT = Duration.ofMinutes(3);
     private static final long POLL_MILLIS = 20;
 
     private final ForeshardConfiguration configuration;
@@ -60,7 +60,7 @@ final class MoveCounter implements AutoCloseable {
         return planned.size();
     }
 
-    /** Requests a move of each item to the next region, and returns the commits per second until all have ended or patience has. It is called once. */
+    /** Requests a move of each item to the next region, and returns the commits per second until all have ended or the time is up. It is called once. */
     double perSecond(List<ItemId> items, Customers customers) throws InterruptedException {
         List<MigrationRequest> requests =
                 items.stream().map(item -> request(item, customers)).toList();
@@ -76,7 +76,7 @@ final class MoveCounter implements AutoCloseable {
                         topic, RecordKeys.ofCustomer(request.getCustomerId()), codec.encode(request)));
             }
         }
-        while (committed.size() + failed.size() < requests.size() && watch.seconds() < PATIENCE.toSeconds()) {
+        while (committed.size() + failed.size() < requests.size() && watch.seconds() < TIMEOUT.toSeconds()) {
             Thread.sleep(POLL_MILLIS);
         }
         return committed.size() / watch.seconds();
@@ -97,7 +97,7 @@ final class MoveCounter implements AutoCloseable {
                 .setVerdict(Verdict.CONFIDENT)
                 .setTrigger(RequestTrigger.OPERATOR)
                 .setCreatedAt(configuration.timeScale().toEventMillis(now))
-                .setDeadline(configuration.timeScale().toEventMillis(now + 2 * PATIENCE.toMillis()))
+                .setDeadline(configuration.timeScale().toEventMillis(now + 2 * TIMEOUT.toMillis()))
                 .build();
     }
 

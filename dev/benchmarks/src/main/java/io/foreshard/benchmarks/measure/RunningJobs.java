@@ -23,16 +23,16 @@ public final class RunningJobs {
 
     private final HttpClient http = HttpClient.newHttpClient();
     private final String address;
-    private final Duration patience;
+    private final Duration timeout;
 
     public RunningJobs(int port) {
         this(port, TIMEOUT);
     }
 
-    /** @param patience how long a metric may be missing */
-    RunningJobs(int port, Duration patience) {
+    /** @param timeout how long a metric may be missing */
+    RunningJobs(int port, Duration timeout) {
         this.address = "http://127.0.0.1:" + port;
-        this.patience = patience;
+        this.timeout = timeout;
     }
 
     /**
@@ -43,7 +43,7 @@ public final class RunningJobs {
      */
     public long countOfAnalyzer(String counter) throws IOException, InterruptedException {
         String query = pathOfAnalysis() + "/subtasks/metrics?agg=sum&get=item_analysis." + counter;
-        long deadline = System.nanoTime() + patience.toNanos();
+        long deadline = System.nanoTime() + timeout.toNanos();
         do {
             Thread.sleep(FETCH_MILLIS);
             JsonNode sum = get(query).path(0).path("sum");

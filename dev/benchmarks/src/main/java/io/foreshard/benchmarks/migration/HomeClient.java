@@ -38,7 +38,7 @@ final class HomeClient implements AutoCloseable {
 
     private static final long MAP_ENTRIES = 1_000_000;
 
-    /** As a sidecar goes after an item that moves, but for its patience. */
+    /** As a sidecar goes after an item that moves, but for its timeout. */
     private static final Routing ROUTING = new Routing(MAX, MAX, Duration.ofMillis(2), Duration.ofMillis(50));
 
     private final DirectStores stores;

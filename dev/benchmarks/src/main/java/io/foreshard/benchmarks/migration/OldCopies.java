@@ -15,7 +15,7 @@ record OldCopies(Deployment deployment, HomeClient client, ProgressLog progress)
     private static final long SETTLING_SECONDS = 7;
 
     /** The deletion counts as stuck if it makes no progress for this long. */
-    private static final long PATIENCE_NANOS = TimeUnit.MINUTES.toNanos(2);
+    private static final long TIMEOUT_NANOS = TimeUnit.MINUTES.toNanos(2);
 
     /** Reports the load on etcd while nothing moves. */
     Map<String, Object> idle(int seconds) throws IOException, InterruptedException {
@@ -51,7 +51,7 @@ record OldCopies(Deployment deployment, HomeClient client, ProgressLog progress)
             }
             progressed = now < left ? System.nanoTime() : progressed;
             left = now;
-            if (System.nanoTime() - progressed > PATIENCE_NANOS) {
+            if (System.nanoTime() - progressed > TIMEOUT_NANOS) {
                 throw new IllegalStateException(client.oldCopies() + " old copies are not deleted");
             }
         }

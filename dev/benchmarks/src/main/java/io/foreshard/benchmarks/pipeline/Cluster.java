@@ -24,7 +24,7 @@ import org.apache.flink.streaming.api.environment.StreamExecutionEnvironment;
 @SuppressWarnings("try") // closing may be interrupted: then this process ends all the same
 final class Cluster implements AutoCloseable {
 
-    private static final Duration PATIENCE = Duration.ofMinutes(60);
+    private static final Duration TIMEOUT = Duration.ofMinutes(60);
     private static final String MANAGED_MEMORY = "512mb";
 
     /** A request to the cluster takes much more time than a look at a metric, and that time is missing where speed is measured. */
@@ -84,7 +84,7 @@ final class Cluster implements AutoCloseable {
         return environment;
     }
 
-    /** @throws IllegalStateException if the job ends before, or the condition does not hold in {@link #PATIENCE} */
+    /** @throws IllegalStateException if the job ends before, or the condition does not hold in {@link #TIMEOUT} */
     void await(JobID job, Callable<Boolean> condition) throws Exception {
         Stopwatch waiting = new Stopwatch();
         for (int looks = 1; !condition.call(); looks++) {
@@ -92,8 +92,8 @@ final class Cluster implements AutoCloseable {
                 throw new IllegalStateException("the job " + job + " ended: "
                         + mini.requestJobResult(job).get().getSerializedThrowable());
             }
-            if (waiting.seconds() > PATIENCE.toSeconds()) {
-                throw new IllegalStateException("the job did not reach the expected state within " + PATIENCE);
+            if (waiting.seconds() > TIMEOUT.toSeconds()) {
+                throw new IllegalStateException("the job did not reach the expected state within " + TIMEOUT);
             }
             Thread.sleep(5);
         }

@@ -68,8 +68,8 @@ class DistantHomesIT {
     private static final PartitionId FAR_POSTGRES = new PartitionId("ap-1");
     private static final PartitionId FAR_REDIS = new PartitionId("ap-2");
     private static final String PASSWORD = "of-the-test";
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
-    private static final Await SOON = Await.atMost(PATIENCE);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
+    private static final Await SOON = Await.atMost(TIMEOUT);
 
     /** A request that waited for a silent home would take at least two seconds. */
     private static final long PROMPT_MILLIS = 1_500;
@@ -137,7 +137,7 @@ class DistantHomesIT {
         try (ChildProcess sidecar = startSidecar("distant");
                 ForeshardDataSource shop = ForeshardDataSource.builder("redis://127.0.0.1:" + sidecarPort, "shop")
                         .user("foreshard", PASSWORD)
-                        .maximumWait(PATIENCE)
+                        .maximumWait(TIMEOUT)
                         .build()) {
             awaitWrites(List.of(newKey(FAR_POSTGRES), newKey(FAR_REDIS)));
             try (Connection connection = shop.forCustomer("1").getConnection();
@@ -285,7 +285,7 @@ class DistantHomesIT {
     }
 
     private PartitionOptions patientOptions(PartitionId id) {
-        return options(id).withTimeouts(new PartitionOptions.Timeouts(PATIENCE, PATIENCE, PATIENCE.multipliedBy(2)));
+        return options(id).withTimeouts(new PartitionOptions.Timeouts(TIMEOUT, TIMEOUT, TIMEOUT.multipliedBy(2)));
     }
 
     private PartitionOptions options(PartitionId id) {

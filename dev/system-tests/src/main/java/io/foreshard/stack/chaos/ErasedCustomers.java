@@ -114,7 +114,7 @@ final class ErasedCustomers implements AutoCloseable {
         });
         boolean isErased = operator.run("erase", busy.customerId(), "--yes", "--timeout", TIMEOUT_SECONDS);
         ended.countDown();
-        writer.awaitAll(Operator.PATIENCE);
+        writer.awaitAll(Operator.TIMEOUT);
         return isErased;
     }
 

@@ -30,7 +30,7 @@ public final class EtcdCluster {
 
     private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(2);
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration AWAIT_TIMEOUT = Duration.ofSeconds(60);
     private static final int PAUSE_MILLIS = 200;
     private static final String KEY = encoded("chaos/ballast".getBytes(US_ASCII));
 
@@ -163,7 +163,7 @@ public final class EtcdCluster {
 
     /** Other faults may hold etcd up. */
     private static void repeat(String failure, Attempt attempt) throws InterruptedException {
-        long deadline = System.nanoTime() + PATIENCE.toNanos();
+        long deadline = System.nanoTime() + AWAIT_TIMEOUT.toNanos();
         String last = "";
         while (System.nanoTime() < deadline) {
             try {
@@ -175,7 +175,7 @@ public final class EtcdCluster {
                 TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
             }
         }
-        throw new StackException(failure + " after " + PATIENCE.toSeconds() + " s" + last);
+        throw new StackException(failure + " after " + AWAIT_TIMEOUT.toSeconds() + " s" + last);
     }
 
     private static String encoded(byte[] bytes) {

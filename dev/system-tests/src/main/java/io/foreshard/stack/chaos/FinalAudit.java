@@ -34,7 +34,7 @@ final class FinalAudit {
     private final SidecarConnection connection;
     private final DirectStores stores;
     private final MigrationRecordStore records;
-    private Duration patience = ANSWER;
+    private Duration timeout = ANSWER;
 
     /** @param connection a strict one */
     FinalAudit(DirectStores stores, Items items, SidecarConnection connection) {
@@ -86,13 +86,13 @@ final class FinalAudit {
     }
 
     private <T> Optional<T> retry(Supplier<Optional<T>> attempt) throws InterruptedException {
-        long deadline = System.nanoTime() + patience.toNanos();
+        long deadline = System.nanoTime() + timeout.toNanos();
         Optional<T> answer = attempt.get();
         while (answer.isEmpty() && System.nanoTime() < deadline) {
             TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
             answer = attempt.get();
         }
-        patience = answer.isEmpty() ? ANSWER_AFTER_FAILURE : patience;
+        timeout = answer.isEmpty() ? ANSWER_AFTER_FAILURE : timeout;
         return answer;
     }
 }

@@ -117,7 +117,7 @@ final class ForbiddenPlaces implements AutoCloseable {
 
     private static Map<ItemId, String> awaitAll(List<Look> looks) throws InterruptedException {
         Map<ItemId, String> found = new LinkedHashMap<>();
-        long deadline = System.nanoTime() + Operator.PATIENCE.toNanos();
+        long deadline = System.nanoTime() + Operator.TIMEOUT.toNanos();
         for (Look look : looks) {
             Optional<Exception> failure = failureOf(look, found);
             while (failure.isPresent()) {

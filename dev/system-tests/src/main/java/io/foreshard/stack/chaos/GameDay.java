@@ -32,10 +32,10 @@ import java.util.function.Function;
 final class GameDay {
 
     /** The second phase begins after this time, even if the restarted sidecar is not ready. */
-    private static final Duration START_PATIENCE = Duration.ofSeconds(45);
+    private static final Duration START_TIMEOUT = Duration.ofSeconds(45);
 
     /** The limit for each step that runs while all links are open. */
-    private static final Duration PATIENCE = Duration.ofMinutes(3);
+    private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
     private static final Duration RESTART_PAUSE = Duration.ofSeconds(5);
     private static final int MAX_STARTS = 20;
@@ -102,7 +102,7 @@ final class GameDay {
         createCustomers(shop);
         progress.log("restarting the sidecars, so that they have seen no customer");
         stack.names("sidecar").forEach(name -> restarts.start(() -> stack.restart(name)));
-        restarts.awaitAll(PATIENCE);
+        restarts.awaitAll(TIMEOUT);
         awaitRecovery();
     }
 
@@ -174,7 +174,7 @@ final class GameDay {
         stack.component(name).server().kill();
         restarts.start(() -> keepStarting(name));
         RegionClient client = clients.get(RegionalOutage.REGIONS.indexOf(region));
-        boolean ready = client.readiness().poll(START_PATIENCE).isEmpty();
+        boolean ready = client.readiness().poll(START_TIMEOUT).isEmpty();
         progress.log(name + (ready ? " is ready" : " is not ready") + ", and the outage continues");
         return ready;
     }
@@ -210,7 +210,7 @@ final class GameDay {
                 attempt(activity, steps).stream().limit(MAX_NAMED_STEPS).toList();
         if (!failed.isEmpty()) {
             throw new StackException(
-                    activity + " did not succeed within " + PATIENCE.toSeconds() + " s, for example for " + failed);
+                    activity + " did not succeed within " + TIMEOUT.toSeconds() + " s, for example for " + failed);
         }
     }
 
@@ -218,7 +218,7 @@ final class GameDay {
     private Set<String> attempt(String activity, Map<String, HealthCheck> steps) throws InterruptedException {
         progress.log(activity);
         Set<String> pending = new ConcurrentSkipListSet<>(steps.keySet());
-        long deadline = System.nanoTime() + PATIENCE.toNanos();
+        long deadline = System.nanoTime() + TIMEOUT.toNanos();
         try (Tasks tasks = new Tasks("game-day-step", PARALLEL_STEPS)) {
             steps.forEach((name, step) -> tasks.start(() -> {
                 Duration left = Duration.ofNanos(deadline - System.nanoTime());
@@ -228,7 +228,7 @@ final class GameDay {
                 progress.logEvery(
                         PROGRESS_SECONDS, () -> activity + ": " + pending.size() + " of " + steps.size() + " left");
             }));
-            tasks.awaitAll(PATIENCE.multipliedBy(2));
+            tasks.awaitAll(TIMEOUT.multipliedBy(2));
         }
         return pending;
     }

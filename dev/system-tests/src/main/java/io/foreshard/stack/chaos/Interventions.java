@@ -22,7 +22,7 @@ final class Interventions implements AutoCloseable {
     /** Policies avoid the leaving region for this long beforehand, because {@code drain} refuses to begin while one allows no other. */
     private static final Duration NOTICE = Duration.ofSeconds(30);
 
-    private static final Duration END_TIMEOUT = Operator.PATIENCE.multipliedBy(2);
+    private static final Duration END_TIMEOUT = Operator.TIMEOUT.multipliedBy(2);
 
     private final Operator operator;
     private final OpenRegions regions;

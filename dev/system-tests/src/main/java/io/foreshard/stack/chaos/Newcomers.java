@@ -38,7 +38,7 @@ final class Newcomers implements AutoCloseable {
     private static final int MIGRATED = 8;
 
     /** Longer than any fault, with the deadlines and backoffs that follow it. */
-    private static final Duration PATIENCE = Duration.ofMinutes(3);
+    private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
     private final LocalStack stack;
     private final List<ForeshardDataSource> dataSources;
@@ -87,7 +87,7 @@ final class Newcomers implements AutoCloseable {
 
     /** Tries until the customer's first row exists, and returns whether this call has written it. */
     static boolean open(ShopCustomer customer, boolean signsUp) throws InterruptedException {
-        long deadline = System.nanoTime() + PATIENCE.toNanos();
+        long deadline = System.nanoTime() + TIMEOUT.toNanos();
         while (true) {
             Optional<Boolean> written = customer.open(signsUp);
             if (written.isPresent()) {
@@ -122,7 +122,7 @@ final class Newcomers implements AutoCloseable {
                 }
             });
         }
-        instances.awaitAll(PATIENCE.multipliedBy(2));
+        instances.awaitAll(TIMEOUT.multipliedBy(2));
         if (firstRows.get() > 1) {
             note(Kind.DOUBLE_OWNER, id, "its first row was written " + firstRows + " times");
         }
@@ -188,7 +188,7 @@ final class Newcomers implements AutoCloseable {
     /** Returns those who were created. */
     List<Shopper> stop() throws InterruptedException {
         stopped = true;
-        threads.awaitAll(PATIENCE.multipliedBy(2));
+        threads.awaitAll(TIMEOUT.multipliedBy(2));
         lookForResidents();
         return List.copyOf(created);
     }

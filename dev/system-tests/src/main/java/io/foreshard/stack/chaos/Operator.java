@@ -20,7 +20,7 @@ import java.util.function.Consumer;
 final class Operator implements AutoCloseable {
 
     /** This is longer than any deadline and any backoff. */
-    static final Duration PATIENCE = Duration.ofMinutes(5);
+    static final Duration TIMEOUT = Duration.ofMinutes(5);
 
     private static final Duration RETRY_PAUSE = Duration.ofSeconds(1);
 
@@ -82,9 +82,9 @@ final class Operator implements AutoCloseable {
         return true;
     }
 
-    /** Gives all steps {@link #PATIENCE} from now on. No fault may be under way. */
+    /** Gives all steps {@link #TIMEOUT} from now on. No fault may be under way. */
     void startDeadline() {
-        deadlineNanos = OptionalLong.of(System.nanoTime() + PATIENCE.toNanos());
+        deadlineNanos = OptionalLong.of(System.nanoTime() + TIMEOUT.toNanos());
     }
 
     void endDeadline() {

@@ -36,10 +36,10 @@ final class PipelinedReads {
         this.sentNanos = new AtomicLongArray(keys.size());
     }
 
-    /** Returns one result per key. It waits at most {@code patience} after the last read was due. */
-    List<Read> run(int port, Duration patience) {
+    /** Returns one result per key. It waits at most {@code timeout} after the last read was due. */
+    List<Read> run(int port, Duration timeout) {
         long deadline = System.nanoTime()
-                + INTERVAL.multipliedBy(keys.size()).plus(patience).toNanos();
+                + INTERVAL.multipliedBy(keys.size()).plus(timeout).toNanos();
         try (Socket socket = new Socket(PortLease.loopback(), port);
                 Tasks sender = new Tasks("game-day-pipeline", 1)) {
             socket.setTcpNoDelay(true);
@@ -51,7 +51,7 @@ final class PipelinedReads {
                 reads.add(new Read(Duration.ofNanos(System.nanoTime() - sentNanos.get(i)), outcome));
             }
         } catch (IOException | JedisException broken) {
-            reads.addAll(Collections.nCopies(keys.size() - reads.size(), new Read(patience, Outcome.FAILED)));
+            reads.addAll(Collections.nCopies(keys.size() - reads.size(), new Read(timeout, Outcome.FAILED)));
         }
         return reads;
     }

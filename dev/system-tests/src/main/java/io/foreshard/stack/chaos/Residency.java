@@ -28,7 +28,7 @@ public final class Residency implements AutoCloseable {
     private static final long STEP_MILLIS = 1_000;
 
     /** Longer than any deadline and any backoff. */
-    private static final long PATIENCE_MILLIS = 120_000;
+    private static final long TIMEOUT_MILLIS = 120_000;
 
     private final LocalStack stack;
     private final Items items;
@@ -75,7 +75,7 @@ public final class Residency implements AutoCloseable {
 
     /** Waits for the policy to be in force, and returns whether it is. */
     public boolean awaitEnforced() throws InterruptedException {
-        long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(PATIENCE_MILLIS);
+        long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(TIMEOUT_MILLIS);
         while (!enforced && thread.isAlive() && System.nanoTime() < deadline) {
             TimeUnit.MILLISECONDS.sleep(STEP_MILLIS);
         }
@@ -86,7 +86,7 @@ public final class Residency implements AutoCloseable {
     public List<Violation> end() throws InterruptedException {
         awaitEnforced();
         stopped = true;
-        thread.join(PATIENCE_MILLIS);
+        thread.join(TIMEOUT_MILLIS);
         if (!enforced) {
             return List.of(new Violation(
                     Violation.Kind.MISPLACED,

@@ -25,7 +25,7 @@ public final class ShopClients implements AutoCloseable {
     private static final Duration END_TIMEOUT = Duration.ofMinutes(1);
 
     /** Longer than any deadline and any backoff. */
-    private static final long PATIENCE_MILLIS = 30_000;
+    private static final long TIMEOUT_MILLIS = 30_000;
 
     private final LocalStack stack;
     private final List<ForeshardDataSource> dataSources;
@@ -97,12 +97,12 @@ public final class ShopClients implements AutoCloseable {
     public List<Violation> check() throws InterruptedException {
         List<Violation> violations = new ArrayList<>();
         Map<String, FinalState.Item> found = new HashMap<>();
-        long patience = PATIENCE_MILLIS;
+        long timeout = TIMEOUT_MILLIS;
         try (DirectStores stores = DirectStores.open(stack.configuration())) {
             for (Shopper shopper : shoppers) {
                 ItemId item = shopper.item();
-                boolean writable = shopper.buysWithin(patience);
-                patience = writable ? patience : 0; // the others are likely to fail for the same reason
+                boolean writable = shopper.buysWithin(timeout);
+                timeout = writable ? timeout : 0; // the others are likely to fail for the same reason
                 found.put(item.key(), FinalState.Item.of(item, Optional.of("rows"), writable, stores));
                 violations.addAll(shopper.violations());
             }

@@ -50,14 +50,14 @@ final class ScoreWatch {
     }
 
     /** Waits until accesses since the last start are scored. */
-    synchronized void awaitScores(Duration patience) throws InterruptedException {
-        long deadline = System.nanoTime() + patience.toNanos();
+    synchronized void awaitScores(Duration timeout) throws InterruptedException {
+        long deadline = System.nanoTime() + timeout.toNanos();
         while (!works) {
             if (System.nanoTime() >= deadline) {
                 violations.add(new Violation(
                         Kind.STUCK,
                         "analyzer",
-                        "no access was scored in the " + patience.toSeconds() + " s since its start"));
+                        "no access was scored in the " + timeout.toSeconds() + " s since its start"));
                 return;
             }
             wait(POLL_MILLIS);

@@ -25,7 +25,7 @@ import java.util.List;
  */
 final class TablesAndPolicy implements AutoCloseable {
 
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
     /** Release 0.2 waits only 3 s for a connection, which a cold JVM on a busy machine can miss. */
@@ -100,7 +100,7 @@ final class TablesAndPolicy implements AutoCloseable {
         try (EtcdClient etcd = EtcdClient.connect(options)) {
             ShardMap map = new ShardMap(etcd);
             List<Home> before = homes(map);
-            long deadline = System.nanoTime() + PATIENCE.toNanos();
+            long deadline = System.nanoTime() + TIMEOUT.toNanos();
             while (homes(map).equals(before)) {
                 if (System.nanoTime() > deadline) {
                     violations.add(

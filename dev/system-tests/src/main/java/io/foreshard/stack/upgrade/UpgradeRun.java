@@ -35,7 +35,7 @@ final class UpgradeRun {
     private static final int CLIENTS = 16;
 
     /** For the first score after a start. */
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     /** With all processes of one release. */
     private static final Duration PAUSE = Duration.ofSeconds(15);
@@ -89,7 +89,7 @@ final class UpgradeRun {
         List<String> services = stack.services();
         List<String> sidecarsFirst = new ArrayList<>(services);
         Collections.reverse(sidecarsFirst);
-        scores.awaitScores(PATIENCE);
+        scores.awaitScores(TIMEOUT);
         pause(load, "release " + from);
 
         Savepoint first = stopJobs();
@@ -142,7 +142,7 @@ final class UpgradeRun {
         progress.log("flink run -s");
         scores.onStart(savepoint.items(), System.currentTimeMillis());
         stack.startJobs(savepoint.paths());
-        scores.awaitScores(PATIENCE);
+        scores.awaitScores(TIMEOUT);
     }
 
     private void pause(CheckedLoad load, String release) throws InterruptedException {

@@ -23,7 +23,7 @@ import java.util.Optional;
 /** The machine's Chromium, without a window. It notes what no page may do: throw, break its security policy, or ask another host. For one thread. */
 final class Chromium implements AutoCloseable {
 
-    private static final double PATIENCE_MILLIS = 120_000;
+    private static final double TIMEOUT_MILLIS = 120_000;
     private static final Path SCREENSHOTS = Path.of("target/console-screenshots");
     private static final int NARROW = 390;
     private static final int WIDE = 1280;
@@ -46,13 +46,13 @@ final class Chromium implements AutoCloseable {
         playwright = Playwright.create(
                 new Playwright.CreateOptions().setEnv(Map.of("PLAYWRIGHT_SKIP_BROWSER_DOWNLOAD", "1")));
         browser = playwright.chromium().launch(new BrowserType.LaunchOptions().setExecutablePath(program));
-        PlaywrightAssertions.setDefaultAssertionTimeout(PATIENCE_MILLIS);
+        PlaywrightAssertions.setDefaultAssertionTimeout(TIMEOUT_MILLIS);
     }
 
     /** Opens a page as a new user who has nothing stored. */
     Page open(String address) {
         Page page = browser.newPage(new Browser.NewPageOptions().setReducedMotion(ReducedMotion.REDUCE));
-        page.setDefaultTimeout(PATIENCE_MILLIS);
+        page.setDefaultTimeout(TIMEOUT_MILLIS);
         page.onPageError(faults::add);
         page.onDialog(dialog -> {
             faults.add("a script has opened a dialog: " + dialog.message());

@@ -61,7 +61,7 @@ class ConsoleIT {
     private static final String MARKUP = "<img src=x onerror=alert(1)>/../?a=1&b;#\"'";
     private static final int MANY_ITEMS = 1_000;
     private static final double MANY_MOVES_MILLIS = 420_000;
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final ObjectMapper JSON = new ObjectMapper();
 
     private final Resources resources = new Resources();
@@ -309,7 +309,7 @@ class ConsoleIT {
         deployment.foreshard("policy", "set", "in-europe", "--customers", "eu-*", "--regions", "eu-west");
         Set<String> missing = Metrics.monitored();
         assertFalse(missing.isEmpty());
-        Await.atMost(PATIENCE).everyMillis(200).until(() -> "the metrics " + missing, () -> {
+        Await.atMost(TIMEOUT).everyMillis(200).until(() -> "the metrics " + missing, () -> {
             missing.removeAll(Metrics.exportedBy(stack));
             return missing.isEmpty();
         });

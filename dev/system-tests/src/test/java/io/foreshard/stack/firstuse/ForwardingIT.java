@@ -61,7 +61,7 @@ class ForwardingIT {
 
     private static final Region US = new Region("us-east");
     private static final Region EU = new Region("eu-west");
-    private static final Duration PATIENCE = Duration.ofMinutes(4);
+    private static final Duration TIMEOUT = Duration.ofMinutes(4);
     private static final ObjectMapper JSON = new ObjectMapper();
 
     private final HttpClient http =
@@ -97,7 +97,7 @@ class ForwardingIT {
                             URI.create("http://127.0.0.1:" + at.port() + "/customers/" + id + path))
                     .method(method, HttpRequest.BodyPublishers.ofString(form))
                     .header("Content-Type", "application/x-www-form-urlencoded")
-                    .timeout(PATIENCE);
+                    .timeout(TIMEOUT);
             if (headers.length > 0) {
                 request.headers(headers);
             }
@@ -348,7 +348,7 @@ class ForwardingIT {
                                 store.password(),
                                 "no_proxy",
                                 "*")),
-                PATIENCE);
+                TIMEOUT);
         assertEquals(List.of("5"), sql(US, "SELECT spent FROM customers WHERE id = '" + customer.id + "'"));
         customer.requests.put(EU + " WRITE", 1L);
         customer.assertEveryRequestIsLoggedOnceWhereItArrived();
@@ -423,6 +423,6 @@ class ForwardingIT {
     }
 
     private static void await(String what, Callable<Boolean> condition) throws Exception {
-        Await.atMost(PATIENCE).everyMillis(100).until(what, condition);
+        Await.atMost(TIMEOUT).everyMillis(100).until(what, condition);
     }
 }

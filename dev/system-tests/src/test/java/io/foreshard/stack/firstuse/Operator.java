@@ -100,13 +100,13 @@ final class Operator {
 
     /** On a busy machine the jobs may take longer than these commands wait by default. */
     private Programs.Result foreshard(String... words) {
-        Stream<String> patience = Set.of("status", "explain").contains(words[0])
+        Stream<String> timeout = Set.of("status", "explain").contains(words[0])
                         && !List.of(words).contains("--timeout")
                 ? Stream.of("--timeout", "60")
                 : Stream.of();
         return Release.CURRENT.foreshard(
                 stack.configurationFile(),
-                Stream.concat(Stream.of(words), patience).toArray(String[]::new));
+                Stream.concat(Stream.of(words), timeout).toArray(String[]::new));
     }
 
     private static JsonNode await(Question question, Runnable traffic, Predicate<JsonNode> expected) throws Exception {

@@ -49,7 +49,7 @@ class ThresholdPolicyIT {
     private static final Region FAR = new Region("eu-west");
     private static final ItemId CART = new ItemId("alice", "cart");
     private static final String VALUE = "three apples";
-    private static final Duration PATIENCE = Duration.ofMinutes(4);
+    private static final Duration TIMEOUT = Duration.ofMinutes(4);
 
     private final Resources resources = new Resources();
     private final Queue<AccessEvent> log = new ConcurrentLinkedQueue<>();
@@ -145,21 +145,21 @@ class ThresholdPolicyIT {
     }
 
     private void readUntil(Jedis sidecar, String what, Predicate<AccessEvent> logged) {
-        Await.atMost(PATIENCE).everyMillis(500).until(() -> what + " in " + log, () -> {
+        Await.atMost(TIMEOUT).everyMillis(500).until(() -> what + " in " + log, () -> {
             assertAnswer(VALUE, () -> sidecar.get(CART.key()));
             return log.stream().anyMatch(logged);
         });
     }
 
     private static <T> T await(String what, Queue<T> records, Predicate<T> wanted) {
-        Await.atMost(PATIENCE)
+        Await.atMost(TIMEOUT)
                 .until(() -> what + " in " + records, () -> records.stream().anyMatch(wanted));
         return records.stream().filter(wanted).findFirst().orElseThrow();
     }
 
     /** Repeats a command while it is refused, as a client should. On a busy machine, a first connection can outlast the sidecar's bounds. */
     private static void assertAnswer(String expected, Supplier<String> command) {
-        Await.atMost(PATIENCE).until("an answer of the sidecar", () -> {
+        Await.atMost(TIMEOUT).until("an answer of the sidecar", () -> {
             try {
                 assertEquals(expected, command.get());
                 return true;
@@ -171,7 +171,7 @@ class ThresholdPolicyIT {
     }
 
     private Jedis connect(Region region) {
-        return resources.add(new Jedis("127.0.0.1", stack.sidecarPort(region), (int) PATIENCE.toMillis()));
+        return resources.add(new Jedis("127.0.0.1", stack.sidecarPort(region), (int) TIMEOUT.toMillis()));
     }
 
     private String home() {

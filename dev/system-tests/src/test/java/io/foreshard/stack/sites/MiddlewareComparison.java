@@ -37,7 +37,7 @@ abstract class MiddlewareComparison extends SiteComparison {
                 """;
         String body = Integer.toHexString(CHUNK_BYTES) + "\r\n" + "x".repeat(CHUNK_BYTES) + "\r\n0\r\n\r\n";
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), sites().applicationPort(US))) {
-            socket.setSoTimeout((int) SiteDeployment.PATIENCE.toMillis());
+            socket.setSoTimeout((int) SiteDeployment.TIMEOUT.toMillis());
             socket.getOutputStream().write((head + body).getBytes(UTF_8));
             assertEquals("HTTP/1.1 421", new String(socket.getInputStream().readNBytes(12), UTF_8));
         }

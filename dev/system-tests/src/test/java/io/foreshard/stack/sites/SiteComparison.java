@@ -1,8 +1,8 @@
 package io.foreshard.stack.sites;
 
 import static io.foreshard.stack.sites.SiteDeployment.EU;
-import static io.foreshard.stack.sites.SiteDeployment.PATIENCE;
 import static io.foreshard.stack.sites.SiteDeployment.PLAIN;
+import static io.foreshard.stack.sites.SiteDeployment.TIMEOUT;
 import static io.foreshard.stack.sites.SiteDeployment.US;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -156,7 +156,7 @@ abstract class SiteComparison {
             long before = countNotes(copy, user, "first");
             Socket client = sites.visitor(copy, user).open("/slow");
             try (client) {
-                Await.atMost(PATIENCE).until("the first write", () -> countNotes(copy, user, "first") > before);
+                Await.atMost(TIMEOUT).until("the first write", () -> countNotes(copy, user, "first") > before);
             }
         });
     }
@@ -220,7 +220,7 @@ abstract class SiteComparison {
     }
 
     final void awaitNoHolds(int user) {
-        Await.atMost(PATIENCE)
+        Await.atMost(TIMEOUT)
                 .until(
                         "the release of all holds",
                         () -> Stream.of(US, EU)
@@ -232,7 +232,7 @@ abstract class SiteComparison {
     private void assertNotes(int user, Customer customer, List<String> notes) {
         List<String> expected = notes.stream().sorted().toList();
         for (String copy : List.of(PLAIN, customer == Customer.MOVING ? EU : US)) {
-            Await.atMost(PATIENCE)
+            Await.atMost(TIMEOUT)
                     .until(
                             () -> expected + " at " + copy + ", which has " + sites.notes(copy, user),
                             () -> sites.notes(copy, user).equals(expected));

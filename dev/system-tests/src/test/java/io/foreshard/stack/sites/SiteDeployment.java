@@ -30,7 +30,7 @@ import java.util.function.Function;
 @SuppressWarnings("try") // A test that is interrupted while it stops its servers ends all the same.
 final class SiteDeployment implements AutoCloseable {
     static final Path PROGRAMS = Path.of("target", "sites").toAbsolutePath();
-    static final Duration PATIENCE = Duration.ofMinutes(2);
+    static final Duration TIMEOUT = Duration.ofMinutes(2);
     static final String PLAIN = "plain";
     static final String US = "us";
     static final String EU = "eu";
@@ -138,7 +138,7 @@ final class SiteDeployment implements AutoCloseable {
         ChildProcess process = open(ChildProcess.start(spec));
         processes.put(spec.name(), process);
         HealthCheck answers = () -> HealthChecks.status(port, "/up") == 200;
-        answers.await(spec.name(), process, PATIENCE);
+        answers.await(spec.name(), process, TIMEOUT);
     }
 
     int applicationPort(String copy) {
@@ -152,7 +152,7 @@ final class SiteDeployment implements AutoCloseable {
     /** Returns when the user is at home in the region. A move gives up while a request holds the user, so it may take several. */
     void move(int user, String region) {
         AtomicReference<String> said = new AtomicReference<>("");
-        Await.atMost(PATIENCE).until(() -> "the move of " + user + ": " + said.get(), () -> {
+        Await.atMost(TIMEOUT).until(() -> "the move of " + user + ": " + said.get(), () -> {
             said.set(foreshard
                     .attempt("migrate", user + ":site", "--to", database(region), "--wait")
                     .text());

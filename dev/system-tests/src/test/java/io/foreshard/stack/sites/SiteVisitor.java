@@ -64,7 +64,7 @@ record SiteVisitor(int port, int user) {
     /** Sends a request, and leaves it to the caller to read the answer or to hang up. */
     Socket open(String path) throws IOException {
         Socket socket = new Socket(InetAddress.getLoopbackAddress(), port);
-        socket.setSoTimeout((int) SiteDeployment.PATIENCE.toMillis());
+        socket.setSoTimeout((int) SiteDeployment.TIMEOUT.toMillis());
         socket.getOutputStream()
                 .write(("GET " + path + " HTTP/1.0\r\nHost: localhost\r\nX-User: " + user + "\r\n\r\n")
                         .getBytes(UTF_8));
@@ -83,7 +83,7 @@ record SiteVisitor(int port, int user) {
 
     private HttpRequest.Builder anonymous(String path) {
         return HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path))
-                .timeout(SiteDeployment.PATIENCE);
+                .timeout(SiteDeployment.TIMEOUT);
     }
 
     private static String post(HttpRequest.Builder request, String type, BodyPublisher body) {

@@ -15,7 +15,7 @@ final class LogDelay {
     private static final int MAX_WINDOWS = 3;
 
     /** The delay shrinks by one window when so many windows with accesses have closed, and none has needed it. */
-    private static final int PATIENCE = 7;
+    private static final int WINDOWS_UNTIL_SHRINKING = 7;
 
     private int windows;
     private int punctualWindows;
@@ -34,7 +34,7 @@ final class LogDelay {
     }
 
     void onActiveWindowClosed() {
-        if (windows > 0 && ++punctualWindows == PATIENCE) {
+        if (windows > 0 && ++punctualWindows == WINDOWS_UNTIL_SHRINKING) {
             windows--;
             punctualWindows = 0;
         }

@@ -15,7 +15,7 @@ final class ConnectionTurn {
     static final Duration QUIET_AFTER = Duration.ofSeconds(15);
 
     /** This covers the round trips of a few tasks to another continent. A task that has waited longer takes another connection. */
-    static final Duration PATIENCE = Duration.ofSeconds(1);
+    static final Duration TIMEOUT = Duration.ofSeconds(1);
 
     private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
 
@@ -46,9 +46,9 @@ final class ConnectionTurn {
      *
      * @param isReady is awaited too, since the pool itself takes no turn when it checks its connection
      */
-    boolean takeForTask(Duration patience, BooleanSupplier isReady) {
-        long deadlineNanos = System.nanoTime() + patience.toNanos();
-        if (!isQuiet() || !Uninterruptibles.tryAcquireUninterruptibly(turn, patience)) {
+    boolean takeForTask(Duration timeout, BooleanSupplier isReady) {
+        long deadlineNanos = System.nanoTime() + timeout.toNanos();
+        if (!isQuiet() || !Uninterruptibles.tryAcquireUninterruptibly(turn, timeout)) {
             return false;
         }
         while (!isReady.getAsBoolean()) {

@@ -19,7 +19,7 @@ final class PostgresPing implements StorePing {
     private static final Logger LOG = LoggerFactory.getLogger(PostgresPing.class);
 
     /** The wait for the pool delays the detection of an outage, so it is shorter than that of other tasks. */
-    private static final Duration PATIENCE = Duration.ofMillis(500);
+    private static final Duration TIMEOUT = Duration.ofMillis(500);
 
     private final PartitionOptions options;
     private final PostgresPool pool;
@@ -39,7 +39,7 @@ final class PostgresPing implements StorePing {
     @Override
     public void send() {
         try {
-            if (pool.ping(hasFailed ? Duration.ZERO : PATIENCE, this::ask)) {
+            if (pool.ping(hasFailed ? Duration.ZERO : TIMEOUT, this::ask)) {
                 disconnect();
             } else {
                 ask(connected());

@@ -114,7 +114,7 @@ public final class PostgresPool implements AutoCloseable {
 
     private boolean takeTurn() {
         return CurrentTask.isPresent()
-                ? turn.takeForTask(ConnectionTurn.PATIENCE, this::isIdleOrEmpty)
+                ? turn.takeForTask(ConnectionTurn.TIMEOUT, this::isIdleOrEmpty)
                 : turn.takeForRequest();
     }
 
@@ -151,8 +151,8 @@ public final class PostgresPool implements AutoCloseable {
      *
      * @return false if nothing was sent, because the pool is busy or had no connection free in time
      */
-    boolean ping(Duration patience, Work<?> ping) throws SQLException {
-        if (!keepsOne() || !turn.takeForTask(patience, this::isIdleOrEmpty)) {
+    boolean ping(Duration timeout, Work<?> ping) throws SQLException {
+        if (!keepsOne() || !turn.takeForTask(timeout, this::isIdleOrEmpty)) {
             return false;
         }
         Connection connection = null;

@@ -39,7 +39,7 @@ public final class CustomerLookUps implements AutoCloseable {
     private static final int CONNECTIONS = 4;
     private static final Duration FOUND_HOLDS = Duration.ofMinutes(1);
     private static final Duration UNKNOWN_HOLDS = Duration.ofSeconds(1);
-    private static final Duration PATIENCE = Duration.ofSeconds(5);
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
     private static final Duration MAX_OUTAGE = Duration.ofHours(1);
 
     private final Map<String, TableGroupConfiguration> groups;
@@ -101,7 +101,7 @@ public final class CustomerLookUps implements AutoCloseable {
                                         query.column(),
                                         query.value())),
                                 threads)
-                        .orTimeout(PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
+                        .orTimeout(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
             } catch (RejectedExecutionException full) {
                 return CompletableFuture.failedFuture(options.overloaded());
             }

@@ -53,7 +53,7 @@ public final class CustomerSpellings implements AutoCloseable {
     private static final Duration TIME_TO_LIVE = Duration.ofMinutes(10);
 
     /** How long a look-up waits for a spelling. One that arrives later still serves the next look-up. */
-    private static final Duration PATIENCE = Duration.ofMillis(500);
+    private static final Duration TIMEOUT = Duration.ofMillis(500);
 
     /** How long a partition is left out after it has failed, so that the others are not asked behind its timeouts. */
     private static final Duration PAUSE_AFTER_FAILURE = Duration.ofSeconds(10);
@@ -103,7 +103,7 @@ public final class CustomerSpellings implements AutoCloseable {
         }
         return known.get(item)
                 .handle((spelled, failure) -> spelled == null ? item : spelled)
-                .completeOnTimeout(item, PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
+                .completeOnTimeout(item, TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     /** The same for a caller that waits as long as the partitions take. */

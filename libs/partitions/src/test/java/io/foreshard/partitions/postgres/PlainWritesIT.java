@@ -7,7 +7,7 @@ import static io.foreshard.core.store.StoreFixture.done;
 import static io.foreshard.core.store.StoreFixture.operation;
 import static io.foreshard.core.store.StoreFixture.put;
 import static io.foreshard.core.store.StoreFixture.write;
-import static io.foreshard.partitions.postgres.StoreDatabases.PATIENCE;
+import static io.foreshard.partitions.postgres.StoreDatabases.TIMEOUT;
 import static io.foreshard.partitions.postgres.StoreDatabases.number;
 import static io.foreshard.partitions.postgres.StoreDatabases.open;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -198,7 +198,7 @@ class PlainWritesIT {
                             "BEGIN; SELECT pg_advisory_xact_lock(" + change.getKey() + "); " + change.getValue());
                     Future<?> late = started(
                             () -> plain.apply(writer, StoreDatabases.RULE, new Write(item, 1, operation(), mutation)));
-                    Await.atMost(PATIENCE)
+                    Await.atMost(TIMEOUT)
                             .until("the write waits or ends", () -> late.isDone() || number(holder, WAITING) == 1);
                     Statements.run(holder, "COMMIT");
                     late.get();

@@ -20,9 +20,9 @@ import java.util.Optional;
 final class StoreDatabases implements AutoCloseable {
 
     static final DefaultRule RULE = new DefaultRule(List.of(HERE), 1);
-    static final Duration PATIENCE = Duration.ofMinutes(1);
+    static final Duration TIMEOUT = Duration.ofMinutes(1);
     static final PartitionOptions.Timeouts TIMEOUTS =
-            new PartitionOptions.Timeouts(PATIENCE, PATIENCE, PATIENCE.multipliedBy(2));
+            new PartitionOptions.Timeouts(TIMEOUT, TIMEOUT, TIMEOUT.multipliedBy(2));
 
     private final TemporaryFolder folder = TemporaryFolder.create("foreshard-stores");
     private final PostgresServer server = PostgresServer.start(

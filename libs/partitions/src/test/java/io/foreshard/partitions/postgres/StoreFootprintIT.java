@@ -5,7 +5,7 @@ import static io.foreshard.core.store.StoreFixture.done;
 import static io.foreshard.core.store.StoreFixture.operation;
 import static io.foreshard.core.store.StoreFixture.put;
 import static io.foreshard.core.store.StoreFixture.write;
-import static io.foreshard.partitions.postgres.StoreDatabases.PATIENCE;
+import static io.foreshard.partitions.postgres.StoreDatabases.TIMEOUT;
 import static io.foreshard.partitions.postgres.StoreDatabases.number;
 import static io.foreshard.partitions.postgres.StoreDatabases.open;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -225,7 +225,7 @@ class StoreFootprintIT {
             });
 
             // An executor keeps four idle connections, and has a fifth if one was in use while its pool was filled.
-            Await.atMost(PATIENCE.multipliedBy(2))
+            Await.atMost(TIMEOUT.multipliedBy(2))
                     .everyMillis(200)
                     .until(
                             "all are served with one connection each",
@@ -249,7 +249,7 @@ class StoreFootprintIT {
             }
 
             nanos.addAndGet(ConnectionTurn.QUIET_AFTER.toNanos());
-            Await.atMost(PATIENCE).until("one connection is left", () -> {
+            Await.atMost(TIMEOUT).until("one connection is left", () -> {
                 ping.send();
                 return sessions(admin).size() == 1;
             });
@@ -267,7 +267,7 @@ class StoreFootprintIT {
         Duration usualWait = Duration.ofSeconds(3);
         PartitionOptions options = databases.create("far").withIdleConnections(PartitionOptions.IdleConnections.ONE);
         open(options, nanos::get).close();
-        var timeouts = new PartitionOptions.Timeouts(usualWait, PATIENCE, PATIENCE.multipliedBy(2));
+        var timeouts = new PartitionOptions.Timeouts(usualWait, TIMEOUT, TIMEOUT.multipliedBy(2));
         try (PostgresPool pool = new PostgresPool(options.withTimeouts(timeouts).withMaximumConnections(2));
                 Resources firstRequest = new Resources();
                 Connection admin = databases.admin("far")) {

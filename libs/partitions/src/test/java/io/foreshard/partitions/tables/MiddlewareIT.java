@@ -43,7 +43,7 @@ class MiddlewareIT {
     private static final String NAMED = "Foreshard-Named";
     private static final String FOUND = "Foreshard-Found";
     private static final String CUSTOMER = "Foreshard-Customer";
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     private final HttpClient http =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
@@ -118,7 +118,7 @@ class MiddlewareIT {
             awaitNoHolds();
             assertEquals(Optional.empty(), regions.move("7", TwoRegions.B).commit());
             Files.delete(gate);
-            Await.atMost(PATIENCE)
+            Await.atMost(TIMEOUT)
                     .until("the warning", () -> Files.readString(process.log()).contains("Foreshard refused a query"));
             assertEquals(200, post("/", NAMED, "false").statusCode());
         }
@@ -135,7 +135,7 @@ class MiddlewareIT {
         ChildProcess.run(
                 ChildProcess.Spec.of("hang-ups", List.of(python, "-B", "hang_ups.py", port), folder.path(), log)
                         .withEnvironment(loadingFrom(MIDDLEWARE)),
-                PATIENCE);
+                TIMEOUT);
 
         String output = Files.readString(log);
         assertEquals(
@@ -186,7 +186,7 @@ class MiddlewareIT {
                 start(framework, regions.server(TwoRegions.A).port(), "foreshard", Map.of())) {
             awaitStart(process);
             assertEquals(500, post("/", FOUND, "true", CUSTOMER, "7").statusCode());
-            Await.atMost(PATIENCE)
+            Await.atMost(TIMEOUT)
                     .until(
                             "the advice",
                             () -> Files.readString(process.log()).contains("run foreshard tables install g"));
@@ -214,7 +214,7 @@ class MiddlewareIT {
         var unused = http.sendAsync(
                 request("/gated/" + moment, FOUND, "true", CUSTOMER, "7"), HttpResponse.BodyHandlers.discarding());
         Path gate = folder.resolve("waiting");
-        Await.atMost(PATIENCE).until("the gate " + moment, () -> Files.exists(gate));
+        Await.atMost(TIMEOUT).until("the gate " + moment, () -> Files.exists(gate));
         return gate;
     }
 
@@ -226,7 +226,7 @@ class MiddlewareIT {
     }
 
     private void awaitNoHolds() {
-        Await.atMost(PATIENCE)
+        Await.atMost(TIMEOUT)
                 .until(
                         "the release",
                         () -> "0"
@@ -335,7 +335,7 @@ class MiddlewareIT {
 
     private void awaitStart(ChildProcess process) throws Exception {
         HealthCheck answers = () -> HealthChecks.status(lease.port(), "/") == 200;
-        answers.await("the shop", process, PATIENCE);
+        answers.await("the shop", process, TIMEOUT);
     }
 
     private HttpResponse<String> post(String path, String... headers) throws Exception {
@@ -346,7 +346,7 @@ class MiddlewareIT {
         return HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + lease.port() + path))
                 .headers(headers)
                 .header("Content-Type", "application/x-www-form-urlencoded")
-                .timeout(PATIENCE)
+                .timeout(TIMEOUT)
                 .POST(HttpRequest.BodyPublishers.ofString("email=ann%2B1%40example.org"))
                 .build();
     }

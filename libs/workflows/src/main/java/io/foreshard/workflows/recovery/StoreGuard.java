@@ -39,7 +39,7 @@ public final class StoreGuard implements AutoCloseable {
     private static final Backoff RETRIES = Backoff.doubling(Duration.ofMillis(100), Duration.ofSeconds(1));
 
     /** After this many failed readings in a row, the process goes by what it has seen itself. */
-    private static final int PATIENCE_WITH_ETCD = 2;
+    private static final int MAX_FAILED_READINGS = 2;
 
     private static final String READ_ONLY =
             "has restarted and is read-only; even reads have to wait until it can take a new stamp, so make it writable";
@@ -256,11 +256,11 @@ public final class StoreGuard implements AutoCloseable {
 
     /** A store that has restarted is served without its audit, unless it is older than this process has seen it. The audit follows when etcd is back. */
     private void goWithoutEtcd(long changes) {
-        int failures = Math.min(PATIENCE_WITH_ETCD, etcdFailures + 1);
+        int failures = Math.min(MAX_FAILED_READINGS, etcdFailures + 1);
         etcdFailures = failures;
         boolean awaitsAudit =
                 gate.closed().filter(closed -> !closed.needsOperator()).isPresent();
-        if (awaitsAudit && failures == PATIENCE_WITH_ETCD && !hasGoneBack) {
+        if (awaitsAudit && failures == MAX_FAILED_READINGS && !hasGoneBack) {
             StoreProof proof = examiner.prove();
             if (gate.isPlausible(proof)) {
                 LOG.warn(
