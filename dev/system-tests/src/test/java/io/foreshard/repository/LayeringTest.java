@@ -62,6 +62,13 @@ class LayeringTest {
                     "A replacement needs its fence before reconcile can accept it, so install only warns."),
             entry("stack.DirectStores", "Tests and measurements look into the stores as they are."));
 
+    /** The classes of the product that may share their simple name, each with its reason. */
+    private static final Map<String, String> NAMESAKES = Map.ofEntries(
+            entry("cli.Foreshard", "Scripts and deployments start this main class."),
+            entry("executor.cli.Foreshard", "Programs of release 0.1 call the command line by this name."),
+            entry("jdbc.Home", "It is API."),
+            entry("core.Home", "It is the glossary's term, and the data source does not depend on the core."));
+
     /** The benchmarks are built after this module, and may use everything. */
     private static List<Path> compiledModules() {
         return Repository.modules().stream()
@@ -136,6 +143,25 @@ class LayeringTest {
         boolean createsOptions = owner.equals(OURS + "partitions.PartitionOptions")
                 && Set.of("of", "<init>").contains(access.getName());
         return createsOptions || (owner.startsWith(OURS) && access.getName().contains("Unverified"));
+    }
+
+    /** A name in a log, a stack trace or the code tour should lead to one file. Nested classes and the generated records of the topics do not count. */
+    @Test
+    void noClassNameOccursTwiceInTheProduct() {
+        Map<Path, List<Path>> byName = Repository.filesOfModules("src/main/java")
+                .map(Repository.ROOT::relativize)
+                .filter(file -> !file.startsWith("dev") && !file.startsWith("examples"))
+                .filter(file -> !file.endsWith("package-info.java"))
+                .collect(Collectors.groupingBy(Path::getFileName));
+        Set<String> namesakes = byName.values().stream()
+                .filter(files -> files.size() > 1)
+                .flatMap(List::stream)
+                .map(file -> file.toString()
+                        .replaceAll(".*/io/foreshard/|[.]java$", "")
+                        .replace('/', '.'))
+                .collect(Collectors.toCollection(TreeSet::new));
+
+        assertEquals(new TreeSet<>(NAMESAKES.keySet()), namesakes, "name the new class by its subject and its role");
     }
 
     @Test
