@@ -100,6 +100,7 @@ class SandboxIT {
         assertTrue(Files.readString(home.resolve("README.md")).startsWith("# Foreshard sandbox"));
         assertTrue(Files.readString(home.resolve("sandbox/licenses/THIRD-PARTY-stack.txt"))
                 .contains("flink-runtime"));
+        assertTrue(Files.exists(home.resolve("sandbox/licenses/EPL-2.0.txt")));
     }
 
     /** Runs a script that has to succeed, and returns what it has printed. */
