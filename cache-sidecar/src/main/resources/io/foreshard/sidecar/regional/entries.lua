@@ -1,4 +1,4 @@
--- Functions on the entries of the cache, whose format Entries.java describes.
+-- Functions on the entries of the cache, whose format CacheEntryCodec.java describes.
 
 -- Drops what is below a state; fills under way have to reach it. If the home is closing, that state itself goes as well.
 local function invalidate(key, stamp, closing, marker_millis)

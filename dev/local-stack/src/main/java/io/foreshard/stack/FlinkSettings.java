@@ -41,8 +41,7 @@ final class FlinkSettings {
         settings.put("rest.port", Integer.toString(port));
         settings.put("rest.bind-port", Integer.toString(port));
         settings.put("io.tmp.dirs", state.resolve("tmp").toString());
-        // By default all embedded clusters upload to /tmp/flink-web-upload, which only the user of the first one may
-        // write.
+        // By default all embedded clusters upload to /tmp/flink-web-upload, which only its first user may write.
         settings.put("web.tmpdir", state.resolve("tmp").toString());
         settings.put("execution.checkpointing.storage", "filesystem");
         settings.put("execution.checkpointing.dir", flinkPath(state.resolve("checkpoints")));
@@ -62,7 +61,7 @@ final class FlinkSettings {
         settings.put("taskmanager.host", LOOPBACK);
         settings.putAll(MEMORY);
         settings.putAll(RECOVERY);
-        settings.putAll(TIMEOUT);
+        settings.putAll(TIMEOUTS);
         settings.put("execution.checkpointing.savepoint-dir", flinkPath(state.resolve("savepoints")));
         settings.put("metrics.reporters", "prometheus");
         settings.put(
@@ -95,7 +94,7 @@ final class FlinkSettings {
             "restart-strategy.exponential-delay.reset-backoff-threshold", "1 min");
 
     /** Flink's own ten seconds are too few on a machine that starts a dozen other processes at the same time. */
-    private static final Map<String, String> TIMEOUT = Map.of(
+    private static final Map<String, String> TIMEOUTS = Map.of(
             "pekko.startup-timeout", "2 min",
             "pekko.ask.timeout", "1 min",
             "client.timeout", "2 min");
