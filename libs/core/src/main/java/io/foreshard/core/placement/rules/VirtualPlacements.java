@@ -191,7 +191,7 @@ public final class VirtualPlacements {
         advance(read.untilMillis());
         double[] paid = new double[RULES];
         Arrays.setAll(paid, rule -> tracks[rule].serve(read, Rule.ENDLESS, prices));
-        addOwnCosts(paid);
+        addOwnCosts(paid, /* kept= */ 1);
         bookMissed(read, prices);
         elect(prices, shared);
     }
@@ -243,7 +243,6 @@ public final class VirtualPlacements {
      * changed their region only once, as after an import, waiting would look cheaper for good. So if an item's first change leads to the region that uses it
      * most, each rule reserves the price of that move, and gets it back when it has paid for it or the run ends.
      *
-     * @param region the region of the present run
      * @param paid the costs by rule, to which the changes of the reserves are added
      */
     private void reserve(int region, AccessCosts prices, double[] paid) {
@@ -356,10 +355,6 @@ public final class VirtualPlacements {
         }
     }
 
-    private void addOwnCosts(double[] paid) {
-        addOwnCosts(paid, 1);
-    }
-
     /**
      * Adds to the item's own costs.
      *
@@ -379,7 +374,7 @@ public final class VirtualPlacements {
 
     /** Books the price of a move or a refund, for this item and for those that learn from it. */
     private void bookBetweenAccesses(double[] paid, RuleStatistics shared) {
-        addOwnCosts(paid);
+        addOwnCosts(paid, /* kept= */ 1);
         if (teaches(shared)) {
             shared.addCosts(paid);
         }
