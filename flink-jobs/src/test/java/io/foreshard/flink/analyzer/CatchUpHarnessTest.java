@@ -5,12 +5,15 @@ import static io.foreshard.flink.TestConfiguration.ASIA;
 import static io.foreshard.flink.TestConfiguration.EUROPE;
 import static io.foreshard.flink.analyzer.AnalysisHarness.HOUR;
 import static io.foreshard.flink.analyzer.AnalysisHarness.START;
+import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.foreshard.schemas.AccessRun;
+import io.foreshard.schemas.CustomerReport;
 import io.foreshard.schemas.MapScope;
 import io.foreshard.schemas.MobilityScore;
+import io.foreshard.schemas.QueryKind;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -89,6 +92,31 @@ class CatchUpHarnessTest {
 
     private static MobilityScore last(List<MobilityScore> scores) {
         return scores.get(scores.size() - 1);
+    }
+
+    /** The item's Kafka partition has been read up to the present, while another one holds event time back. */
+    @Test
+    void whatIsLearntAheadOfEventTimeDoesNotDependOnTheStepsOfTheWatermark() throws Exception {
+        MobilityScore inSteps = scoreAfterWatermarksAt(10, 26);
+
+        assertEquals(29, inSteps.getAccesses());
+        assertEquals(scoreAfterWatermarksAt(26), inSteps);
+    }
+
+    private static MobilityScore scoreAfterWatermarksAt(int... hours) throws Exception {
+        long now = START + 30 * HOUR;
+        try (AnalysisHarness late = AnalysisHarness.open(SETTINGS)) {
+            late.clock(now);
+            for (int hour = 0; hour < 28; hour++) {
+                late.access("anna", "cart", EUROPE, START + hour * HOUR);
+            }
+            for (int hour : hours) {
+                late.watermark(START + hour * HOUR - 1);
+            }
+            late.access("anna", "cart", EUROPE, now);
+            CustomerReport report = late.ask(QueryKind.EXPLAIN, "anna");
+            return requireNonNull(report.getDemands().get(0).getScore());
+        }
     }
 
     @Test

@@ -283,7 +283,7 @@ public final class ItemEvaluation {
         OperatorTime moment = item.moment();
         if (lags(windowEndMillis, moment)) {
             item.results().omitted(Omission.CATCHING_UP);
-            return due.at(Math.max(windowEndMillis + windows.millis(), firstPublished(moment)));
+            return due.at(nextDueWhileCatchingUp(item, windowEndMillis));
         }
         if (!knows(item.home())) {
             item.results().omitted(Omission.UNKNOWN_HOME);
@@ -296,6 +296,15 @@ public final class ItemEvaluation {
             score(item, outlook, trigger, AnalyzerRecords.windowCause(windowEndMillis), windowEndMillis);
         }
         return due.at(nextDue(due, outlook, windowEndMillis));
+    }
+
+    /**
+     * An item rests until its scores are published again, unless it has pending accesses. If the watermark passed those, the next recent access would close their
+     * windows as empty before it counts them.
+     */
+    private long nextDueWhileCatchingUp(ItemContext item, long windowEndMillis) {
+        long next = windowEndMillis + windows.millis();
+        return item.tracked().pending().isEmpty() ? Math.max(next, firstPublished(item.moment())) : next;
     }
 
     /** Publishes the score for a new home immediately, if one was published for another or has waited for this one. */
