@@ -47,14 +47,14 @@ final class Cluster implements AutoCloseable {
         mini.start();
     }
 
-    /** Starts task managers with RocksDB and one slot each. They exchange records over TCP, although they share this JVM. */
-    static Cluster ofTaskManagers(Path folder, int count) throws Exception {
-        Configuration ofOne = EmbeddedFlink.miniCluster(folder, 0, 1, settings(StateKind.ROCKSDB))
+    /** Starts task managers with RocksDB. They exchange records over TCP, although they share this JVM. */
+    static Cluster ofTaskManagers(Path folder, int count, int slotsEach) throws Exception {
+        Configuration ofOne = EmbeddedFlink.miniCluster(folder, 0, slotsEach, settings(StateKind.ROCKSDB))
                 .getConfiguration();
         return new Cluster(new MiniCluster(new MiniClusterConfiguration.Builder()
                 .setConfiguration(ofOne)
                 .setNumTaskManagers(count)
-                .setNumSlotsPerTaskManager(1)
+                .setNumSlotsPerTaskManager(slotsEach)
                 .build()));
     }
 

@@ -3,6 +3,7 @@ package io.foreshard.benchmarks.pipeline;
 import static java.util.Objects.requireNonNull;
 
 import io.foreshard.schemas.AccessAnomaly;
+import io.foreshard.schemas.AccessRun;
 import io.foreshard.schemas.CustomerReport;
 import io.foreshard.schemas.ItemDemand;
 import io.foreshard.schemas.MigrationRequest;
@@ -11,6 +12,7 @@ import io.foreshard.schemas.codec.RecordCodec;
 import io.foreshard.schemas.codec.Topic;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -22,11 +24,17 @@ import org.apache.avro.specific.SpecificRecord;
  * What the two jobs have published, in a form that can be compared between runs.
  *
  * @param demands what the analyzer knows of each customer's only item at the end of the log
- * @param scores with all their fields
- * @param anomalies their ids, which name the item, kind, region, and window or run
+ * @param runs with all their fields
+ * @param scores with all their fields, which include the forecasts
+ * @param anomalies with all fields but {@code partOf}, which depends on the order in which the anomalies of several instances meet
  * @param moves only the customer and the target of each request, since the planner dates and values a request by its clock
  */
-record JobOutput(Map<String, ItemDemand> demands, Set<String> scores, Set<String> anomalies, Set<String> moves) {
+record JobOutput(
+        Map<String, ItemDemand> demands,
+        Set<String> runs,
+        Set<String> scores,
+        Set<String> anomalies,
+        Set<String> moves) {
 
     static Map<String, ItemDemand> readDemands(Topics topics) {
         Map<String, ItemDemand> demands = new HashMap<>();
@@ -41,11 +49,16 @@ record JobOutput(Map<String, ItemDemand> demands, Set<String> scores, Set<String
     static JobOutput readFrom(Topics topics) {
         return new JobOutput(
                 readDemands(topics),
+                texts(read(topics, Topic.ACCESS_RUNS, AccessRun.class), AccessRun::toString),
                 texts(read(topics, Topic.MOBILITY_SCORES, MobilityScore.class), MobilityScore::toString),
-                texts(read(topics, Topic.ACCESS_ANOMALIES, AccessAnomaly.class), AccessAnomaly::getId),
+                texts(read(topics, Topic.ACCESS_ANOMALIES, AccessAnomaly.class), JobOutput::withoutRegionAlarm),
                 texts(
                         read(topics, Topic.MIGRATION_REQUESTS, MigrationRequest.class),
                         request -> move(request.getCustomerId(), request.getTargetPartition())));
+    }
+
+    private static String withoutRegionAlarm(AccessAnomaly anomaly) {
+        return AccessAnomaly.newBuilder(anomaly).setPartOf(null).build().toString();
     }
 
     static String move(String customer, String targetPartition) {
@@ -53,26 +66,19 @@ record JobOutput(Map<String, ItemDemand> demands, Set<String> scores, Set<String
     }
 
     /** Returns each customer's accesses per region in the last 48 windows, and their total. */
-    Set<String> counts() {
+    private Set<String> counts() {
         return perCustomer(
                 demand -> demand.getObserved() + " of " + scoreOf(demand).getAccesses());
     }
 
-    Set<String> finalScores() {
-        return perCustomer(demand -> Double.toString(scoreOf(demand).getScore()));
-    }
-
-    /** Returns the largest relative difference between the demand that is forecast for a customer here and in another run. */
-    double maxForecastDifference(JobOutput other) {
-        return demands.keySet().stream()
-                .mapToDouble(customer -> Math.abs(other.demandPerHour(customer) / demandPerHour(customer) - 1))
-                .max()
-                .orElseThrow();
-    }
-
-    private double demandPerHour(String customer) {
-        return scoreOf(requireNonNull(demands.get(customer), "the analyzer does not know " + customer))
-                .getDemandPerHour();
+    Map<String, OutputComparison> compareWith(JobOutput other) {
+        Map<String, OutputComparison> compared = new LinkedHashMap<>();
+        compared.put("counts", OutputComparison.of(counts(), other.counts()));
+        compared.put("runs", OutputComparison.of(runs, other.runs));
+        compared.put("scores", OutputComparison.of(scores, other.scores));
+        compared.put("anomalies", OutputComparison.of(anomalies, other.anomalies));
+        compared.put("moves", OutputComparison.of(moves, other.moves));
+        return compared;
     }
 
     private static MobilityScore scoreOf(ItemDemand demand) {

@@ -5,6 +5,7 @@ import io.foreshard.core.PartitionId;
 import io.foreshard.schemas.AccessEvent;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -19,8 +20,8 @@ record Relocations(int customers) {
     /** The date is fixed, so that every run has the same days of the week. */
     static final Instant END = Instant.parse("2026-01-08T12:00:00Z");
 
-    /** The jobs' clock starts here, when the log's last window is overdue and the next one is far from its end. */
-    static final Instant PRESENT = END.plus(Duration.ofMinutes(6));
+    /** An access that comes this long after a window's end closes it, under the default {@code analyzer.lateness}. */
+    static final Duration OVERDUE = Duration.ofMinutes(6);
 
     private static final Instant RELOCATION = END.minus(Duration.ofHours(2));
     private static final int HOURS = 72;
@@ -36,21 +37,30 @@ record Relocations(int customers) {
         return (long) customers * HOURS * ACCESSES_PER_HOUR;
     }
 
-    /** Writes the log, and then an access of one more customer to each Kafka partition, which ends the last window. */
-    void writeTo(Topics topics) throws Exception {
+    /** Writes the log hour by hour. The accesses that close the windows are those of one more customer. */
+    void writeTo(LockstepFeed feed) throws Exception {
         LoadShape shape = new LoadShape(accesses(), customers, HOURS);
-        AccessLoad load = new AccessLoad(shape, END.toEpochMilli() - shape.lastingMillis(), SEED);
+        long beginMillis = END.toEpochMilli() - shape.lastingMillis();
+        AccessLoad load = new AccessLoad(shape, beginMillis, SEED);
+        String home = AccessLoad.REGIONS.get(homeIndex(AccessLoad.customerOf(customers)));
+        for (int hour = 1; hour <= HOURS; hour++) {
+            long endMillis = beginMillis + hour * AccessLoad.WINDOW_MILLIS;
+            feed.sendWindow(hour % Topics.PARTITIONS, nextHour(load));
+            feed.closeWindow(endMillis, load.access(customers, endMillis + OVERDUE.toMillis(), home));
+        }
+    }
+
+    private List<AccessEvent> nextHour(AccessLoad load) {
         Set<String> relocating = relocating();
-        while (load.hasNext()) {
+        List<AccessEvent> accesses = new ArrayList<>();
+        while (accesses.size() < customers * ACCESSES_PER_HOUR) {
             AccessEvent access = load.next();
             String customer = access.getCustomerId();
             boolean away = access.getTimestamp() >= RELOCATION.toEpochMilli() && relocating.contains(customer);
             String region = AccessLoad.REGIONS.get(away ? targetIndex(customer) : homeIndex(customer));
-            topics.send(AccessEvent.newBuilder(access).setRegion(region).build());
+            accesses.add(AccessEvent.newBuilder(access).setRegion(region).build());
         }
-        String home = AccessLoad.REGIONS.get(homeIndex(AccessLoad.customerOf(customers)));
-        topics.sendToAll(load.access(customers, PRESENT.toEpochMilli(), home));
-        topics.flush();
+        return accesses;
     }
 
     Set<String> expectedMoves() {

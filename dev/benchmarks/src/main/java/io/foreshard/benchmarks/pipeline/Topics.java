@@ -105,9 +105,12 @@ final class Topics implements AutoCloseable {
     /** Writes one access to each Kafka partition: event time passes. */
     void sendToAll(AccessEvent event) {
         for (int partition = 0; partition < PARTITIONS; partition++) {
-            var unused =
-                    producer.send(new ProducerRecord<>(accessLogs, partition, null, encoding.encode(event)), written);
+            sendTo(partition, event);
         }
+    }
+
+    void sendTo(int partition, AccessEvent event) {
+        var unused = producer.send(new ProducerRecord<>(accessLogs, partition, null, encoding.encode(event)), written);
     }
 
     /** Asks the jobs about a customer, whose id is also that of the query. */
