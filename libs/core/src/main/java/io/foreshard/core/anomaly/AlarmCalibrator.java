@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Learns from many items how often each test's statistic reaches which level when nothing is wrong, and so which threshold keeps
- * a rate of false alarms. Not thread-safe; one for each parallel instance, merged by {@link #add}, stored with the population's
+ * a rate of false alarms. Not thread-safe; one for each parallel instance, stored with the population's
  * profile. At most some kilobytes, whatever the number of items.
  *
  * <p>With {@code c(l)} excursions that reached level {@code l} in {@code n} tested windows of one {@link Stratum}, the rate of
