@@ -112,5 +112,5 @@ replay() {
     needs_only_java=yes
     build libs/whatif
     # shellcheck disable=SC2086
-    exec "$JAVA_HOME/bin/java" -XX:+UseSerialGC -Xms128m -Xmn64m -XX:MaxRAMPercentage=50 ${JAVA_OPTS:-} -cp "$(class_path libs/whatif)" "$@"
+    exec "$JAVA_HOME/bin/java" -XX:+UseSerialGC -Xms128m -Xmn64m -XX:MaxRAMPercentage=50 -XX:FreqInlineSize=75 -XX:InlineSmallCode=700 ${JAVA_OPTS:-} -cp "$(class_path libs/whatif)" "$@"
 }

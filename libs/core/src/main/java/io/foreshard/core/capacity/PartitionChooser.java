@@ -78,6 +78,9 @@ public record PartitionChooser(
 
     /** A partition without a limit counts as large as the largest limit beside it, and at least twice as large as the fullest partition. */
     private Optional<PartitionId> draw(String customerId, List<PartitionId> candidates) {
+        if (candidates.size() == 1) {
+            return Optional.of(candidates.get(0));
+        }
         double unlimited = candidates.stream()
                 .flatMap(partition -> states.apply(partition).stream())
                 .mapToDouble(state -> Math.max(2.0 * state.bytes(), headroom * state.capacityBytes()))

@@ -49,13 +49,7 @@ record BestRegion(Region region, Basis basis, String evidence) {
     private static BestRegion byForecast(ItemPlacement item, Topology topology) {
         ExpectedDemand demand = item.demand();
         Region home = item.homeRegion();
-        Region best = home;
-        for (Region region : topology.regions()) {
-            if (topology.hasPartitionIn(region)
-                    && waiting(demand, region, topology) < waiting(demand, best, topology)) {
-                best = region;
-            }
-        }
+        Region best = withLeastWaiting(demand, home, topology);
         if (best.equals(home)) {
             return new BestRegion(home, Basis.FORECAST, "the forecast favors no region over its home");
         }
@@ -66,6 +60,20 @@ record BestRegion(Region region, Basis basis, String evidence) {
         return there >= MIN_DEMAND_RATIO * here
                 ? new BestRegion(best, Basis.FORECAST, figures)
                 : new BestRegion(home, Basis.FORECAST, figures + ", which is not twice as much");
+    }
+
+    /** The home wins a tie, and no region can beat one that has all of the demand. */
+    private static Region withLeastWaiting(ExpectedDemand demand, Region home, Topology topology) {
+        Region best = home;
+        double least = waiting(demand, home, topology);
+        for (Region region : topology.regions()) {
+            if (least > 0 && !region.equals(home) && topology.hasPartitionIn(region)) {
+                double there = waiting(demand, region, topology);
+                best = there < least ? region : best;
+                least = Math.min(least, there);
+            }
+        }
+        return best;
     }
 
     /** Returns the numerator of the mobility score that the item would have in a region. */
