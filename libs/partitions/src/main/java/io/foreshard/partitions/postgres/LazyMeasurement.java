@@ -7,7 +7,10 @@ import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
-/** An expensive measurement that is repeated only when a mark from PostgreSQL's statistics has changed, and less often the more rows it reads. Thread-safe. */
+/**
+ * An expensive measurement, such as the count of the items or a sample of a group's tables. It is repeated only when a mark from PostgreSQL's statistics has
+ * changed, and after a pause of one second per 50 rows that it reads, up to a minute. Thread-safe.
+ */
 public final class LazyMeasurement<T> {
 
     /** A session reports its changes up to ten seconds late, so measuring continues for this long after the mark has changed. */

@@ -23,6 +23,10 @@ import java.util.TreeMap;
 /**
  * Sends unconditional SETs and INCRs to the functions of {@code plain.sql}, and leaves every other batch to {@link PostgresWrites}. Results are empty if the
  * store goes by another rule. Thread-safe.
+ *
+ * <p>A batch goes to {@code apply_plain}, which takes the items' locks in the usual order and then writes all rows in one statement. A single SET goes to
+ * {@code apply_set}, which has less to set up. Both pass what may fail to {@code apply_mutation} in the same transaction, such as a repeated operation, a
+ * frozen item or the second write of one item. If the store lacks these functions, they are tried again every five minutes.
  */
 final class PlainWrites {
 

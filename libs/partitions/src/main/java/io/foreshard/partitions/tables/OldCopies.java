@@ -16,7 +16,7 @@ import java.util.concurrent.Executor;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Calls the functions of {@code aside.sql} in one partition. Thread-safe; calls block. */
+/** Calls the functions of {@code aside.sql} in one partition, which keep old copies in compressed batches. Thread-safe; calls block. */
 final class OldCopies {
     private static final Logger LOG = LoggerFactory.getLogger(OldCopies.class);
     private static final int CLAIMED = 8;

@@ -27,6 +27,9 @@ import org.postgresql.copy.CopyOut;
  * with the code BROKEN if the move is not safe; neither connection can be used after that. For one thread.
  *
  * <p>COPY streams the rows as text: in the binary format, arrays of the user's own types would carry numbers that differ between servers.
+ *
+ * <p>As in every move, a table's checksum is the sum of the first 64 bits of each row's SHA-256. A table that the copy enlarges by more than a tenth is
+ * analyzed, so that the application's first queries are planned with these rows.
  */
 final class RowTransfer {
 
