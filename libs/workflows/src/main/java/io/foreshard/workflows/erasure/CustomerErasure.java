@@ -31,6 +31,11 @@ import java.util.function.Supplier;
 /**
  * Erases a customer from the stores and from etcd. The caller takes the steps in the order in which they stand here; {@code docs/design/erasure.md} shows why that is
  * safe. After a failure or a crash the customer stays closed, and a new erasure begins again with a higher epoch. For one thread; calls block.
+ *
+ * <p>Closing the map also removes the entries of the customer's keys, and one more write to etcd then gives the erasure its epoch. Every store records the
+ * closed home at that epoch, and both stores of each remaining move get it as their fencing token. The stores then delete values, replies and owner records in
+ * all roles. A key without a role goes by the customer's record, so nobody owns it. The caller trims the change logs only once Kafka has the freezes of the
+ * erased keys, because a freeze that was never published would leave a copy in a cache.
  */
 public final class CustomerErasure {
 
