@@ -41,6 +41,7 @@ public record EtcdKeys(String prefix) {
         return prefix + "/map/";
     }
 
+    /** {@code foreshard init} creates the default rule. */
     public String rule() {
         return map() + "rule";
     }
@@ -49,6 +50,7 @@ public record EtcdKeys(String prefix) {
         return map() + name(bucket) + "/";
     }
 
+    /** The commit of a migration and the handover of a customer write this entry. */
     public String mapItem(ItemId item) {
         return itemsOf(item.customerId()) + item.itemId();
     }
@@ -58,6 +60,7 @@ public record EtcdKeys(String prefix) {
         return mapBucket(bucket(customerId)) + "i/" + customerId + ":";
     }
 
+    /** Sidecars and executors write this entry, and the {@link #assignment} while it is being changed. */
     public String mapCustomer(String customerId) {
         return mapBucket(bucket(customerId)) + "c/" + customerId;
     }
@@ -74,6 +77,7 @@ public record EtcdKeys(String prefix) {
         return prefix + "/customer-move/";
     }
 
+    /** Executors keep the request here until the move ends. */
     public String customerMove(String customerId) {
         return customerMoves() + customerId;
     }
@@ -82,6 +86,7 @@ public record EtcdKeys(String prefix) {
         return prefix + "/erasure/";
     }
 
+    /** {@code foreshard erase} writes this key when it begins, and {@link #erased} when it is complete. */
     public String erasure(String customerId) {
         return erasures() + customerId;
     }
@@ -96,23 +101,27 @@ public record EtcdKeys(String prefix) {
                 + Hashing.sha256().hashString(customerId + ":" + group.orElse(""), StandardCharsets.UTF_8);
     }
 
+    /** The elected executor and {@code foreshard reconcile} write this key. */
     public String stamps() {
         return prefix + "/stamps";
     }
 
+    /** Executors and sidecars record here that a store has gone back. */
     public String setbacks() {
         return prefix + "/setback/";
     }
 
-    /** Is written whenever a repair needs an epoch. */
+    /** {@code foreshard reconcile} writes this empty key whenever a repair needs an epoch. */
     public String repair() {
         return prefix + "/repair";
     }
 
+    /** An executor keeps an empty key here for each partition while it leaves the default rule. */
     public String ruleHandovers() {
         return prefix + "/rule-handover/";
     }
 
+    /** An executor publishes the progress here. */
     public String evacuation(PartitionId partition) {
         return prefix + "/evacuation/" + partition;
     }
@@ -121,20 +130,22 @@ public record EtcdKeys(String prefix) {
         return prefix + "/policy/";
     }
 
+    /** Commands, executors and sidecars write these keys, together with those below {@link #policies}. */
     public String policyVersions() {
         return prefix + "/policy-version/";
     }
 
-    /** Is written with every change of a policy. */
+    /** Is written with every change of a policy. Its value says whether the topic's policies have been taken over. */
     public String policyRevision() {
         return prefix + "/policy-revision";
     }
 
+    /** Each executor and each sidecar writes its receipt under its lease. */
     public String policyReceipts() {
         return prefix + "/policy-receipt/";
     }
 
-    /** These receipts say which policies and key rules each store has. */
+    /** These receipts say which policies and key rules each store has. Sidecars, executors and commands write them. */
     public String snapshotReceipts() {
         return prefix + "/snapshot-receipt/";
     }
@@ -144,14 +155,17 @@ public record EtcdKeys(String prefix) {
         return policyReceipts() + "sidecar/";
     }
 
+    /** Sidecars record here under which key rules the data was written. */
     public String keyRules() {
         return prefix + "/key-rules";
     }
 
+    /** Each running sidecar has a key here under its lease, which keeps the key rules from being changed. */
     public String sidecars() {
         return prefix + "/sidecar/";
     }
 
+    /** Executors write the records of migrations here, and below {@link #parkedRecords} during the cooldown. */
     public String records() {
         return prefix + "/mig/";
     }
@@ -187,16 +201,18 @@ public record EtcdKeys(String prefix) {
                 + Strings.padStart(Long.toString(Long.MAX_VALUE - Math.max(0, time.toEpochMilli())), 19, '0') + "/";
     }
 
+    /** Executors write this key when they park a migration. Its value is the id of that migration. */
     public String oldCopy(MigrationRecord parked) {
         return oldCopiesUpTo(parked.sourceHome().partition(), parked.stateSince())
                 + parked.item().key();
     }
 
-    /** Is written whenever the number of parked records changes. */
+    /** Executors and {@code foreshard erase} write this empty key whenever the number of parked records changes. */
     public String parkedChange() {
         return prefix + "/parked-change";
     }
 
+    /** An executor holds these keys under its lease, and also those below {@link #obstacles}. */
     public String locks() {
         return prefix + "/lock/";
     }
@@ -213,18 +229,22 @@ public record EtcdKeys(String prefix) {
         return obstacles() + name(bucket(item.customerId())) + "/" + item.key();
     }
 
+    /** Each running executor has a key here. */
     public String members() {
         return prefix + "/exec/";
     }
 
+    /** The executor or sidecar that leads a task holds this key under its lease. */
     public String election(String name) {
         return prefix + "/election/" + name;
     }
 
+    /** An elected executor or sidecar records here how far it has published. */
     public String published(String publisher) {
         return prefix + "/publisher/" + publisher;
     }
 
+    /** The operators' commands write the keys below this prefix. */
     public String controls() {
         return prefix + "/ctl/";
     }

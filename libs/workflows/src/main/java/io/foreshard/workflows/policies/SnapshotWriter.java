@@ -29,6 +29,10 @@ import java.util.function.Supplier;
 /**
  * Copies the policies and key rules from etcd into the stores. It reads a store before etcd, and replaces only what it has read, so any number of processes may
  * do this at once without putting an older snapshot back. Thread-safe; calls block.
+ *
+ * <p>etcd gets the receipt for a store before the store gets its first snapshot, so no change overlooks a snapshot. etcd knows nothing of a sidecar that has
+ * started without it, so that sidecar records a {@link SnapshotLoan} in the store with each reading, and a change waits for its end. A store that has restarted
+ * may have forgotten a loan, so this class assumes one.
  */
 public final class SnapshotWriter {
 
