@@ -12,6 +12,10 @@ import io.foreshard.core.placement.rules.Rule;
  * <p>There are three sources, and each is blind to some demand. The forecast does not know a visit that has just begun. The lengths of earlier runs do not
  * know that a region is about to take over. Neither knows a new region whose accesses alternate with those of the home. So the highest estimate counts.
  *
+ * <p>The forecast gives the accesses from the new region and the old one until the plan leaves again. The lengths of runs give the rest of the present run.
+ * The third source expects once more what the move would have saved since the item last moved. The first two are multiplied by the share of their
+ * predicted savings that earlier moves to the region have achieved ({@code BenefitCalibration}).
+ *
  * @param confidence the probability with which the benefit is above the interval's lower end
  * @param population its ledger shows how far predictions can be trusted
  */

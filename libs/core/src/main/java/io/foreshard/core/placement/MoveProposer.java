@@ -18,7 +18,10 @@ import java.util.Optional;
  */
 record MoveProposer(DecisionGate gate, BenefitEstimator benefits, Population population) {
 
-    /** Single reads get shadows while at least this share of the latest ones was followed by further use. A report therefore gets about a dozen. */
+    /**
+     * Single reads get shadows while at least this share of the latest ones was followed by further use. A report therefore gets about a dozen per instance of
+     * the planner, and as many real visits bring the shadows back.
+     */
     private static final double MIN_CONFIRMED_SHARE = 0.5;
 
     /** Returns a move, a reason for staying that has not been published yet, or nothing. */

@@ -9,7 +9,10 @@ import java.util.Optional;
 /** Decides which region's cache gets a hint about an item that does not move there. */
 record Prefetches(DecisionGate gate, HintOutcomes outcomes) {
 
-    /** The lowest probability of an access that {@link io.foreshard.core.prefetch.FetchValue} can find worth a fetch. Bursts only lower it. */
+    /**
+     * The lowest probability of an access that {@link io.foreshard.core.prefetch.FetchValue} can find worth a fetch. Independent accesses reach it when 0.63 of
+     * them are expected, and bursts only lower it.
+     */
     private static final double MIN_PROBABILITY = 0.47;
 
     /**

@@ -12,7 +12,8 @@ import java.util.Arrays;
  * record of their own from which the rules could learn. The same holds for the keys that a report reads from a region that is new to them.
  *
  * <p>It counts how many of the latest first visits from afar have reached each length. A visit counts as over until its next access arrives, so a burst of such
- * keys is recognized while it lasts. If that is wrong, an item waits for one or two more accesses. Not thread-safe.
+ * keys is recognized while it lasts. If that is wrong, an item waits for one or two more accesses. About five moves are enough to learn that
+ * items are used once, and a few dozen lasting visits to unlearn it. Not thread-safe.
  */
 public final class FirstVisits {
 
