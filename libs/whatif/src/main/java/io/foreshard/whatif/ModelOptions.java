@@ -17,7 +17,7 @@ import picocli.CommandLine.Option;
 /** The flags that say what a replay assumes of moves and copies. The plain model, by which placement is compared, has instant moves and no cache. */
 final class ModelOptions {
 
-    /** From the access to the cutover, as measured and rounded up; see docs/start/whatif.md. */
+    /** From the access to the cutover, as measured and rounded up; see docs/reference/whatif.md. */
     private static final String MEASURED_MOVE = "2s";
 
     private static final List<Double> USUAL_PRICES = List.of(0.5, 3.0, 15.0);
