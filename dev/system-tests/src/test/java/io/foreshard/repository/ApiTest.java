@@ -18,7 +18,13 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Holds the Java API to what docs/reference/compatibility.md promises. */
+/**
+ * Holds the Java API to what docs/reference/compatibility.md promises. It fails if a signature in {@code api-signatures.txt} breaks, if one is not recorded or
+ * names an internal type, or if a package's comment does not say whether it is API.
+ *
+ * <p>The command that records additions refuses to record a break. Delete a line by hand only if no release has contained it, or if the change breaks neither
+ * sources nor compiled programs, as when a class stops being {@code final}. That nothing in this repository calls a method is no reason to remove it.
+ */
 class ApiTest {
 
     private static final Path RECORDED = Path.of("src/test/resources/api-signatures.txt");

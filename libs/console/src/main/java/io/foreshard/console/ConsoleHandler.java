@@ -10,7 +10,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 
-/** Reads a request up to a limit, passes it to the API or the pages, and sends the reply with the headers that confine a browser. Thread-safe. */
+/**
+ * Reads a request up to a limit, passes it to the API or the pages, and sends the reply with the headers that confine a browser. Their content security policy
+ * allows only the console's own scripts and forbids frames around it, and ids and reasons are always shown as text. Thread-safe.
+ */
 final class ConsoleHandler implements Handler<HttpServerRequest> {
 
     private static final int MAX_BODY_BYTES = 16 * 1024;

@@ -12,6 +12,7 @@ import org.slf4j.LoggerFactory;
  * Thread-safe; it does not wait itself.
  *
  * <p>If only failures waited, a guesser could hang up whenever the answer is not immediate. So correct logins wait too, once their address has failed often.
+ * Only the latest 10,000 addresses are remembered.
  */
 public final class FailedLogins {
 

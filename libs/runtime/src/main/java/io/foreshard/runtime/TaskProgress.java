@@ -3,7 +3,10 @@ package io.foreshard.runtime;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/** Records when one task has made progress and when it has failed, and concludes whether it is failing or hanging. Thread-safe. */
+/**
+ * Records when one task has made progress and when it has failed, and concludes whether it is failing or hanging. Progress is a round that succeeds, or a step
+ * within one: a page of a scan, a requested move or a poll of a topic. Thread-safe.
+ */
 final class TaskProgress {
 
     /** This exceeds the longest wait of a working task, which is that of six minutes for the outcome of a migration. */
