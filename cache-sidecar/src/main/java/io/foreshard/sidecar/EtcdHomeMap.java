@@ -28,7 +28,18 @@ import org.slf4j.LoggerFactory;
 /**
  * Finds homes in the shard map in etcd, and in the owner records of the region's stores. For a customer that is not loaded, both are asked together and the
  * first answer counts, so local data needs nothing outside the region. If neither answers, an operation goes by the default rule. That is safe, because a store
- * that is not the home refuses, and names the home if it knows it. Thread-safe.
+ * that is not the home refuses, and names the home if it knows it. A shadow, a prepared copy and a frozen or released item are no claim. Thread-safe.
+ *
+ * <ul>
+ *   <li>If no store of the region claims the item, a request waits a second for etcd, and then tries the default partition. It does not wait if etcd is more
+ *       than half as far away as that partition.
+ *   <li>If the loaded home is down, or is in another region while the map is out of date, the region's stores are asked first, because a move may have been
+ *       missed.
+ *   <li>If the customer is not loaded and its default partition names a home that is down, further requests for that item fail for a minute without asking
+ *       the default partition.
+ *   <li>If an application asks for a home that neither etcd nor the region's stores name, all stores in reach are asked. If none claims the item, the
+ *       application gets TRYAGAIN.
+ * </ul>
  */
 final class EtcdHomeMap implements HomeMap {
 

@@ -223,6 +223,7 @@ final class SidecarProcess implements Service {
         PolicyFollower follower = followPolicies(policies, lease, snapshots);
         publishChanges(map.rule().orElseThrow(), reached, lease);
         // No cache is used until the policies are known, so the first clients would wait for every item.
+        // The sidecar therefore waits up to three seconds for them before it is ready.
         snapshots.awaitPolicies(
                 follower, policies, keyRules, etcdAnswers ? LocalSnapshots.SERVERS_TIMEOUT : Duration.ZERO);
         listeners.server().acceptClients();

@@ -37,7 +37,12 @@ import java.util.function.LongSupplier;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
-/** The stores of all partitions as one sidecar reaches them, each behind its guard. Thread-safe. */
+/**
+ * The stores of all partitions as one sidecar reaches them, each behind its guard. Thread-safe.
+ *
+ * <p>Each store is pinged in the background, and a ping waits for almost three seconds. If a PostgreSQL address names several hosts, a ping tries all of them
+ * together, so their number does not delay the verdict that the partition is down.
+ */
 final class SidecarStores implements HomeCommands.Partitions {
 
     /** The file may also hold a private key, which must not leave. */

@@ -12,6 +12,9 @@ import java.util.function.BooleanSupplier;
 /**
  * Decides which changes a follower applies to the region's Redis. It leaves most of them to the elected sidecar, because each process checks a copy against
  * the changes that it has read. Stale reads rely on the Redis alone, so their keys never wait. For one thread; nothing blocks.
+ *
+ * <p>Without etcd nobody is elected, yet deleted values must still leave the Redis. A process that has had no lease for ten seconds therefore applies all
+ * changes itself, including the last {@value #MAX_SKIPPED} writes that it had left to the elected one.
  */
 final class RegionalInvalidations {
     private static final int MAX_SKIPPED = 5000;

@@ -73,7 +73,10 @@ public final class HomeCommands {
         }
     }
 
-    /** Returns an item as the shard map spells it. */
+    /**
+     * Returns an item as the shard map spells it. Plain numbers, UUIDs in their standard form and most words in lower case need no check. For any other id the
+     * nearest PostgreSQL partition that answers is asked, and the spelling is remembered for ten minutes.
+     */
     @FunctionalInterface
     public interface Spelling {
         CompletableFuture<ItemId> of(ItemId item);

@@ -7,7 +7,8 @@ import java.util.function.Consumer;
 
 /**
  * Decides what a read asks of the region's Redis. A home in this region is as near as that Redis, so its items are cached there only by a sidecar that has no
- * cache of its own. Thread-safe; nothing blocks.
+ * cache of its own. A SET of such an item replaces its copy in memory. The first read of a customer still asks Redis, because its home is not known yet.
+ * Thread-safe; nothing blocks.
  */
 record RegionalLookups(LocalCache local, RegionalCache regional, HomeRouter homes) {
 

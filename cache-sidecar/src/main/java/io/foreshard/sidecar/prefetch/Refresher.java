@@ -24,7 +24,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** Fetches standing copies again after their items have changed or moved, within the budget of all prefetches. {@link #run} belongs to one thread, and blocks. */
+/**
+ * Fetches standing copies again after their items have changed or moved, within the budget of all prefetches. It runs up to six times per second, but fetches
+ * each item at most once per second. {@link #run} belongs to one thread, and blocks.
+ */
 public final class Refresher {
 
     private static final int MAX_UNDER_WAY = 200;

@@ -11,6 +11,7 @@ import java.util.Set;
 
 /**
  * Gathers the uses of the region's own items. Their notes matter only when an item leaves, so they go to Redis in batches, and rarely for the same item.
+ * A batch goes out once per second, and a note is renewed after ten minutes at the latest. These notes are the first to go when the index is short of memory.
  * Thread-safe.
  */
 final class LocalUses {

@@ -31,6 +31,11 @@ import party.iroiro.luajava.lua51.Lua51;
 /**
  * A Lua 5.1 script of a client. Every run gets an interpreter of its own, so nothing is left for the next one; {@code sandbox.lua} says what it may use.
  * A run that is refused has changed nothing, so it is repeated on the same thread if an {@link Obstacle} can be removed. Immutable. Running and compiling block the calling thread.
+ *
+ * <p>Four scripts run at a time, and four of the largest size would not fit into a small sidecar, so each first gets a small share of the heap. One that needs
+ * more is stopped, and runs once more while no other script does. It keeps its place among the writes of its connection. A script that is refused for a
+ * function that the sidecar has only in part runs once more without such functions, so that it can take its other way if it tests for them. The
+ * interpreter's memory is checked only between instructions.
  */
 public final class Script {
 

@@ -5,7 +5,10 @@ import io.foreshard.sidecar.items.Tier;
 import io.netty.util.concurrent.FastThreadLocal;
 import java.util.Arrays;
 
-/** Reads that a cache has answered, logged together: one by one, that would cost more than the answers. Each event loop has one. */
+/**
+ * Reads that a cache has answered, logged together: one by one, that would cost more than the answers. Each event loop has one, because a hit in the sidecar's
+ * memory is answered without a change of thread or a call.
+ */
 final class CacheHits {
 
     private static final int MAX = 256;

@@ -5,7 +5,7 @@ import io.foreshard.sidecar.items.BatchRetryRule;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Chooses which consecutive commands of one connection on one key share their round trips. */
+/** Chooses which consecutive commands of one connection on one key share their round trips. A command that arrives ahead of the others takes its own. */
 final class KeyRun {
 
     private static final int MAX_LENGTH = 128;

@@ -26,7 +26,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** The threads that serve the connections of clients, and those to other servers that must answer immediately. Thread-safe. */
+/**
+ * The threads that serve the connections of clients, and those to other servers that must answer immediately. They are Netty's, with io_uring or else epoll
+ * where the system has them. Thread-safe.
+ */
 public final class EventLoops implements AutoCloseable {
 
     /** For comparisons: {@code io_uring}, {@code epoll} or {@code nio}. */

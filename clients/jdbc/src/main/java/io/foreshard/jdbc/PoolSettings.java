@@ -26,7 +26,7 @@ final class PoolSettings {
     /**
      * The server ends a session, and frees its customer, a minute after the application has vanished. Values that were set for the server, the role or the
      * connection stay. This is a statement, because poolers refuse unknown start-up parameters. A user timeout is left to the application, since it would also end
-     * a COPY whose reader pauses.
+     * a COPY whose reader pauses. Behind a pooler these settings stay on its sessions, which does no harm.
      */
     private static final String KEEP_ALIVES = """
             SELECT set_config(name, wanted, false) FROM pg_catalog.pg_settings
