@@ -13,6 +13,8 @@ import org.awaitility.pollinterval.PollInterval;
  * Lets a test wait for a condition. When the time is up, the failure quotes the logs of the servers that this JVM has
  * started and not stopped, because their folders are gone when somebody reads the report. The condition runs in the
  * caller's thread, and what it throws ends the wait. Immutable.
+ *
+ * <p>It is built on Awaitility. A typical call is {@code Await.atMost(Duration.ofMinutes(1)).until("the jobs run again", () -> flink.run(2))}.
  */
 public final class Await {
 

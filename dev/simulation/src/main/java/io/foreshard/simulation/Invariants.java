@@ -29,6 +29,8 @@ import java.util.Set;
 /**
  * What must hold after every event, for any number of clients with any epoch that was ever committed. Mutable; belongs to
  * one thread.
+ *
+ * <p>Among other things, epochs grow, commit and abort exclude each other, and no cache entry goes back.
  */
 final class Invariants {
 

@@ -13,6 +13,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Holds what one migration needs to freeze its item: a place among the items that this executor may have frozen, the stores' workers for the cutover, and
  * the deadline of the freeze. It is used under the lock of its {@link RunningMigration}.
+ *
+ * <p>A table group needs the workers because its commands cannot share a batch as those of items do. It keeps them until both partitions have followed the
+ * commit. Neither they nor the wait for a quiet moment are needed for safety, so a move continues without them if they fail.
  */
 final class FreezePermit {
 

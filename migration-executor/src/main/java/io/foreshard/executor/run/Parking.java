@@ -12,6 +12,8 @@ import java.util.function.BooleanSupplier;
 /**
  * Parks the migrations of this executor that only wait for the end of their cooldown, so that they cost it nothing however many there are. The
  * {@link OldCopySweeper} of the elected executor resumes them when they are due. For one thread; blocks.
+ *
+ * <p>One transaction compares and parks the records of up to 64 migrations. A cooldown of less than about three seconds is not parked.
  */
 public final class Parking {
 
@@ -54,7 +56,7 @@ public final class Parking {
                 leaving.get(i).parked(parked.get(i));
             }
         } catch (RuntimeException unknown) {
-            // They are parked, or else Recovery finds them without a lock.
+            // They are parked, or else MigrationTakeover finds them without a lock.
             leaving.forEach(RunningMigration::halt);
             throw unknown;
         }

@@ -12,6 +12,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Decides how long one migration waits before it repeats an effect, and notices when its clean-up is blocked. The clean-up is the deletion of the old copy
  * after a move, or the thaw and the deletion of the target's copy after an abort. It is never given up, so its failures have to be reported. Not thread-safe.
+ *
+ * <p>A refused deletion is repeated at least once per minute, and a thaw at least every five seconds, since writers wait for it. Meanwhile the migration
+ * keeps its record, so that a successor would delete the copy too. The reason is stored beside the record, and every executor refuses further moves of the
+ * item.
  */
 final class RetryTracker {
 

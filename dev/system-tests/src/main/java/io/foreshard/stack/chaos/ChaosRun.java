@@ -16,7 +16,17 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/** One run on a stack that runs: load, faults, convergence, check. For one thread. */
+/**
+ * One run on a stack that runs: load, faults, convergence, check. For one thread.
+ *
+ * <p>The stack has two regions that are 12 ms apart. Sixteen clients write and read 40 items, take locks, and count in items that expire, while five
+ * migrations per second move these items or whole customers. Every two seconds, a new customer appears in both regions at once and gets further items. With
+ * tables, eight customers of a shop also buy through the data source while their rows move. A fault keeps one of {@link #FAULTS_AT_ONCE} places until its
+ * target works again.
+ *
+ * <p>If {@code store-failover} is among the faults, the run begins with a {@link LaggingFailover}. The later faults lose nothing, so
+ * {@code foreshard reconcile} must find no fault during them.
+ */
 record ChaosRun(ChaosPlan plan, LocalStack stack, Path historyFile, ProgressLog progress) {
 
     private static final int STEP_MILLIS = 100;

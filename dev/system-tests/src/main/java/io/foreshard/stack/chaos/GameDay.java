@@ -28,7 +28,14 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.function.Function;
 
-/** Measures what three regions still serve during long outages. Every wait is limited, so a product that hangs gets a verdict too. Used once, by one thread. */
+/**
+ * Measures what three regions still serve during long outages. Every wait is limited, so a product that hangs gets a verdict too. Used once, by one thread.
+ *
+ * <p>Each region has PostgreSQL, a cache, a sidecar and an etcd member. There are three key rules, and a policy keeps half of each region's customers there.
+ * In each {@link RegionalOutage}, all regions send requests for 30 s. Then one sidecar is killed and gets 45 s to become ready, and requests follow for
+ * another 30 s. A request is sent once and waits for 8 s. A table then shows the percentage served by region, before and after the restart, with a row for
+ * each {@link RequestKind}.
+ */
 final class GameDay {
 
     /** The second phase begins after this time, even if the restarted sidecar is not ready. */

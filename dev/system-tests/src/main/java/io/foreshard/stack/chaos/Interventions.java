@@ -10,7 +10,13 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
-/** What operators do side by side during the faults: they keep changing a policy and erasing customers, and evacuate one partition. For one thread. */
+/**
+ * What operators do side by side during the faults: they keep changing a policy and erasing customers, and evacuate one partition. For one thread.
+ *
+ * <p>A command's exit code of 0 is a promise, so the stores and caches are then read directly. The report counts the checked changes as {@code policies}, the
+ * customers as {@code erasures}, and the items as {@code evacuated}. A command that still fails five minutes after the last fault counts as {@code stuck}.
+ * The reads and writes around policy changes and erasures are in {@code operator-history.jsonl}, beside the logs.
+ */
 final class Interventions implements AutoCloseable {
 
     private static final Duration ROUND_PAUSE = Duration.ofSeconds(2);

@@ -13,6 +13,11 @@ import java.util.Optional;
  * <p>A driver performs {@link HomeChange#effect} and passes the answer to {@link #step}, until the change has ended. It may stop after any step, and any process
  * may repeat a step however late: several that work on one reservation end at the same home. Immutable.
  *
+ * <p>First homes and handovers race with each other, and any process may complete either, so they are one state machine, to which a caller only names its
+ * {@link HomeGoal}. Late steps of a handover do no harm: the present home keeps items only while its record of the customer is that of this handover, the
+ * next home disowns items only until it has opened, and etcd takes entries only while the reservation exists. Disowning and the entries are harmless at any
+ * time, so they may also precede the closing.
+ *
  * @param maxItemsWhileClosed the records of a customer with more items are transferred once before the closing too, so that little is left for the pause
  */
 public record HomeProtocol(int maxItemsWhileClosed) {

@@ -12,6 +12,10 @@ import java.util.Optional;
  * Decides whether a copy may be deleted. That a move was committed proves only what the new home held at that time. The home may since have failed over to a
  * standby that missed the move, or have been restored from a backup, and the copy that is due for deletion is then the last one. Every deletion therefore
  * needs a fresh answer of the home. All methods are pure functions.
+ *
+ * <p>The home must own the item at the epoch of the move that made it the home. At a later epoch, its version must not be below that of the copy. The rules
+ * hold however a cooldown ends, and for the drop after an abort. A store that holds no copy has nothing to lose, so the migration of an erased customer ends
+ * without a confirmation.
  */
 public final class DeletionGuard {
 

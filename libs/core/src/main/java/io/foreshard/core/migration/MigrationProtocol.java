@@ -15,6 +15,9 @@ import java.util.Set;
 /**
  * The migration protocol: a pure function from what an executor knows and what happens to what it does next. Thread-safe,
  * since it holds nothing but its limits.
+ *
+ * <p>When a compare-and-swap is lost, the executor reads the record. It continues if the record shows what was to be written, or COMMITTED under its own
+ * claim, and stops otherwise. An abort carries the store's message to its last event, also if a deadline has ended the tries.
  */
 public final class MigrationProtocol {
 

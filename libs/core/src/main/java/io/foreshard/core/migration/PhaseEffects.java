@@ -9,7 +9,22 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 
-/** What each phase asks the shell to do. Pure. */
+/**
+ * What each phase asks the shell to do. Pure.
+ *
+ * <p>Five shortcuts keep the freeze short, and {@link Guard} has their conditions. The freeze always returns the final copy, which the store reads in the
+ * step that freezes the item, after the last write. Activation and release are always sent together, since a client that is redirected early carries an epoch
+ * that the target accepts.
+ *
+ * <p>A confident migration of a small item does not compare the copies before the freeze, because the final copy is sent anyway and replaces the shadow. The
+ * final copy of a small item travels while etcd commits, if the target has accepted a copy within the last two seconds. The final copy also leaves out the
+ * operation ids and large values whose version the target has confirmed; the command names that version, and the target refuses it if it holds another. An
+ * executor that takes a migration over sends everything again.
+ *
+ * <p>The copy of a large item is repeated until it matches the source. The repetitions end early if writes come faster than copies, or at the predicted
+ * arrival. The snapshot of a table group holds only the address of its rows. Each freeze of a table group raises the item's version, since the store does not
+ * see the application's writes.
+ */
 final class PhaseEffects {
 
     /** The times in a record may come from another executor, whose clock is assumed to differ by less than this. */

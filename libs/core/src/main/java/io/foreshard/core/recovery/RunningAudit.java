@@ -3,6 +3,14 @@ package io.foreshard.core.recovery;
 /**
  * Decides whether a process continues its {@link StoreAudit}, and whether it may serve the store meanwhile. Immutable.
  *
+ * <p>A sidecar closes a store that it is serving if the stamp is older than the confirmed one, if the proof is not the one with which it has admitted the
+ * store, if the audit finds a lost move, or if etcd has a setback of this store. It closes the store before the first correction, and looks for a setback at
+ * every step, because it cannot find what another process has already corrected. Losing etcd again does not reopen such a store. Clients' writes do not
+ * mislead the audit, which compares owner records, and each correction of an item compares what it replaces.
+ *
+ * <p>An audit reads the proof again between its steps. One that has stopped proves nothing, since a second restart also changes the proof. A stamp therefore
+ * always stands for a complete audit, so processes that never stop early can work beside those that do.
+ *
  * @param proof with which the audit began
  * @param trust what the process has concluded so far
  */

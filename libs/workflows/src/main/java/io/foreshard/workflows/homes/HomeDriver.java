@@ -32,6 +32,8 @@ import java.util.function.Predicate;
 /**
  * Runs {@link HomeProtocol} for customers that come together. The protocol orders the steps of each customer, and this class only chooses which customers
  * take a step together. All of them share the round trips that read, make and end the reservations. To be run once; blocks.
+ *
+ * <p>A sidecar passes up to 500 new customers at a time.
  */
 final class HomeDriver {
 

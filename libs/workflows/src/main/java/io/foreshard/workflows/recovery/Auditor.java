@@ -35,6 +35,10 @@ import java.util.stream.Collectors;
 /**
  * Runs the {@link StoreAudit} for every customer whose home has changed since a store's stamp. Any number of processes may do that at the same time. For one
  * thread; calls block.
+ *
+ * <p>The last steps of a move follow its entry in the map, so the audit also covers the 1,000 revisions before the stamp. After an import, those hold
+ * thousands of customers. The changes since the stamp therefore come first, which takes about eight calls of etcd in a small map, and a sidecar may serve the
+ * store during the rest.
  */
 public final class Auditor {
 

@@ -18,6 +18,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Guards one store for a command or the console, which have no task for that as a {@link StoreGuard} has. A call examines the store first, unless that was
  * done in the last seconds, so a partition that is not used is never asked. The guard corrects and stamps nothing. Thread-safe.
+ *
+ * <p>An examination counts for three seconds. It runs the audit without its corrections, and refuses a store that has missed moves.
  */
 public final class OnDemandGuard implements AutoCloseable {
 

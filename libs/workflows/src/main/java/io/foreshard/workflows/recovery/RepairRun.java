@@ -46,6 +46,8 @@ import java.util.stream.Stream;
 /**
  * Compares the shard map with all stores, and repairs both. The caller takes the steps in the order in which they stand here. Everything can be repeated after a
  * crash, and the services may run meanwhile. For one thread; calls block.
+ *
+ * <p>A run holds 500 customers in memory at a time, with the records of all their keys.
  */
 public final class RepairRun {
 
