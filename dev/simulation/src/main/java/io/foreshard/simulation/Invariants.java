@@ -30,7 +30,7 @@ import java.util.Set;
  * What must hold after every event, for any number of clients with any epoch that was ever committed. Mutable; belongs to
  * one thread.
  *
- * <p>Among other things, epochs grow, commit and abort exclude each other, and no cache entry goes back.
+ * <p>Among other things, epochs grow, and commit and abort exclude each other. {@link SidecarCache} checks that no cache entry goes back.
  */
 final class Invariants {
 

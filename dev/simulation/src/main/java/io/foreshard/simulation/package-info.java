@@ -4,10 +4,10 @@
  * <p>At the end of a seed the faults stop, and every migration must end with the item at the home that the map names, and with its old copy deleted. Sidecars
  * also refresh their copies and ask the stores for homes.
  *
- * <p>Each further scenario has its class. Under {@code HomeChanger}, only one store may accept a first write. Under {@code Residency}, no sidecar may
- * knowingly break the policy, and no value may stay misplaced. Under {@code ModelSnapshots}, a sidecar without etcd must never go by older policies than are
- * in force. Under {@code Parking}, every old copy must be deleted, also beside an executor of an earlier release. {@code Rollback} and {@code Setback} end a
- * seed with a store that has gone back or a lost etcd, which ends the other guarantees.
+ * <p>Besides moves, the seeds mix further scenarios. Under {@code HomeChanger}, only one store may accept a first write. Under {@code Residency}, no sidecar
+ * may knowingly break the policy, and no value may stay misplaced. Under {@code ModelSnapshots}, a sidecar without etcd must never go by older policies than
+ * are in force. Under {@code Parking}, every old copy must be deleted, also beside an executor of an earlier release. {@code Rollback} and {@code Setback} end
+ * a seed with a store that has gone back or a lost etcd, which ends the other guarantees.
  *
  * <p>This package is internal and may change in any release.
  */

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Checks which module may use which other module and which library, as docs/development/ARCHITECTURE.md lists it. */
+/** Checks which module may use which other module and which library. docs/development/ARCHITECTURE.md shows the main dependencies. */
 class LayeringTest {
 
     private static final String OURS = "io.foreshard.";

@@ -49,8 +49,8 @@ import redis.clients.jedis.Jedis;
  * Asks a running stack what an operator asks: where a customer lives, why there, why it does not move, what has moved, whether all works, and whether it pays.
  * Each question goes to the command line and to the API. The tests build on each other, because a move has to happen before it can be asked about.
  *
- * <p>A customer stays for every reason that docs/operations/questions.md lists. PROBATION is left to the planner's own tests: it is no reason to stay, but a move ahead of
- * demand, which needs days of history. COPIES is in {@link RealTrafficIT}.
+ * <p>A customer stays for every reason that docs/reference/answers.md lists. PROBATION is left to the planner's own tests: it is no reason to stay, but a move
+ * ahead of demand, which needs days of history. COPIES is in {@link RealTrafficIT}.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)

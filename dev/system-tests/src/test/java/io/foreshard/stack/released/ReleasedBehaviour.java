@@ -29,8 +29,8 @@ import java.util.Optional;
  * }</pre>
  *
  * <p>The command runs that release's executor, sidecar, command line and data source, and writes {@code transcript.txt} beside its data. Read the whole answers
- * in {@code target/behaviour-0.4.log} before you commit it, since a step that fails by mistake is recorded like any other. Then point {@code FrozenSchemasTest}
- * to the schemas that the release has published.
+ * in {@code dev/system-tests/target/behaviour-0.4.log} before you commit it, since a step that fails by mistake is recorded like any other. Then point
+ * {@code FrozenSchemasTest} to the schemas that the release has published.
  *
  * <p>The command does not overwrite a transcript. If a new step concerns an earlier release too, delete that release's transcript and record it again with its
  * own programs. The file must then only gain lines.
