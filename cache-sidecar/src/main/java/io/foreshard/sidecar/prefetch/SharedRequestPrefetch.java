@@ -12,9 +12,9 @@ import java.util.List;
 /**
  * The {@link RequestPrefetch} of a sidecar, which learns from requests and from the change logs. Thread-safe; holds its lock for microseconds.
  *
- * <p>A customer takes memory here only after a read or a hint. At its first miss, the names are fetched that have followed this one for most customers and at
- * least eight times, and the home is asked for the customer's first 16 items. Those arrive two round trips after the request, or later if a connection has to
- * be opened. A home is rarely asked about names whose customers have had no other item.
+ * <p>A customer takes memory here only after a read or a hint. At its first miss, the sidecar fetches the names that have followed the missed one for most
+ * customers and at least eight times. It also asks the home for the customer's first 16 items. Those arrive two round trips after the request, or later if a
+ * connection has to be opened. A home is rarely asked about names whose customers have had no other item.
  */
 public final class SharedRequestPrefetch {
 

@@ -7,7 +7,7 @@ import java.util.Arrays;
 
 /**
  * Reads that a cache has answered, logged together: one by one, that would cost more than the answers. Each event loop has one, because a hit in the sidecar's
- * memory is answered without a change of thread or a call.
+ * memory is answered on the thread that has read the request.
  */
 final class CacheHits {
 

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Each model gets a log score for every window ({@link ModelTrack}), and replaces the chosen one when it leads by {@value #HYSTERESIS} nats. Counts are
  * taken to be negative binomial, and all windows of a horizon share the error of the level. Further ahead, the forecast blends into the {@link WeekProfile}.
- * A model that was set to forecast always is not blended, and only the accesses of the open window correct it.
+ * A model that the configuration forces is not blended, and only the accesses of the open window correct it.
  *
  * <p>An empty window counts as zero, but the windows before a region's first access count as unknown. When summer time begins, the missing hour is filled
  * in, and when it ends, the doubled hour is counted once. Once a series is two days old, an outlier is clipped to the 99.9 % quantile of its forecast

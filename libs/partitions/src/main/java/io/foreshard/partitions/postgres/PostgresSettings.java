@@ -46,8 +46,8 @@ final class PostgresSettings {
 
     /**
      * A store's logs are empty after a quiet minute, and a plan that is made then would read all of them for each write of the next burst. A scan that cannot
-     * be avoided now seems so expensive that it would be compiled, which is one reason why all sessions turn JIT off. For the same empty
-     * tables, statements about several items are written so that they force one look-up per key.
+     * be avoided now seems so expensive that it would be compiled, which is one reason why all sessions turn JIT off. Statements about several items are
+     * written so that they force one look-up per key, even in such a plan.
      */
     static final String INDEX_PLANS = "SET enable_seqscan = off";
 

@@ -13,8 +13,8 @@ import java.util.stream.Stream;
  * A change that gives partitions numbers of their own from one sequence. Remainders are preferred, because a customer's ids then keep growing across
  * moves. Ranges serve where the step has to stay. The changes of a plan are applied in order, and an interrupted plan can be made again. Immutable.
  *
- * <p>A sequence whose remainders already differ still gets ranges if recent rows show blocks of ids, or if it counts in steps of 50, fills no column and was
- * not separated before.
+ * <p>A sequence that may give blocks gets ranges even if its remainders already differ, provided that recent rows show blocks of ids, or that it counts in
+ * steps of 50, fills no column and was not separated before.
  *
  * @param effect what the sequence does afterwards, in words that follow its name
  * @param numbersLeft how many ids each changed partition can give afterwards; the change must not be applied if there are none

@@ -97,7 +97,7 @@ public final class VirtualPlacements {
      * <p>An election needs much evidence, because most rules win or lose by chance. A move by habit or by a sure forecast differs from following the first access
      * in nothing but its timing, so the item's own record is enough to judge it. While such a rule is ahead of accesses, it leads if it has been cheaper for this
      * item than that. A forecast must also beat the elected rule. A habit need not, since it leaves out the stray accesses by which a patient rule wins.
-     * The habit's visits must still pay for the way there and back.
+     * {@code MoveProposer} then checks that the habit's visits pay for the way there and back.
      */
     public Rule leader() {
         if (guard.isUp()) {
