@@ -50,7 +50,7 @@ final class HomeConnection implements AutoCloseable {
     private final BatchWorkerPool<HomeRequest.Write> pipelined;
     private final Reachability reachability;
 
-    /** The batch that each thread of the lanes is working on. */
+    /** The batch that each thread of the worker pools is working on. */
     private final Map<Thread, List<? extends HomeRequest<?>>> inFlight = new ConcurrentHashMap<>();
 
     /** A store's errors go to the log, because clients get no details of them. */

@@ -263,7 +263,10 @@ public final class ReadPath {
         }
     }
 
-    /** Only demand gives a standing copy a new time to live. A prefetch needs no more than that it is there, while a peek must never go back in time. */
+    /**
+     * Answers a read that is no demand, and therefore does not extend the life of a standing copy. A prefetch only needs to know that the copy exists. A
+     * client's read gets it only if it is within the staleness bound, and not older than what this process has seen.
+     */
     private void answerWithoutRenewal(Lookup lookup, ItemCopy copy, long nowMillis) {
         if (!lookup.isPrefetch()) {
             if (!staleness.isPossible(copy.asOfMillis(), nowMillis)

@@ -1,9 +1,9 @@
 package io.foreshard.core.prefetch;
 
 /**
- * How far the expectations behind fetches of one kind can be trusted: how many of the copies were asked for, over how many were expected to
- * be. Only the likeliest candidates are fetched, so those that were taken for likelier than they are, are fetched most; and what moves or is
- * written meanwhile is never asked for. Old outcomes fade, so that a kind that was given up is tried again. Not thread-safe.
+ * Corrects the probabilities of one kind of prefetch by the ratio of the copies that were read to those that were expected to be. The raw
+ * probabilities are too high: only the likeliest candidates are fetched, which favours overestimated ones, and a copy is never read if its
+ * item moves or is written first. Old outcomes fade, so that a kind that was given up is tried again. Not thread-safe.
  */
 final class FetchTrust {
 

@@ -187,7 +187,10 @@ public final class VirtualPlacements {
         book(increment, change, prices, shared);
     }
 
-    /** Books a read that no rule follows. It counts towards their patience, but is no change of region, so a report teaches nothing. */
+    /**
+     * Books a read that no rule follows. It counts towards the accesses that a rule waits for, but is no change of region. A job that reads every key once
+     * therefore changes no shared statistics.
+     */
     public void bookSingleRead(RunIncrement read, AccessCosts prices, RuleStatistics shared) {
         advance(read.untilMillis());
         double[] paid = new double[RULES];
