@@ -68,7 +68,7 @@ public record AnalyzerConfiguration(
         @Setting(
                 value = "10000",
                 range = "1..10000000",
-                text = "Items tracked per customer; beyond that, the least recently used one is evicted")
+                text = "Items tracked per customer; beyond that, the least recently used ones are evicted")
         int maximumItemsPerCustomer,
 
         @Setting(
