@@ -28,8 +28,8 @@ public final class PrefetchLedger<K> {
 
     private final int maxOutstanding;
     private final Map<K, Outstanding> outstanding = new LinkedHashMap<>();
-    private final FetchTrust hints = new FetchTrust();
-    private final FetchTrust requests = new FetchTrust();
+    private final PrefetchCalibration hints = new PrefetchCalibration();
+    private final PrefetchCalibration requests = new PrefetchCalibration();
     private long planned;
     private long fetched;
     private long useful;
@@ -46,7 +46,7 @@ public final class PrefetchLedger<K> {
         return trustIn(hinted).factor();
     }
 
-    private FetchTrust trustIn(boolean hinted) {
+    private PrefetchCalibration trustIn(boolean hinted) {
         return hinted ? hints : requests;
     }
 

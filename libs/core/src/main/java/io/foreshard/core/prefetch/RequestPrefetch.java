@@ -12,14 +12,14 @@ import java.util.function.Function;
 
 /**
  * What one region fetches on a request itself: with the item asked for come those that its customer is likely to ask for next. The
- * same object decides in a sidecar and in the benchmark. It learns from uses (see {@link Habit}) and writes, weighs what a fetch is
+ * same object decides in a sidecar and in the benchmark. It learns from uses (see {@link CoAccessCounts}) and writes, weighs what a fetch is
  * worth, and keeps to a budget for each region it fetches from. Not thread-safe; times are clock milliseconds and never go back by
  * much.
  */
 public final class RequestPrefetch {
 
     /** A home is asked for this many items of a customer. */
-    public static final int LISTED_ITEMS = Habit.ITEMS;
+    public static final int LISTED_ITEMS = CoAccessCounts.ITEMS;
 
     /** The change logs name a known customer's new items, so a listing is repeated only in case some were missed. */
     private static final long LISTING_LIFE_MILLIS = 86_400_000;
@@ -34,11 +34,11 @@ public final class RequestPrefetch {
     private final Topology topology;
     private final Settings settings;
     private final FetchBudget budget;
-    private final NameHabits usualPairs = new NameHabits(new Outcomes(500));
+    private final CoAccessByName usualPairs = new CoAccessByName(new Outcomes(500));
     private final Outcomes usualHints = new Outcomes(20);
 
     /** By customer, the least recently seen one first. */
-    private final Map<String, Habit> habits = new LinkedHashMap<>(16, 0.75f, true);
+    private final Map<String, CoAccessCounts> coAccesses = new LinkedHashMap<>(16, 0.75f, true);
 
     private long habitBytes;
 
@@ -101,38 +101,38 @@ public final class RequestPrefetch {
 
     /** The item was asked for and no copy kept from an earlier request could answer. What may come next, the likeliest first. */
     public List<Candidate> used(ItemId item, long now) {
-        return candidates(item, withHabit(item.customerId(), habit -> {
-            boolean isNew = habit.items() == 0;
-            List<Habit.Companion> known = habit.used(item.itemId(), now, settings.holdMillis());
+        return candidates(item, withCoAccess(item.customerId(), coAccess -> {
+            boolean isNew = coAccess.items() == 0;
+            List<CoAccessCounts.Companion> known = coAccess.used(item.itemId(), now, settings.holdMillis());
             return isNew
-                    ? habit.add(item.itemId(), usualPairs.provenFollowers(item.itemId()), now, settings.holdMillis())
+                    ? coAccess.add(item.itemId(), usualPairs.provenFollowers(item.itemId()), now, settings.holdMillis())
                     : known;
         }));
     }
 
     /** Returns whether to ask the distant home of an item that was just used for its customer's other items. That is paid from the budget. */
     public boolean beginListing(ItemId item, PartitionId home, long now) {
-        Habit habit = habits.get(item.customerId());
-        if (habit == null || !habit.lacksListing(home, now - LISTING_LIFE_MILLIS)) {
+        CoAccessCounts coAccess = coAccesses.get(item.customerId());
+        if (coAccess == null || !coAccess.lacksListing(home, now - LISTING_LIFE_MILLIS)) {
             return false;
         }
-        if (habit.items() == 1 && !usualPairs.isWorthListing(item.itemId())) {
+        if (coAccess.items() == 1 && !usualPairs.isWorthListing(item.itemId())) {
             return false;
         }
         boolean begins = topology.regionOf(home)
                 .filter(far -> afford(far, UNSEEN_BYTES, now))
                 .isPresent();
         if (begins) {
-            habit.listing(home, now);
+            coAccess.listing(home, now);
         }
         return begins;
     }
 
     /** The listing did not take place, so the customer's next miss begins another. */
     public void cancelListing(ItemId item, PartitionId home) {
-        Habit habit = habits.get(item.customerId());
-        if (habit != null) {
-            habit.listing(home, Long.MIN_VALUE);
+        CoAccessCounts coAccess = coAccesses.get(item.customerId());
+        if (coAccess != null) {
+            coAccess.listing(home, Long.MIN_VALUE);
         }
     }
 
@@ -144,10 +144,11 @@ public final class RequestPrefetch {
         usualPairs.listed(item.itemId(), names.equals(List.of(item.itemId())));
         return candidates(
                 item,
-                withHabit(item.customerId(), habit -> habit.add(item.itemId(), names, now, settings.holdMillis())));
+                withCoAccess(
+                        item.customerId(), coAccess -> coAccess.add(item.itemId(), names, now, settings.holdMillis())));
     }
 
-    private static List<Candidate> candidates(ItemId used, List<Habit.Companion> companions) {
+    private static List<Candidate> candidates(ItemId used, List<CoAccessCounts.Companion> companions) {
         return companions.stream()
                 .map(next -> new Candidate(
                         new ItemId(used.customerId(), next.name()),
@@ -164,17 +165,17 @@ public final class RequestPrefetch {
      * @param until when a copy fetched now would be dropped
      */
     public Candidate hinted(ItemId item, double probability, long now, long until) {
-        double cameTrue = withHabit(item.customerId(), habit -> habit.hinted(item.itemId(), now, until));
+        double cameTrue = withCoAccess(item.customerId(), coAccess -> coAccess.hinted(item.itemId(), now, until));
         return new Candidate(item, Math.min(probability, cameTrue), UNSEEN_BYTES, true);
     }
 
     /** The item was written, here or elsewhere. Only customers who have been here are remembered, since the writes of the whole world pass by. */
     public void written(ItemId item, long now) {
-        if (!habits.containsKey(item.customerId())) {
+        if (!coAccesses.containsKey(item.customerId())) {
             return;
         }
-        var unused = withHabit(item.customerId(), habit -> {
-            habit.written(item.itemId(), now);
+        var unused = withCoAccess(item.customerId(), coAccess -> {
+            coAccess.written(item.itemId(), now);
             return item;
         });
     }
@@ -205,9 +206,9 @@ public final class RequestPrefetch {
     public void fetched(Candidate candidate, Region home, long bytes) {
         budget.charge(home, bytes - candidate.bytes());
         ItemId item = candidate.item();
-        if (habits.containsKey(item.customerId())) {
-            var unused = withHabit(item.customerId(), habit -> {
-                habit.sized(item.itemId(), (int) Math.min(Integer.MAX_VALUE, Math.max(1, bytes)));
+        if (coAccesses.containsKey(item.customerId())) {
+            var unused = withCoAccess(item.customerId(), coAccess -> {
+                coAccess.sized(item.itemId(), (int) Math.min(Integer.MAX_VALUE, Math.max(1, bytes)));
                 return item;
             });
         }
@@ -215,7 +216,7 @@ public final class RequestPrefetch {
 
     /** Customers it remembers. */
     public int customers() {
-        return habits.size();
+        return coAccesses.size();
     }
 
     /** Bytes of memory for what is learned, about. */
@@ -224,25 +225,26 @@ public final class RequestPrefetch {
     }
 
     /** Works on a customer's habit, a new one if the customer is not known. */
-    private <T> T withHabit(String customer, Function<Habit, T> work) {
-        Habit habit = habits.get(customer);
-        int before = habit == null ? 0 : habit.weight();
-        if (habit == null) {
-            habit = new Habit(usualPairs, usualHints);
-            habits.put(customer, habit);
+    private <T> T withCoAccess(String customer, Function<CoAccessCounts, T> work) {
+        CoAccessCounts coAccess = coAccesses.get(customer);
+        int before = coAccess == null ? 0 : coAccess.weight();
+        if (coAccess == null) {
+            coAccess = new CoAccessCounts(usualPairs, usualHints);
+            coAccesses.put(customer, coAccess);
             habitBytes += entryBytes(customer);
         }
-        T result = work.apply(habit);
-        habitBytes += habit.weight() - before;
+        T result = work.apply(coAccess);
+        habitBytes += coAccess.weight() - before;
         trim();
         return result;
     }
 
     /** Evicts customers while their habits take more than the bound; the one at hand is kept in any case. */
     private void trim() {
-        Iterator<Map.Entry<String, Habit>> eldest = habits.entrySet().iterator();
-        while (habitBytes > settings.habitBytes() && habits.size() > 1) {
-            Map.Entry<String, Habit> forgotten = eldest.next();
+        Iterator<Map.Entry<String, CoAccessCounts>> eldest =
+                coAccesses.entrySet().iterator();
+        while (habitBytes > settings.habitBytes() && coAccesses.size() > 1) {
+            Map.Entry<String, CoAccessCounts> forgotten = eldest.next();
             habitBytes -= entryBytes(forgotten.getKey()) + forgotten.getValue().weight();
             eldest.remove();
         }

@@ -18,13 +18,13 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>p(b | a) = (f + 2 u) / (c + 2)</pre>
  *
- * where u is that share for the same names among all customers ({@link NameHabits}). Both counts are halved when c
+ * where u is that share for the same names among all customers ({@link CoAccessByName}). Both counts are halved when c
  * would pass {@value #MAX_CHANCES}: the memory is about twice as many uses.
  *
  * <p>At most {@value #ITEMS} items; beyond that, the least recently used or written one is evicted. Takes {@link #weight()} bytes,
  * about 0.7 KB and as much again once used, and the names. Times are milliseconds of any one clock. Not thread-safe.
  */
-final class Habit {
+final class CoAccessCounts {
 
     /** Items remembered of one customer. */
     static final int ITEMS = 16;
@@ -58,11 +58,11 @@ final class Habit {
 
     private long listedAt;
 
-    private final NameHabits usualPairs;
+    private final CoAccessByName usualPairs;
     private final Outcomes usualHints;
 
     /** Both are shared by all customers. */
-    Habit(NameHabits usualPairs, Outcomes usualHints) {
+    CoAccessCounts(CoAccessByName usualPairs, Outcomes usualHints) {
         this.usualPairs = usualPairs;
         this.usualHints = usualHints;
     }

@@ -13,7 +13,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 /** Against a plain recount of the whole past at every use. */
-class HabitTest {
+class CoAccessCountsTest {
 
     private static final long HOLD = 100;
 
@@ -97,7 +97,7 @@ class HabitTest {
         for (int seed = 0; seed < 200; seed++) {
             Random random = new Random(seed);
             Outcomes usual = new Outcomes(60);
-            Habit habit = new Habit(new NameHabits(usual), new Outcomes(60));
+            CoAccessCounts coAccess = new CoAccessCounts(new CoAccessByName(usual), new Outcomes(60));
             Recount recount = new Recount();
             long now = 0;
             for (int step = 0; step < 60; step++) {
@@ -105,7 +105,7 @@ class HabitTest {
                 String item = "item" + random.nextInt(4);
                 boolean write = random.nextInt(5) == 0;
                 if (write) {
-                    habit.written(item, now);
+                    coAccess.written(item, now);
                     recount.add(new Event(item, now, true));
                     continue;
                 }
@@ -119,7 +119,7 @@ class HabitTest {
                     }
                 }
                 Map<String, Double> actual = new HashMap<>();
-                habit.used(item, now, HOLD).forEach(next -> actual.put(next.name(), next.probability()));
+                coAccess.used(item, now, HOLD).forEach(next -> actual.put(next.name(), next.probability()));
                 assertEquals(expected, actual, "seed " + seed + ", step " + step);
                 compared += expected.size();
                 recount.add(new Event(item, now, false));
@@ -130,66 +130,66 @@ class HabitTest {
 
     @Test
     void the_likeliest_comes_first_and_no_more_items_are_remembered_than_there_is_room_for() {
-        Habit habit = new Habit(new NameHabits(new Outcomes(60)), new Outcomes(60));
+        CoAccessCounts coAccess = new CoAccessCounts(new CoAccessByName(new Outcomes(60)), new Outcomes(60));
         for (int i = 0; i < 40; i++) {
-            habit.written("item" + i, i);
+            coAccess.written("item" + i, i);
         }
-        List<Habit.Companion> companions = habit.used("item39", 50, HOLD);
-        assertEquals(Habit.ITEMS - 1, companions.size());
+        List<CoAccessCounts.Companion> companions = coAccess.used("item39", 50, HOLD);
+        assertEquals(CoAccessCounts.ITEMS - 1, companions.size());
         assertTrue(companions.stream().noneMatch(one -> one.name().equals("item0")));
         long now = 1_000;
         for (int i = 0; i < 10; i++) {
-            habit.used("item39", now, HOLD);
-            habit.used("item30", now + 1, HOLD);
+            coAccess.used("item39", now, HOLD);
+            coAccess.used("item30", now + 1, HOLD);
             now += 1_000;
         }
-        assertEquals("item30", habit.used("item39", now, HOLD).get(0).name());
+        assertEquals("item30", coAccess.used("item39", now, HOLD).get(0).name());
     }
 
     /** The first hint comes true, the second one is overtaken by a write, the third one expires. */
     @Test
     void hints_are_trusted_as_far_as_earlier_ones_came_true() {
         Outcomes usual = new Outcomes(60);
-        Habit habit = new Habit(new NameHabits(new Outcomes(60)), usual);
-        assertEquals(2 / 3.0, habit.hinted("a", 0, 100), 1e-12);
-        habit.used("a", 50, HOLD);
-        assertEquals((1 + 2 * 41 / 61.0) / 3, habit.hinted("a", 200, 300), 1e-12);
-        habit.written("a", 250);
-        assertEquals((1 + 2 * 41 / 62.0) / 4, habit.hinted("a", 400, 500), 1e-12);
-        habit.used("a", 500, HOLD);
-        assertEquals((1 + 2 * 41 / 63.0) / 5, habit.hinted("a", 600, 700), 1e-12);
+        CoAccessCounts coAccess = new CoAccessCounts(new CoAccessByName(new Outcomes(60)), usual);
+        assertEquals(2 / 3.0, coAccess.hinted("a", 0, 100), 1e-12);
+        coAccess.used("a", 50, HOLD);
+        assertEquals((1 + 2 * 41 / 61.0) / 3, coAccess.hinted("a", 200, 300), 1e-12);
+        coAccess.written("a", 250);
+        assertEquals((1 + 2 * 41 / 62.0) / 4, coAccess.hinted("a", 400, 500), 1e-12);
+        coAccess.used("a", 500, HOLD);
+        assertEquals((1 + 2 * 41 / 63.0) / 5, coAccess.hinted("a", 600, 700), 1e-12);
         assertEquals(41 / 63.0, usual.share(), 1e-12);
     }
 
     @Test
     void old_habits_fade() {
-        Habit habit = new Habit(new NameHabits(new Outcomes(60)), new Outcomes(60));
-        habit.written("b", 0);
+        CoAccessCounts coAccess = new CoAccessCounts(new CoAccessByName(new Outcomes(60)), new Outcomes(60));
+        coAccess.written("b", 0);
         long now = 1_000;
         for (int i = 0; i < 200; i++, now += 1_000) {
-            habit.used("a", now, HOLD);
-            habit.used("b", now + 1, HOLD);
+            coAccess.used("a", now, HOLD);
+            coAccess.used("b", now + 1, HOLD);
         }
-        double firm = habit.used("a", now, HOLD).get(0).probability();
+        double firm = coAccess.used("a", now, HOLD).get(0).probability();
         assertTrue(firm > 0.9, "p " + firm);
-        for (int i = 0; i < 2 * Habit.MAX_CHANCES; i++) {
+        for (int i = 0; i < 2 * CoAccessCounts.MAX_CHANCES; i++) {
             now += 1_000;
-            habit.used("a", now, HOLD);
+            coAccess.used("a", now, HOLD);
         }
-        double faded = habit.used("a", now + 1_000, HOLD).get(0).probability();
+        double faded = coAccess.used("a", now + 1_000, HOLD).get(0).probability();
         assertTrue(faded < 0.2, "p " + faded);
     }
 
     @Test
     void anItemThatIsReadBeforeTheListingArrivesIsLearnedLikeTheOthers() {
-        NameHabits names = new NameHabits(new Outcomes(500));
+        CoAccessByName names = new CoAccessByName(new Outcomes(500));
         for (int customer = 0; customer < 8; customer++) {
-            Habit habit = new Habit(names, new Outcomes(20));
-            var unused = habit.used("banner", 0, HOLD);
-            unused = habit.used("profile", 1, HOLD);
-            unused = habit.used("cart", 2, HOLD);
-            unused = habit.add("profile", List.of("banner", "cart", "orders", "profile"), 3, HOLD);
-            unused = habit.used("orders", 4, HOLD);
+            CoAccessCounts coAccess = new CoAccessCounts(names, new Outcomes(20));
+            var unused = coAccess.used("banner", 0, HOLD);
+            unused = coAccess.used("profile", 1, HOLD);
+            unused = coAccess.used("cart", 2, HOLD);
+            unused = coAccess.add("profile", List.of("banner", "cart", "orders", "profile"), 3, HOLD);
+            unused = coAccess.used("orders", 4, HOLD);
         }
 
         assertEquals(Set.of("cart", "orders"), Set.copyOf(names.provenFollowers("profile")));

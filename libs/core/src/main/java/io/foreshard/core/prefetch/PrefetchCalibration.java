@@ -5,7 +5,7 @@ package io.foreshard.core.prefetch;
  * probabilities are too high: only the likeliest candidates are fetched, which favours overestimated ones, and a copy is never read if its
  * item moves or is written first. Old outcomes fade, so that a kind that was given up is tried again. Not thread-safe.
  */
-final class FetchTrust {
+final class PrefetchCalibration {
 
     /** Copies that were expected, and asked for, before anything was seen. */
     private static final double PRIOR = 10;

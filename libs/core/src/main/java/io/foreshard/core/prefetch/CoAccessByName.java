@@ -8,9 +8,9 @@ import java.util.function.Supplier;
 
 /**
  * Learns across all customers which item names follow each other, such as {@code cart} after {@code profile}. That is what to expect of a customer who has
- * no habits here yet. It keeps the {@value #NAMES} most recently used names, each with {@value Habit#ITEMS} followers. Not thread-safe.
+ * not been seen here yet. It keeps the {@value #NAMES} most recently used names, each with {@value CoAccessCounts#ITEMS} followers. Not thread-safe.
  */
-final class NameHabits {
+final class CoAccessByName {
 
     private static final int NAMES = 512;
     private static final int MAX_CHANCES = 128;
@@ -36,7 +36,7 @@ final class NameHabits {
     }
 
     /** @param allPairs what to expect of names that have not been seen together */
-    NameHabits(Outcomes allPairs) {
+    CoAccessByName(Outcomes allPairs) {
         this.allPairs = allPairs;
     }
 
@@ -47,7 +47,7 @@ final class NameHabits {
     }
 
     void chance(String first, String next) {
-        Pair pair = recent(recent(names, first, NAMES, Name::new).followers, next, Habit.ITEMS, Pair::new);
+        Pair pair = recent(recent(names, first, NAMES, Name::new).followers, next, CoAccessCounts.ITEMS, Pair::new);
         if (pair.chances == MAX_CHANCES) {
             pair.chances /= 2;
             pair.followed /= 2;
