@@ -21,8 +21,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Runs the commands of docs/start/tutorial.md in one shell, and expects the output that the page shows. Numbers and ids may differ, since they depend on the time of
- * day, and "…" on the page stands for any text.
+ * Runs the commands of docs/start/tutorial.md in one shell, and expects the output that the page shows. Numbers, months and ids may differ, since they depend on the
+ * clock, and "…" on the page stands for any text.
  */
 @Tag("stack")
 @Tag("release")
@@ -35,7 +35,7 @@ class TutorialIT {
     /** A block of commands, and the block of output that may follow it immediately. */
     private static final Pattern STEP = Pattern.compile("(?s)```sh\n(.*?)```\n(?:\n```text\n(.*?)```)?");
 
-    private static final Pattern VARYING = Pattern.compile("\\b[0-9a-f]{32}\\b|\\d+(?:\\.\\d+)?");
+    private static final Pattern VARYING = Pattern.compile("\\b[0-9a-f]{32}\\b|\\d\\d/[A-Z][a-z]{2}/|\\d+(?:\\.\\d+)?");
 
     /** On a busy machine the change log lags, and a sidecar then reads at the home instead of its cache. */
     private static final Pattern TIERS_OF_THE_REGION = Pattern.compile("LOCAL_CACHE|REGIONAL_CACHE|LOCAL_HOME");
