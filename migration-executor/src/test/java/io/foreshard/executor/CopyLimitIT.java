@@ -38,6 +38,15 @@ class CopyLimitIT {
     private static final int MIN_WINDOWS = 4 * SAMPLES_PER_SECOND;
     private static final int MAX_WINDOWS = 30 * SAMPLES_PER_SECOND;
 
+    /** The commands around the values count too, and an executor may send the bytes of a quarter of a second at once. */
+    private static final double MAX_USED = 1.1;
+
+    /**
+     * A copy that has had its turn can arrive in a later window if the machine stalls. Each of the two executors has up to twelve for one partition, which are
+     * 0.3 of a window's bytes.
+     */
+    private static final double MAX_USED_IN_WINDOW = MAX_USED + 0.3;
+
     /** Above the part of one of two executors; a busy machine may not get to the whole. */
     private static final double MIN_USED = 0.6;
 
@@ -59,14 +68,15 @@ class CopyLimitIT {
                 List<ItemId> items = items(client);
                 awaitRequestsTaken(first);
                 awaitRequestsTaken(second);
+                Sample start = Sample.of(servers);
                 client.sendAll(items.stream()
                         .map(item -> client.request(item, TARGET).build())
                         .toList());
                 TimeUnit.SECONDS.sleep(2); // executors that were idle begin with a burst
-                awaitRateAboveOneShare(servers);
+                awaitRateAboveOneShare(servers, start);
                 first.kill();
                 // The lease of two seconds keeps the part of the dead one for that long.
-                awaitRateAboveOneShare(servers);
+                awaitRateAboveOneShare(servers, start);
             }
         }
     }
@@ -90,20 +100,22 @@ class CopyLimitIT {
     }
 
     /**
-     * Watches windows of five seconds. None may exceed the limit, and sooner or later one must exceed the share of one of
+     * Watches the rate since the start, which no delay can raise, and windows of five seconds. Sooner or later one of those must exceed the share of one of
      * two executors, however slow the machine is in between.
      */
-    private static void awaitRateAboveOneShare(TestServers servers) throws Exception {
+    private static void awaitRateAboveOneShare(TestServers servers, Sample start) throws Exception {
         List<Sample> samples = new ArrayList<>();
         List<Double> rates = new ArrayList<>();
         while (rates.size() < MIN_WINDOWS || Collections.max(rates) < MIN_USED) {
             assertTrue(rates.size() < MAX_WINDOWS, () -> "the limit is not used; its share in each window: " + rates);
             TimeUnit.MILLISECONDS.sleep(1000 / SAMPLES_PER_SECOND);
-            samples.add(new Sample(System.nanoTime(), receivedBytes(servers), System.nanoTime()));
+            Sample latest = Sample.of(servers);
+            samples.add(latest);
             if (samples.size() > WINDOW) {
-                double rate =
-                        samples.get(samples.size() - 1).shareOfLimitSince(samples.get(samples.size() - 1 - WINDOW));
-                assertTrue(rate <= 1.1, () -> "in 5 s " + rate + " of the limit");
+                double overall = latest.shareOfLimitSince(start);
+                assertTrue(overall <= MAX_USED, () -> "since the start " + overall + " of the limit");
+                double rate = latest.shareOfLimitSince(samples.get(samples.size() - 1 - WINDOW));
+                assertTrue(rate <= MAX_USED_IN_WINDOW, () -> "in 5 s " + rate + " of the limit");
                 rates.add(rate);
             }
         }
@@ -111,6 +123,10 @@ class CopyLimitIT {
 
     /** The store's counter was read at some moment between the two times. */
     private record Sample(long askedNanos, long bytes, long answeredNanos) {
+
+        static Sample of(TestServers servers) throws IOException {
+            return new Sample(System.nanoTime(), receivedBytes(servers), System.nanoTime());
+        }
 
         double shareOfLimitSince(Sample earlier) {
             double seconds = (answeredNanos - earlier.askedNanos) / 1e9;
