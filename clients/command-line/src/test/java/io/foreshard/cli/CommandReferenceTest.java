@@ -5,8 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
@@ -32,10 +36,13 @@ class CommandReferenceTest {
             `FORESHARD_CONFIG` names, or else `foreshard.yaml`. They connect from the first region of the control plane, unless `--from REGION` names another.
             """;
 
+    /** The first command that has had each declaration of an option, with its description. */
+    private final Map<List<Object>, String> firstCommands = new HashMap<>();
+
     @Test
     void thePageInDocsDescribesEveryCommandAsItIsDeclared() throws IOException {
         StringBuilder page = new StringBuilder(INTRODUCTION);
-        commandsBelow(Foreshard.commandLine()).forEach(command -> page.append(section(command)));
+        commandsBelow(Foreshard.commandLine()).forEach(command -> page.append(section(command.getCommandSpec())));
         if (Boolean.getBoolean("foreshard.docs.write")) {
             Files.writeString(PAGE, page);
         }
@@ -51,21 +58,52 @@ class CommandReferenceTest {
                 .flatMap(command -> command.getSubcommands().isEmpty() ? Stream.of(command) : commandsBelow(command));
     }
 
-    private static String section(CommandLine command) {
-        CommandSpec spec = command.getCommandSpec();
-        StringBuilder text = new StringBuilder("\n## " + spec.qualifiedName() + "\n\n");
-        text.append(prose(spec.usageMessage().description())).append('\n');
-        List<ArgSpec> arguments = Stream.<ArgSpec>concat(
-                        spec.positionalParameters().stream(),
-                        spec.options().stream().filter(option -> !isCommon(option)))
+    private String section(CommandSpec command) {
+        String name = command.qualifiedName();
+        Map<String, List<ArgSpec>> argumentsBySection = Stream.<ArgSpec>concat(
+                        command.positionalParameters().stream(),
+                        command.options().stream().filter(option -> !isCommon(option)))
                 .filter(argument -> !argument.hidden())
-                .toList();
-        if (!arguments.isEmpty()) {
-            text.append("\n| argument | required | meaning |\n|---|---|---|\n");
-            arguments.forEach(argument -> text.append("| `%s` | %s | %s |\n"
-                    .formatted(label(argument), argument.required() ? "yes" : "no", prose(argument.description()))));
-        }
+                .collect(Collectors.groupingBy(
+                        argument -> describingSection(argument, command), LinkedHashMap::new, Collectors.toList()));
+        StringBuilder text = new StringBuilder("\n## " + name + "\n\n");
+        text.append(prose(command.usageMessage().description())).append('\n');
+        text.append(table(argumentsBySection.getOrDefault(name, List.of())));
+        argumentsBySection.remove(name);
+        argumentsBySection.forEach((section, arguments) -> text.append(reference(section, arguments)));
         return text.toString();
+    }
+
+    /** The options of a mixin are described under the first command that has it, unless a later one words them differently. */
+    private String describingSection(ArgSpec argument, CommandSpec command) {
+        boolean isMixedIn = command.mixins().values().stream()
+                .anyMatch(mixin -> mixin.options().contains(argument));
+        if (!isMixedIn || argument.required()) {
+            return command.qualifiedName();
+        }
+        return firstCommands.computeIfAbsent(
+                List.of(argument.userObject(), prose(argument.description())), option -> command.qualifiedName());
+    }
+
+    private static String table(List<ArgSpec> arguments) {
+        if (arguments.isEmpty()) {
+            return "";
+        }
+        return arguments.stream()
+                .map(argument -> "| `%s`%s | %s |\n"
+                        .formatted(
+                                label(argument),
+                                argument.required() ? " (required)" : "",
+                                prose(argument.description())))
+                .collect(Collectors.joining("", "\n| argument | meaning |\n|---|---|\n", ""));
+    }
+
+    private static String reference(String section, List<ArgSpec> options) {
+        String names = options.stream()
+                .map(option -> "`" + ((OptionSpec) option).longestName() + "`")
+                .collect(Collectors.joining(", "))
+                .replaceFirst(", ([^,]+)$", " and $1");
+        return "\nLike [%s](#%s), it takes %s.\n".formatted(section, section.replace(' ', '-'), names);
     }
 
     /** Returns whether the introduction describes the option. What-if has a --config of its own, under a longer name. */

@@ -25,7 +25,7 @@ class RecordReferenceTest {
                  ./mvnw -pl schemas -am test -Dtest=RecordReferenceTest \\
                    -Dsurefire.failIfNoSpecifiedTests=false -Dforeshard.docs.write=true -->
 
-            The fields of the records in each topic. Who writes and reads them is in [topics.md](topics.md). `[]` marks a list; `?` a field that may be null.
+            This page lists the fields of each topic's record, and [Topics and keys](topics.md) says what writes and reads them. `[]` marks a list, and `?` a field that may be null.
             """;
 
     @Test
@@ -81,7 +81,7 @@ class RecordReferenceTest {
                             typeOf(element),
                             defaultOf(field),
                             Optional.ofNullable(field.doc()).orElse("")));
-            if (element.getType() == Schema.Type.RECORD) {
+            if (element.getType() == Schema.Type.RECORD && topicOf(element).isEmpty()) {
                 rows.append(rows(name.replace("?", "") + ".", element));
             }
         }
@@ -99,11 +99,21 @@ class RecordReferenceTest {
     }
 
     private static String typeOf(Schema schema) {
-        return schema.getType() == Schema.Type.ENUM
-                ? String.join(", ", schema.getEnumSymbols())
-                : schema.getType() == Schema.Type.RECORD
-                        ? schema.getName()
-                        : schema.getType().getName();
+        return switch (schema.getType()) {
+            case ENUM -> String.join(", ", schema.getEnumSymbols());
+            case RECORD ->
+                topicOf(schema)
+                        .map(topic -> "[" + schema.getName() + "](#" + topic.topicName() + ")")
+                        .orElse(schema.getName());
+            default -> schema.getType().getName();
+        };
+    }
+
+    /** A record that has a topic of its own is described there, and not again inside other records. */
+    private static Optional<Topic> topicOf(Schema record) {
+        return Arrays.stream(Topic.values())
+                .filter(topic -> topic.schema().filter(record::equals).isPresent())
+                .findFirst();
     }
 
     private static String defaultOf(Schema.Field field) {
