@@ -125,7 +125,7 @@ final class SidecarMetrics implements RequestLog {
         counter(reads, tier).increment();
         accesses.accept(copy, tier);
         note(new AccessLogProducer.Access(
-                copy.key(), false, tier, copy.size(), nanos / 1000, copy.endMillis(), served.header()));
+                copy.key(), false, served.loggedTier(), copy.size(), nanos / 1000, copy.endMillis(), served.header()));
     }
 
     @Override

@@ -41,7 +41,9 @@ public record ItemCopy(
         /** Prefetched, and not requested yet. */
         AWAITED,
         /** Prefetched, and requested since. */
-        FORESEEN
+        FORESEEN,
+        /** Left by a write of this process, and not read yet. */
+        WRITTEN
     }
 
     /** A copy that a client has requested. */
@@ -70,7 +72,7 @@ public record ItemCopy(
     /** Returns what a write at the same home has made of this copy. It is kept no longer, so only reads keep an item in a cache. */
     ItemCopy after(WriteResult written, ItemValue next, long askedAtMillis) {
         return new ItemCopy(key, next, home, written.version(), written.endMillis(), askedAtMillis, watermark)
-                .keptUntil(keptUntilMillis);
+                .with(keptUntilMillis, Origin.WRITTEN);
     }
 
     ItemCopy with(long untilMillis, Origin other) {
@@ -103,12 +105,17 @@ public record ItemCopy(
 
     /** Whether it was prefetched. */
     public boolean isPrefetched() {
-        return origin != Origin.REQUESTED;
+        return origin == Origin.AWAITED || origin == Origin.FORESEEN;
     }
 
     /** Whether it was prefetched and not requested since. */
     public boolean isAwaited() {
         return origin == Origin.AWAITED;
+    }
+
+    /** Returns whether no client has read this copy yet. {@link ReadPath} has to answer the first read, because it is logged differently. */
+    public boolean isUnread() {
+        return origin == Origin.AWAITED || origin == Origin.WRITTEN;
     }
 
     /**

@@ -177,6 +177,13 @@ public final class LocalCache {
                                 held.with(Math.max(untilMillis, held.keptUntilMillis()), ItemCopy.Origin.FORESEEN));
     }
 
+    /** Records a read of a cached copy, and returns whether it is the first since a write has left that copy. */
+    boolean markReadAfterWrite(ItemCopy copy) {
+        return copy.origin() == ItemCopy.Origin.WRITTEN
+                && copies.asMap()
+                        .replace(copy.key(), copy, copy.with(copy.keptUntilMillis(), ItemCopy.Origin.REQUESTED));
+    }
+
     /** Keeps a copy at least until then. */
     void keep(Key key, long untilMillis) {
         change(key, held -> held.keptUntilMillis() < untilMillis ? held.keptUntil(untilMillis) : held);

@@ -420,7 +420,12 @@ public final class ReadPath {
         if (lookup.isDemand && !lookup.isStrict && !tier.isCache() && tier != Tier.SHADOW) {
             noteUse(lookup.key, copy.home(), copy.endMillis(), /* isRead= */ true);
         }
-        lookup.complete(new ReadResult(copy, tier, lookup.isDemand ? headerOf(lookup, copy, tier) : CopyHeader.NONE));
+        if (!lookup.isDemand) {
+            lookup.complete(new ReadResult(copy, tier, CopyHeader.NONE));
+            return;
+        }
+        Tier logged = tier == Tier.LOCAL_CACHE && local.markReadAfterWrite(copy) ? Tier.LOCAL_HOME : tier;
+        lookup.complete(new ReadResult(copy, tier, headerOf(lookup, copy, logged), logged));
     }
 
     /** Only the first read of a copy is spared a wait, since a plain cache would have answered the later ones. */

@@ -180,7 +180,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
             return false;
         }
         ItemCopy copy = services.reads().cached(read.keys().get(0), nowMillis);
-        if (copy == null || copy.isAwaited()) {
+        if (copy == null || copy.isUnread()) {
             return false;
         }
         Reply reply = read.answer().of(List.of(copy), nowMillis);

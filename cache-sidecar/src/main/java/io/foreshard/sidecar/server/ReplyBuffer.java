@@ -1,6 +1,5 @@
 package io.foreshard.sidecar.server;
 
-import io.foreshard.schemas.codec.CopyHeader;
 import io.foreshard.sidecar.command.ClientSession;
 import io.foreshard.sidecar.command.Plan;
 import io.foreshard.sidecar.command.SlowLog;
@@ -65,7 +64,7 @@ final class ReplyBuffer {
                 break;
             }
             ReadResult hit = due.hit;
-            if (hit != null && hit.header() == CopyHeader.NONE && !(due.reply instanceof Reply.Failure)) {
+            if (hit != null && hit.isPlain() && !(due.reply instanceof Reply.Failure)) {
                 hits.add(due.command, hit.copy(), hit.tier(), due.startedNanos);
                 put(due, nowNanos);
             } else {

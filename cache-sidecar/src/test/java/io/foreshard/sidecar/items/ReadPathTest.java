@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.foreshard.configuration.KeyRuleEntry;
 import io.foreshard.configuration.StaleBounds;
@@ -323,6 +324,29 @@ class ReadPathTest {
             assertEquals(Tier.LOCAL_CACHE, served.tier());
             assertEquals(Bytes.utf8("new"), served.copy().stringAt(clock.millis()));
             assertEquals(List.of(), List.copyOf(regional.filled));
+        }
+    }
+
+    @Test
+    void the_first_read_after_a_set_is_logged_for_the_home_because_it_would_wait_for_a_distant_one() {
+        try (HomeRouter here = localHomes(StoreWrites::direct)) {
+            ReadPath reads = reads(here, Duration.ofSeconds(5));
+            set(here, "old", Mutation.Condition.ALWAYS);
+            var unused = reads.read(List.of(KEY), false).get(0).join();
+            set(here, "new", Mutation.Condition.ALWAYS);
+
+            ReadResult peeked = reads.peek(List.of(KEY), false).get(0).join();
+            ReadResult first = reads.read(List.of(KEY), false).get(0).join();
+            ReadResult second = reads.read(List.of(KEY), false).get(0).join();
+
+            assertEquals(Tier.LOCAL_CACHE, peeked.loggedTier());
+            assertEquals(Tier.LOCAL_CACHE, first.tier());
+            assertEquals(Tier.LOCAL_HOME, first.loggedTier());
+            assertFalse(first.isPlain());
+            assertTrue(first.copy().isUnread());
+            assertFalse(second.copy().isUnread());
+            assertFalse(first.copy().isPrefetched());
+            assertEquals(Tier.LOCAL_CACHE, second.loggedTier());
         }
     }
 
