@@ -16,11 +16,15 @@ import io.foreshard.controlplane.shardmap.ShardMap;
 import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
+import io.foreshard.core.store.Bytes;
 import io.foreshard.core.store.Fence;
 import io.foreshard.core.store.ItemSnapshot;
+import io.foreshard.core.store.ItemValue;
 import io.foreshard.core.store.PartitionStore;
 import io.foreshard.core.store.StoreCommand;
 import io.foreshard.partitions.ConfiguredPartitions;
+import io.foreshard.partitions.redis.KeyFile;
+import io.foreshard.partitions.redis.SidecarClient;
 import io.foreshard.partitions.tables.TableGroupInstallation;
 import io.foreshard.schemas.AccessEvent;
 import io.foreshard.schemas.MigrationEvent;
@@ -44,6 +48,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
@@ -378,6 +383,20 @@ class SidecarProcessIT {
             assertTrue(report.call("CLIENT", "INFO").contains(" flags=N "));
             report.call("SET", "report:x", "used");
             await("the demand", SOON, () -> target.inspect(item).shadowReads() > 0);
+        }
+    }
+
+    @Test
+    void an_import_is_no_demand() throws Exception {
+        KeyFile.Entry entry = new KeyFile.Entry(
+                0, Bytes.utf8("imported:loaded"), new ItemValue.StringValue(Bytes.utf8("1")), OptionalLong.empty());
+        try (SidecarClient importer = new SidecarClient(
+                        URI.create("redis://127.0.0.1:" + us.server().address().getPort()));
+                RawConnection application = connect(us)) {
+            assertTrue(importer.write(entry, /* overwrites= */ true));
+            application.call("SET", "imported:used", "1");
+
+            assertEquals("used", world.awaitAccess("imported").getItemId(), "the first record in the log");
         }
     }
 

@@ -31,6 +31,8 @@ public final class SidecarClient implements AutoCloseable {
         this.address = address;
         this.connection = call(() -> new Jedis(address, TIMEOUT_MILLIS));
         var unused = call(connection::readwrite);
+        // As demand, the imported keys would move to this sidecar's region.
+        var unusedToo = call(connection::clientNoTouchOn);
     }
 
     /** Returns whether the key was written, which it is not if it exists and is to be kept. */
