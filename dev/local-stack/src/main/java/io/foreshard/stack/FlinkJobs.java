@@ -22,7 +22,7 @@ public final class FlinkJobs {
             List.of("io.foreshard.flink.AccessPatternAnalyzer", "io.foreshard.flink.MigrationPlanner");
 
     private static final String CLI = "org.apache.flink.client.cli.CliFrontend";
-    private static final Duration CLI_TIMEOUT = Duration.ofMinutes(3);
+    private static final Duration CLI_TIMEOUT = Duration.ofMinutes(7);
     private static final Duration JOBS_TIMEOUT = Duration.ofMinutes(2);
     private static final Pattern JOB_ID = Pattern.compile("JobID ([0-9a-f]{32})");
     private static final Pattern SAVEPOINT = Pattern.compile("Savepoint completed. Path: (\\S+)");

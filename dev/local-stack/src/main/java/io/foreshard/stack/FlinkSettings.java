@@ -93,9 +93,12 @@ final class FlinkSettings {
             "restart-strategy.exponential-delay.max-backoff", "10 s",
             "restart-strategy.exponential-delay.reset-backoff-threshold", "1 min");
 
-    /** Flink's own ten seconds are too few on a machine that starts a dozen other processes at the same time. */
+    /**
+     * Flink's own ten seconds are too few on a machine that starts a dozen other processes at the same time. The client also waits for savepoints, which
+     * queue behind the records of a job that is catching up.
+     */
     private static final Map<String, String> TIMEOUTS = Map.of(
             "pekko.startup-timeout", "2 min",
             "pekko.ask.timeout", "1 min",
-            "client.timeout", "2 min");
+            "client.timeout", "6 min");
 }
