@@ -9,7 +9,7 @@ import io.foreshard.core.window.PackedOutput;
  *
  * <p>The estimate is the latency of remote accesses, less that of local ones, divided by the round trip to the home. It remembers about the last hundred
  * accesses of each kind. It is never below 1, because a cache that hides the distance today may miss tomorrow.
- * Answers from caches are not measured. Not thread-safe.
+ * Answers that the log attributes to a cache are not measured. Not thread-safe.
  */
 final class AccessPrice {
 
