@@ -97,6 +97,7 @@ class TableCommandsIT {
         assertEquals(0, run("tables", "install", "shop").code());
         assertTrue(run("tables", "sequences", "shop").out().startsWith("ok      us-1: sequence orders_id_seq"));
         assertThatBlocksGetRanges();
+        assertThatAMoveAsksForTheAdoption();
         sql(servers.us, "INSERT INTO customers VALUES (7, 'Cy'), (43, 'Bo')");
         Outcome twice = run("adopt", "shop", "--partition", "eu-1");
         assertTrue(twice.err().contains("with rows in two partitions: 43;"), twice.err());
@@ -128,6 +129,7 @@ class TableCommandsIT {
             long start = System.nanoTime();
             Outcome asked = run("migrate", "42:shop", "--to", "us-1");
             assertEquals(0, asked.code(), asked.err());
+            assertFalse(asked.err().contains("not adopted"), asked.err());
             TestClient.await(
                     "the move", SOON, () -> run("map", "get", "42:shop").out().startsWith("42:shop\tus-1"));
             assertTrue(System.nanoTime() - start > Duration.ofSeconds(6).toNanos(), "faster than the limit");
@@ -189,6 +191,11 @@ class TableCommandsIT {
                 removed.out() + removed.err());
         assertFalse(removed.out().contains("DROP SCHEMA foreshard "), "the shop's tables lie in that schema");
         assertEquals(0, run("tables", "install", "shop").code());
+    }
+
+    private void assertThatAMoveAsksForTheAdoption() {
+        Outcome early = run("migrate", "42:shop", "--to", "us-1", "--dry-run");
+        assertTrue(early.err().contains("shop is not adopted; run foreshard adopt shop --partition"), early.err());
     }
 
     private void assertThatBlocksGetRanges() throws SQLException {

@@ -64,6 +64,7 @@ public final class MigrateCommand extends RequestCommand {
     int run(EtcdClient client) {
         ItemId id = item.contains(":") ? deployment.item(item) : new ItemId(item, ItemId.WHOLE_CUSTOMER);
         KeyNotes.of(deployment.configuration()).about(id).ifPresent(err()::println);
+        noteIfNotAdopted(client, id.itemId());
         PartitionId target = MoveTarget.named(deployment, to).partitionFor(id, client);
         if (new ErasureRegister(client).unfinished().containsKey(id.customerId())) {
             throw new CommandFailure("customer " + id.customerId() + " is being erased; see foreshard status");
@@ -71,6 +72,18 @@ public final class MigrateCommand extends RequestCommand {
         return id.itemId().equals(ItemId.WHOLE_CUSTOMER)
                 ? migrateCustomer(client, id, target)
                 : migrate(client, id, target);
+    }
+
+    /** Until a group is adopted, the map does not know where its rows are, so the outcome alone would mislead. */
+    private void noteIfNotAdopted(EtcdClient client, String group) {
+        if (!deployment.configuration().tables().containsKey(group)) {
+            return;
+        }
+        new ShardMap(client)
+                .rule()
+                .filter(rule -> !rule.tableGroups().containsKey(group))
+                .ifPresent(rule -> err().println("note: the table group " + group
+                        + " is not adopted; run foreshard adopt " + group + " --partition PARTITION first"));
     }
 
     private OperatorRequests requests() {
