@@ -9,6 +9,8 @@ import static io.foreshard.core.placement.rules.Rule.LEARNED;
 import static io.foreshard.core.placement.rules.Rule.PLAN_OR_5;
 import static io.foreshard.core.placement.rules.Rule.WORK_FUNCTION;
 
+import java.io.DataInput;
+import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
 
@@ -44,6 +46,16 @@ public record StoredRules(List<Slot> slots) {
             kept(AHEAD_WHEN_SURE),
             kept(PLAN_OR_5),
             replacedBy(PLAN_OR_5))); // by plan, otherwise after 21
+
+    /** Reads one value per slot into an array that is indexed by today's rules. */
+    void readByRule(DataInput in, float[] values) throws IOException {
+        for (Slot slot : slots) {
+            float value = in.readFloat();
+            if (!slot.retired()) {
+                values[slot.rule().index()] = value;
+            }
+        }
+    }
 
     private static Slot kept(Rule rule) {
         return new Slot(rule, false);

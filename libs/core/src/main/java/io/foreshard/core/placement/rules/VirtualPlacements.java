@@ -458,8 +458,8 @@ public final class VirtualPlacements {
             (slot.retired() ? new PlacementTrack() : track(slot.rule())).readFrom(in);
         }
         actual.readFrom(in);
-        readByRule(in, stored, costs);
-        readByRule(in, stored, reserves);
+        stored.readByRule(in, costs);
+        stored.readByRule(in, reserves);
         StateBytes.read(in, visits);
         StateBytes.read(in, missed);
         work.readFrom(in);
@@ -471,15 +471,6 @@ public final class VirtualPlacements {
         int flags = in.readUnsignedByte();
         heldBack = (flags & 1) != 0;
         contention.restore(flags >> 1);
-    }
-
-    private static void readByRule(DataInput in, StoredRules stored, float[] values) throws IOException {
-        for (StoredRules.Slot slot : stored.slots()) {
-            float value = in.readFloat();
-            if (!slot.retired()) {
-                values[slot.rule().index()] = value;
-            }
-        }
     }
 
     /** Reads the format of the releases 0.1 and 0.2. */
