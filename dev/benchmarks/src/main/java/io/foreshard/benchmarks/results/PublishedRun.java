@@ -54,7 +54,7 @@ record PublishedRun(String name, String command) {
                 bench("tables", "tables --rows 1000,20000 --moves 10"),
                 bench("bulk", "bulk"),
                 bench("migration", "migration --moves-per-second 0"),
-                bench("sidecar", "sidecar --groups local,redis --short --rounds 3 --keys 20000 --requests 50000"),
+                bench("sidecar", "sidecar --groups local,redis --short --rounds 9 --keys 20000 --requests 50000"),
                 bench("strict", "strict"),
                 bench("cost", "cost"),
                 bench("pipeline", "pipeline --session-length 30 --live-percent 0"),
