@@ -149,7 +149,8 @@ final class HomeConnection implements AutoCloseable {
         if (batch.isEmpty()) {
             return 0;
         }
-        long asOfMillis = homes.nowMillis();
+        long askedAtMillis = homes.nowMillis();
+        long askedAtNanos = System.nanoTime();
         long charged = 0;
         try {
             List<PartitionStore.Located> located = batch.stream()
@@ -161,6 +162,7 @@ final class HomeConnection implements AutoCloseable {
             if (outcomes.isEmpty()) {
                 throw new IllegalStateException("it has answered none of " + batch.size() + " reads");
             }
+            long asOfMillis = store.clock().notAhead(askedAtMillis, askedAtNanos);
             for (int i = 0; i < outcomes.size(); i++) {
                 charged += answer(batch.get(i), outcomes.get(i), asOfMillis);
             }

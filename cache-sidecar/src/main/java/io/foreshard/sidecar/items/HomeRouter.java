@@ -12,6 +12,7 @@ import io.foreshard.core.store.OwnerRules;
 import io.foreshard.core.store.PartitionStore;
 import io.foreshard.core.store.ReadOutcome;
 import io.foreshard.core.store.Refusal;
+import io.foreshard.core.store.StoreClock;
 import io.foreshard.core.store.StoreException;
 import io.foreshard.core.store.WriteOutcome;
 import io.foreshard.partitions.Reachability;
@@ -342,6 +343,11 @@ public final class HomeRouter implements AutoCloseable {
 
     long nowMillis() {
         return clock.millis();
+    }
+
+    StoreClock clockOf(Home home) {
+        PartitionStore store = stores.get(home.partition());
+        return store == null ? StoreClock.UNKNOWN : store.clock();
     }
 
     /** Returns whether the request may still be sent, and fails it if its time is up. One that was given up during its call is never sent again. */

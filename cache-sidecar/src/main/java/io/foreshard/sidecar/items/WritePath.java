@@ -53,6 +53,7 @@ public final class WritePath {
         long token = local.token(change.key());
         ItemCopy held = local.get(change.key());
         long askedAtMillis = clock.millis();
+        long askedAtNanos = System.nanoTime();
         return sequence.write(change.key(), change.mutation())
                 .exceptionallyCompose(failure -> {
                     discardIfInDoubt(change.key(), failure);
@@ -63,8 +64,9 @@ public final class WritePath {
                     local.wrote(written.key(), written.stamp(), token, now);
                     // Unread keys stay out of the cache, and distant ones have standing copies.
                     if (held != null && held.home().equals(written.home()) && !homes.isFar(written.home())) {
+                        long asOfMillis = homes.clockOf(written.home()).notAhead(askedAtMillis, askedAtNanos);
                         written.valueAfter(change.mutation())
-                                .ifPresent(value -> local.fill(held.after(written, value, askedAtMillis), token, now));
+                                .ifPresent(value -> local.fill(held.after(written, value, asOfMillis), token, now));
                     }
                     return written;
                 });

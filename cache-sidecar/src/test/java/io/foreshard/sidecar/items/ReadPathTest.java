@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -25,6 +26,7 @@ import io.foreshard.core.store.ItemValue;
 import io.foreshard.core.store.Mutation;
 import io.foreshard.core.store.Mutation.Expiry;
 import io.foreshard.core.store.PartitionStore;
+import io.foreshard.core.store.StoreClock;
 import io.foreshard.core.store.StoreException;
 import io.foreshard.sidecar.items.RegionalCache.Found;
 import io.foreshard.simulation.ModelPartitionStore;
@@ -51,6 +53,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a read finds and leaves in the caches when something happens while others are asked. */
 class ReadPathTest {
@@ -165,6 +169,41 @@ class ReadPathTest {
         ahead = Duration.ZERO;
         assertEquals(Tier.REMOTE_HOME, read());
         assertEquals(Tier.LOCAL_CACHE, read());
+    }
+
+    /** The model, with a clock that shows the start whenever it is compared. */
+    private PartitionStore withClockAtStart() {
+        return (PartitionStore) Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {PartitionStore.class}, (proxy, method, arguments) -> {
+                    if (!method.getName().equals("clock")) {
+                        return method.invoke(store, arguments);
+                    }
+                    StoreClock compared = new StoreClock();
+                    long nanos = System.nanoTime();
+                    compared.answered(start.toEpochMilli(), nanos, nanos);
+                    return compared;
+                });
+    }
+
+    /** The clock is 8 s ahead when the copy is made, and is then corrected. When it shows 9 s, the copy is 9 s old, and not 1 s. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void a_copy_from_when_the_clock_was_ahead_does_not_look_young_later(boolean isLeftBySet) {
+        var settings = new HomeRouter.Settings(Set.of(HOME), routing, 1, 1, 100, StoreWrites::direct);
+        try (var here = new HomeRouter(Map.of(HOME, withClockAtStart()), map, settings, watermarks, timer, clock)) {
+            ReadPath reads = reads(here, Duration.ofSeconds(5));
+            ahead = Duration.ofSeconds(8);
+            var unused = reads.read(List.of(KEY), false).get(0).join();
+            if (isLeftBySet) {
+                set(here, "new", Mutation.Condition.ALWAYS);
+            }
+            assertNotNull(local.get(KEY));
+
+            ahead = Duration.ofSeconds(9);
+            assertEquals(
+                    Tier.LOCAL_HOME,
+                    reads.read(List.of(KEY), false).get(0).join().tier());
+        }
     }
 
     @Test

@@ -18,6 +18,9 @@ public final class StoreClock {
     /** Two clocks drift apart by at most a ten-thousandth; most hosts do ten times better. */
     private static final long DRIFT = 10_000;
 
+    /** Clocks that agree may show different whole milliseconds. */
+    private static final long ROUNDING_MILLIS = 1;
+
     private volatile @Nullable Answer best;
 
     private record Answer(long storeMillis, long sentNanos, long receivedNanos) {
@@ -56,6 +59,20 @@ public final class StoreClock {
         if (isBetter) {
             best = answer;
         }
+    }
+
+    /**
+     * Returns the time by which to date what was asked of the store. It is the caller's own, unless the store's clock shows that to be ahead: then it is the
+     * earliest that the store's clock can have shown. A copy that was dated in the future would look young long after the caller's clock has been corrected.
+     *
+     * @param ownMillis what the caller's clock showed when it asked
+     * @param nanos what its monotonic clock showed just after that
+     */
+    public long notAhead(long ownMillis, long nanos) {
+        return at(nanos)
+                .filter(store -> ownMillis > store.millis() + store.errorMillis() + ROUNDING_MILLIS)
+                .map(store -> store.millis() - store.errorMillis())
+                .orElse(ownMillis);
     }
 
     /** Empty until the first answer. */

@@ -25,6 +25,16 @@ class StoreClockTest {
         assertEquals(Optional.of(new StoreClock.Reading(5_960, 41)), clock.at(11 * SECOND));
     }
 
+    /** At 10.000 s, when the question was sent, the store's clock showed 4,960, give or take 41. */
+    @Test
+    void onlyAClockThatIsCertainlyAheadGivesWayToThatOfTheStore() {
+        assertEquals(13_000, clock.notAhead(13_000, 10 * SECOND));
+        clock.answered(5_000, 10 * SECOND, 10 * SECOND + 80 * MILLI);
+        assertEquals(4_919, clock.notAhead(13_000, 10 * SECOND));
+        assertEquals(5_000, clock.notAhead(5_000, 10 * SECOND));
+        assertEquals(1_000, clock.notAhead(1_000, 10 * SECOND));
+    }
+
     @Test
     void theQuickestOfRecentAnswersCounts() {
         clock.answered(5_000, 0, 2 * MILLI);
