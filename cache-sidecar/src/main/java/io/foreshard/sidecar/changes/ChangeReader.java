@@ -122,7 +122,8 @@ final class ChangeReader {
                         .orElse(true);
         boolean isSameSpread = follower.remember("spread/" + log, Integer.toString(spread))
                 .equals(Optional.of(Integer.toString(spread)));
-        if (!isSameServer || !isSameSpread) {
+        boolean wasClockBehind = wasClockBehind(change, log, follower);
+        if (!isSameServer || !isSameSpread || wasClockBehind) {
             follower.followFrom(partition, stream, latestMillis());
         }
         if (spread == streams) {
@@ -130,5 +131,13 @@ final class ChangeReader {
         } else if (spread > streams) {
             follower.topicHasGrown();
         }
+    }
+
+    /** Returns whether the previous heartbeat came from the future. The end of a gap may then have been dated too early, so it has to be dated again. */
+    private boolean wasClockBehind(ItemChange heartbeat, String log, Follower follower) {
+        boolean isBehind = heartbeat.getWatermark() > latestMillis();
+        return follower.remember("behind/" + log, Boolean.toString(isBehind))
+                .map(Boolean::parseBoolean)
+                .orElse(false);
     }
 }

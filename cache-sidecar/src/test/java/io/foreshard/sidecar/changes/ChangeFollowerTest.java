@@ -21,9 +21,9 @@ import io.foreshard.sidecar.items.LocalCache;
 import io.foreshard.sidecar.items.RegionalCache;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.InstantSource;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.junit.jupiter.api.Test;
 
@@ -34,6 +34,7 @@ class ChangeFollowerTest {
     private static final Duration SKEW = Duration.ofMillis(250);
     private static final PartitionId HOME = new PartitionId("eu-1");
 
+    private final AtomicLong clockMillis = new AtomicLong(NOW);
     private final ChangeLogWatermarks watermarks = new ChangeLogWatermarks(Set.of(HOME), new ChangePartitioner(1));
     private final Watermark watermark = watermarks.of(HOME, new Key("c:x".getBytes(UTF_8)));
     private final ChangeFollower follower = new ChangeFollower(
@@ -47,7 +48,7 @@ class ChangeFollowerTest {
                     () -> true),
             SettingRecords.defaults(SidecarSettings.class),
             SchemaSource.NONE,
-            InstantSource.fixed(Instant.ofEpochMilli(NOW)));
+            () -> Instant.ofEpochMilli(clockMillis.get()));
 
     private void accept(ItemChange.Builder change) {
         byte[] value = RecordCodec.of(ItemChange.class)
@@ -66,6 +67,19 @@ class ChangeFollowerTest {
     void a_heartbeat_from_the_future_does_not_keep_old_copies_fresh() {
         accept(heartbeat(NOW + 1_000_000_000));
         assertEquals(NOW + SKEW.toMillis(), watermark.completeUntilMillis());
+    }
+
+    @Test
+    void a_gap_that_ended_while_the_clock_was_behind_still_counts_when_the_clock_is_right() {
+        clockMillis.set(NOW - 8000);
+        accept(heartbeat(NOW));
+        clockMillis.set(NOW + 1000);
+        accept(heartbeat(NOW + 1000));
+        assertFalse(watermark.vouchesFor(NOW - 500, NOW));
+
+        clockMillis.set(NOW + 9000);
+        accept(heartbeat(NOW + 9000));
+        assertTrue(watermark.vouchesFor(NOW + 2000, NOW + 9000), "a copy from after the gap");
     }
 
     @Test
