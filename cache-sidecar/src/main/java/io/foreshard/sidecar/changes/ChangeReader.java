@@ -110,6 +110,9 @@ final class ChangeReader {
      * Vouches only for what is spread as it is looked up here: otherwise a customer's changes are in another stream, which may be read later. For the same
      * reason nothing from before a change of the spread is vouched for. Nor is anything from before another server, which may lack the latest changes of
      * its predecessor. Some stores and publishers do not name their server.
+     *
+     * <p>A heartbeat from the future shows that this clock is behind, or the store's ahead. The end of a gap may then have got the wrong time, so the next
+     * heartbeat marks it again.
      */
     private void heartbeat(ItemChange change, int stream, int streams, Follower follower) {
         PartitionId partition = new PartitionId(change.getPartition());
@@ -122,22 +125,18 @@ final class ChangeReader {
                         .orElse(true);
         boolean isSameSpread = follower.remember("spread/" + log, Integer.toString(spread))
                 .equals(Optional.of(Integer.toString(spread)));
-        boolean wasClockBehind = wasClockBehind(change, log, follower);
-        if (!isSameServer || !isSameSpread || wasClockBehind) {
-            follower.followFrom(partition, stream, latestMillis());
+        long latestMillis = latestMillis();
+        boolean followsOneFromFuture = follower.remember(
+                        "future/" + log, Boolean.toString(change.getWatermark() > latestMillis))
+                .map(Boolean::parseBoolean)
+                .orElse(false);
+        if (!isSameServer || !isSameSpread || followsOneFromFuture) {
+            follower.followFrom(partition, stream, Math.max(change.getWatermark(), latestMillis));
         }
         if (spread == streams) {
-            follower.advance(partition, stream, Math.min(change.getWatermark(), latestMillis()));
+            follower.advance(partition, stream, Math.min(change.getWatermark(), latestMillis));
         } else if (spread > streams) {
             follower.topicHasGrown();
         }
-    }
-
-    /** Returns whether the previous heartbeat came from the future. The end of a gap may then have been dated too early, so it has to be dated again. */
-    private boolean wasClockBehind(ItemChange heartbeat, String log, Follower follower) {
-        boolean isBehind = heartbeat.getWatermark() > latestMillis();
-        return follower.remember("behind/" + log, Boolean.toString(isBehind))
-                .map(Boolean::parseBoolean)
-                .orElse(false);
     }
 }

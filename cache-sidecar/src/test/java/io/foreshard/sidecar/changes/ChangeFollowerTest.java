@@ -83,6 +83,15 @@ class ChangeFollowerTest {
     }
 
     @Test
+    void a_clock_that_goes_back_does_not_take_the_end_of_a_gap_with_it() {
+        accept(heartbeat(NOW));
+        clockMillis.set(NOW - 8000);
+        accept(heartbeat(NOW + 500));
+        accept(heartbeat(NOW + 1000));
+        assertFalse(watermark.vouchesFor(NOW - 5000, NOW));
+    }
+
+    @Test
     void copies_from_before_another_server_are_not_vouched_for() {
         accept(heartbeat(NOW).setServer("first"));
         watermarks.followFrom(0, NOW - 1000);
