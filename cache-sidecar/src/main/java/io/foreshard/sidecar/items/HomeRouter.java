@@ -345,6 +345,10 @@ public final class HomeRouter implements AutoCloseable {
         return clock.millis();
     }
 
+    boolean clocksAgree(ItemCopy copy) {
+        return watermarks.of(copy.home().partition(), copy.key()).clocksAgree();
+    }
+
     StoreClock clockOf(Home home) {
         PartitionStore store = stores.get(home.partition());
         return store == null ? StoreClock.UNKNOWN : store.clock();

@@ -224,7 +224,7 @@ public final class ReadPath {
             }
             Callbacks.whenDone(shadows.read(lookup.key, oldest).thenCompose(guard::readShadow), (found, failure) -> {
                 ItemCopy copy = failure == null ? found.orElse(null) : null;
-                if (copy != null && local.admitsCopy(copy.key(), copy.stamp(), copy.asOfMillis())) {
+                if (copy != null && mayShadowAnswer(copy)) {
                     local.written(copy.key(), copy.stamp(), clock.millis());
                     answer(lookup, copy, Tier.SHADOW);
                 } else {
@@ -233,6 +233,13 @@ public final class ReadPath {
             });
         }
         askRegion(others);
+    }
+
+    /** A shadow has its date from an executor, so its age is known only while the clocks agree. */
+    private boolean mayShadowAnswer(ItemCopy copy) {
+        return homes.clocksAgree(copy)
+                && staleness.isPossible(copy.asOfMillis(), clock.millis())
+                && local.admitsCopy(copy.key(), copy.stamp(), copy.asOfMillis());
     }
 
     private void askRegion(List<Lookup> lookups) {

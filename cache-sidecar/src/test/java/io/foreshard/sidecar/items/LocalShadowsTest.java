@@ -23,6 +23,7 @@ import io.foreshard.servers.Await;
 import io.foreshard.simulation.ModelPartitionStore;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
@@ -38,6 +39,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class LocalShadowsTest {
 
@@ -96,6 +99,31 @@ class LocalShadowsTest {
                 .setTimestamp(0)
                 .setEventTime(0)
                 .build());
+    }
+
+    /** The shadow is dated 5,000. Its home is a model without the item. */
+    @ParameterizedTest
+    @CsvSource({"6000, true, SHADOW", "6000, false, REMOTE_HOME", "1000, true, REMOTE_HOME"})
+    void a_shadow_answers_a_client_only_if_the_clocks_show_its_age(long nowMillis, boolean clocksAgree, Tier expected) {
+        publish(MigrationState.SHADOWING, ATTEMPT, "us-1");
+        located = new Home(HOME, 1);
+        InstantSource clock = InstantSource.fixed(Instant.ofEpochMilli(nowMillis));
+        var watermarks = new ChangeLogWatermarks(Set.of(HOME), new ChangePartitioner(1));
+        watermarks.compareClocks(HOME, clocksAgree ? 0 : 8000, clocksAgree);
+        Duration patience = Duration.ofMinutes(1);
+        var routing = new Routing(Duration.ZERO, patience, Duration.ofMillis(1), Duration.ofMillis(10));
+        var settings = new HomeRouter.Settings(Set.of(), routing, 1, 1, 100, StoreWrites::direct);
+        ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
+        try (var home = new ModelPartitionStore(HOME, clock, patience);
+                var homes = new HomeRouter(Map.of(HOME, home), map, settings, watermarks, timer, clock)) {
+            home.initialize(new DefaultRule(List.of(HOME), 1));
+            var caches = new ReadPath.Caches(new LocalCache(0, new Floors(4, 0), key -> true), RegionalCache.NONE);
+            var staleness = new Staleness(Duration.ofSeconds(5), Duration.ZERO);
+            ReadPath reads = new ReadPath(staleness, patience, caches, shadows, homes, clock);
+            assertEquals(expected, reads.read(List.of(KEY), false).get(0).join().tier());
+        } finally {
+            timer.shutdownNow();
+        }
     }
 
     @Test
