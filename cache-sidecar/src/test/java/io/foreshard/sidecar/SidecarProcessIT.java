@@ -193,6 +193,12 @@ class SidecarProcessIT {
                 .orElse(0);
     }
 
+    /** Keeps the shadow within the staleness bound, as an executor does. */
+    private static void refreshShadow(PartitionStore target, ItemId item, ItemSnapshot snapshot) {
+        var install = new StoreCommand.InstallShadow(new Fence(1_000_000, 1), snapshot, System.currentTimeMillis());
+        assertTrue(target.execute(item, install).done());
+    }
+
     @Test
     void a_shadow_answers_bounded_reads_and_counts_them_until_the_item_is_frozen() throws Exception {
         assertEquals("+OK\r\n", here.call("SET", "mover:x", "old"));
@@ -200,18 +206,18 @@ class SidecarProcessIT {
         try (PartitionStore source = world.store(EU_1);
                 PartitionStore target = world.store(US_1)) {
             ItemSnapshot snapshot = source.inspect(item).snapshot().orElseThrow();
-            Fence fence = new Fence(1_000_000, 1);
-            var unused = target.execute(
-                    item, new StoreCommand.InstallShadow(fence, snapshot, System.currentTimeMillis() + 30_000));
+            refreshShadow(target, item, snapshot);
             world.send(Topic.MIGRATION_EVENTS, MigrationEvent.class, "mover", event(MigrationState.SHADOWING));
             long before = us.metrics().reads(Tier.SHADOW);
             await("an answer of the shadow", SOON, () -> {
+                refreshShadow(target, item, snapshot);
                 assertEquals(bulk("old"), there.call("GET", "mover:x"));
                 return us.metrics().reads(Tier.SHADOW) > before;
             });
             assertTrue(target.inspect(item).shadowReads() > 0);
             world.send(Topic.MIGRATION_EVENTS, MigrationEvent.class, "mover", event(MigrationState.FROZEN));
             await("its end", SOON, () -> {
+                refreshShadow(target, item, snapshot);
                 long shadow = us.metrics().reads(Tier.SHADOW);
                 assertEquals(bulk("old"), there.call("GET", "mover:x"));
                 return us.metrics().reads(Tier.SHADOW) == shadow;
