@@ -36,8 +36,11 @@ class IdleStackIT {
     private static final double MAX_PROPOSALS_PER_SECOND = 3.6;
     private static final int ITEMS_PER_REGION = 5_000;
 
-    /** PostgreSQL reports the last writes up to ten seconds late. The items are then counted for some more seconds, and those reads are reported late too. */
-    private static final Duration SETTLING = Duration.ofSeconds(45);
+    /**
+     * The items are counted once more after the last write. PostgreSQL reports that write up to 10 s late, a count is due for another 12 s, and it may pause
+     * for 60 s first (see {@code LazyMeasurement}). Its reads are reported up to 10 s late too. That makes 92 s, and the tasks poll every few seconds.
+     */
+    private static final Duration SETTLING = Duration.ofSeconds(100);
 
     private static final Duration MEASURED = Duration.ofSeconds(20);
 
