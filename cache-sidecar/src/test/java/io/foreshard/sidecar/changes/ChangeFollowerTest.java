@@ -83,6 +83,18 @@ class ChangeFollowerTest {
     }
 
     @Test
+    void a_gap_that_a_slow_clock_has_dated_is_dated_again() {
+        clockMillis.set(NOW - 20_000);
+        accept(heartbeat(NOW - 20_000));
+        clockMillis.set(NOW - 8000); // the true time is NOW
+        accept(heartbeat(NOW).setKind(ChangeKind.UNKNOWN));
+        accept(heartbeat(NOW));
+        clockMillis.set(NOW + 1000);
+        accept(heartbeat(NOW + 1000));
+        assertFalse(watermark.vouchesFor(NOW - 500, NOW));
+    }
+
+    @Test
     void a_clock_that_goes_back_does_not_take_the_end_of_a_gap_with_it() {
         accept(heartbeat(NOW));
         clockMillis.set(NOW - 8000);
