@@ -132,7 +132,7 @@ public final class CacheInvalidator implements AutoCloseable {
                     expected.put(partition.partition(), latest);
                 } else {
                     consumer.seek(partition, end);
-                    followFrom(partition.partition(), reader.latestMillis());
+                    reader.markGap(partition.partition(), this);
                 }
             });
         }
@@ -154,7 +154,7 @@ public final class CacheInvalidator implements AutoCloseable {
                 String identity = identity(changed);
                 String first = expected.remove(changed.partition());
                 if (first != null && !first.equals(identity)) {
-                    followFrom(changed.partition(), reader.latestMillis());
+                    reader.markGap(changed.partition(), this);
                 }
                 reader.read(changed, streams, this);
                 progress.set(InvalidationProgress.latestIn(changed.partition()), identity);
@@ -188,6 +188,11 @@ public final class CacheInvalidator implements AutoCloseable {
             Optional<String> before = progress.get(property);
             progress.set(property, value);
             return before;
+        }
+
+        @Override
+        public Optional<String> recall(String property) {
+            return progress.get(property);
         }
 
         @Override

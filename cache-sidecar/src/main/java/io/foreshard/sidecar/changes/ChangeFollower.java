@@ -47,7 +47,7 @@ public final class ChangeFollower implements Runnable, ChangeReader.Follower {
     private int streams = 1;
 
     private boolean hasTopicGrown;
-    private final Map<String, String> senders = new HashMap<>();
+    private final Map<String, String> remembered = new HashMap<>();
     private final Targets targets;
     private final InstantSource clock;
     private final ChangeReader reader;
@@ -103,12 +103,12 @@ public final class ChangeFollower implements Runnable, ChangeReader.Follower {
         List<TopicPartition> partitions = TopicFollower.partitions(consumer, topic);
         streams = partitions.size();
         targets.watermarks().spreadOver(new ChangePartitioner(streams));
-        senders.clear();
+        remembered.clear();
         hasTopicGrown = false;
         consumer.assign(partitions);
         Map<TopicPartition, Long> ends = consumer.endOffsets(partitions, ASK_TIMEOUT);
         ends.forEach(consumer::seek);
-        partitions.forEach(partition -> followFrom(partition.partition(), reader.latestMillis()));
+        partitions.forEach(partition -> reader.markGap(partition.partition(), this));
         LOG.info("following the changes of all partitions in topic '{}'", topic);
         own.markConnected();
         while (!own.isOver() && !hasTopicGrown) {
@@ -161,7 +161,12 @@ public final class ChangeFollower implements Runnable, ChangeReader.Follower {
 
     @Override
     public Optional<String> remember(String property, String value) {
-        return Optional.ofNullable(senders.put(property, value));
+        return Optional.ofNullable(remembered.put(property, value));
+    }
+
+    @Override
+    public Optional<String> recall(String property) {
+        return Optional.ofNullable(remembered.get(property));
     }
 
     @Override

@@ -48,8 +48,11 @@ final class ChangeReader {
         /** All changes of the partition up to this time have been passed on. */
         void advance(PartitionId partition, int stream, long untilMillis);
 
-        /** Stores what a heartbeat says about its sender, and returns what the one before it said. */
+        /** Stores a value for as long as the follower's progress lasts, and returns the one before it. */
         Optional<String> remember(String property, String value);
+
+        /** Returns the value that was last remembered. */
+        Optional<String> recall(String property);
 
         /** A publisher spreads its changes over more streams than are followed. */
         void topicHasGrown();
@@ -71,8 +74,18 @@ final class ChangeReader {
     }
 
     /** Returns the latest time that any process's clock may show now. */
-    long latestMillis() {
+    private long latestMillis() {
         return clock.millis() + clockSkewMillis;
+    }
+
+    /** Records that any change in this stream may have been missed until now. Gaps are counted, so that each partition's next heartbeat learns of this one. */
+    void markGap(int stream, Follower follower) {
+        follower.followFrom(stream, latestMillis());
+        follower.remember("gaps/" + stream, Long.toString(gapsIn(stream, follower) + 1));
+    }
+
+    private static long gapsIn(int stream, Follower follower) {
+        return follower.recall("gaps/" + stream).map(Long::parseLong).orElse(0L);
     }
 
     /** A record that cannot be understood may have been any change. */
@@ -86,7 +99,7 @@ final class ChangeReader {
             LOG.debug("an invalid name or id", e);
         }
         LOG.warn("record {} of topic '{}' cannot be read; treated as a gap", changed.offset(), changed.topic());
-        follower.followFrom(changed.partition(), latestMillis());
+        markGap(changed.partition(), follower);
     }
 
     private void apply(ItemChange change, int stream, int streams, Follower follower) {
@@ -95,7 +108,7 @@ final class ChangeReader {
         if (change.getKind() == ChangeKind.HEARTBEAT) {
             heartbeat(change, stream, streams, follower);
         } else if (customer == null || item == null || change.getKind() == ChangeKind.UNKNOWN) {
-            follower.followFrom(stream, latestMillis());
+            markGap(stream, follower);
         } else {
             follower.changed(
                     new PartitionId(change.getPartition()),
@@ -111,8 +124,8 @@ final class ChangeReader {
      * reason nothing from before a change of the spread is vouched for. Nor is anything from before another server, which may lack the latest changes of
      * its predecessor. Some stores and publishers do not name their server.
      *
-     * <p>A heartbeat from the future shows that this clock is behind, or the store's ahead. The end of a gap may then have got the wrong time, so the next
-     * heartbeat marks it again.
+     * <p>A gap is first dated by this clock alone, which may be behind, so the next heartbeat dates it again with the store's time. A heartbeat from the
+     * future shows that one of the two clocks is wrong, so the heartbeat after it does the same.
      */
     private void heartbeat(ItemChange change, int stream, int streams, Follower follower) {
         PartitionId partition = new PartitionId(change.getPartition());
@@ -130,7 +143,9 @@ final class ChangeReader {
                         "future/" + log, Boolean.toString(change.getWatermark() > latestMillis))
                 .map(Boolean::parseBoolean)
                 .orElse(false);
-        if (!isSameServer || !isSameSpread || followsOneFromFuture) {
+        String gaps = Long.toString(gapsIn(stream, follower));
+        boolean followsGap = !follower.remember("gaps/" + log, gaps).orElse("0").equals(gaps);
+        if (!isSameServer || !isSameSpread || followsGap || followsOneFromFuture) {
             follower.followFrom(partition, stream, Math.max(change.getWatermark(), latestMillis));
         }
         if (spread == streams) {

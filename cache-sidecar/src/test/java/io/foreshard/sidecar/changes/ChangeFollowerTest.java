@@ -26,6 +26,8 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What records of item-changes that no publisher sends do to the watermarks. */
 class ChangeFollowerTest {
@@ -88,10 +90,31 @@ class ChangeFollowerTest {
         accept(heartbeat(NOW - 20_000));
         clockMillis.set(NOW - 8000); // the true time is NOW
         accept(heartbeat(NOW).setKind(ChangeKind.UNKNOWN));
+        accept(heartbeat(NOW - 10_000)); // a long transaction holds the watermark back
         accept(heartbeat(NOW));
         clockMillis.set(NOW + 1000);
         accept(heartbeat(NOW + 1000));
         assertFalse(watermark.vouchesFor(NOW - 500, NOW));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void a_gap_is_dated_again_even_if_no_heartbeat_saw_the_slow_clock(boolean isReadable) {
+        clockMillis.set(NOW - 20_000);
+        accept(heartbeat(NOW - 20_000));
+        clockMillis.set(NOW - 8000); // the true time is NOW
+        if (isReadable) {
+            accept(heartbeat(NOW).setKind(ChangeKind.UNKNOWN));
+        } else {
+            follower.accept(new ConsumerRecord<>("item-changes", 0, 0, new byte[0], "noise".getBytes(UTF_8)));
+        }
+        clockMillis.set(NOW + 1000);
+        accept(heartbeat(NOW + 1000));
+        assertFalse(watermark.vouchesFor(NOW - 500, NOW));
+
+        clockMillis.set(NOW + 9000);
+        accept(heartbeat(NOW + 9000));
+        assertTrue(watermark.vouchesFor(NOW + 2000, NOW + 9000), "a copy from after the gap");
     }
 
     @Test

@@ -14,11 +14,17 @@ import io.foreshard.core.prefetch.StandingRule;
 import io.foreshard.core.store.Bytes;
 import io.foreshard.core.store.ItemValue;
 import io.foreshard.partitions.redis.CachedCopies;
+import io.foreshard.schemas.ChangeKind;
+import io.foreshard.schemas.ItemChange;
+import io.foreshard.schemas.codec.RecordCodec;
+import io.foreshard.schemas.codec.SchemaSource;
 import io.foreshard.servers.Await;
+import io.foreshard.servers.KafkaServer;
 import io.foreshard.servers.RedisOptions;
 import io.foreshard.servers.RedisServer;
 import io.foreshard.servers.TemporaryFolder;
 import io.foreshard.sidecar.Configured;
+import io.foreshard.sidecar.changes.CacheInvalidator;
 import io.foreshard.sidecar.items.ChangeLogWatermarks;
 import io.foreshard.sidecar.items.ChangePartitioner;
 import io.foreshard.sidecar.items.ItemCopy;
@@ -27,19 +33,30 @@ import io.foreshard.sidecar.items.RegionalCache;
 import io.foreshard.sidecar.items.RegionalCache.Found;
 import io.foreshard.sidecar.transport.EventLoops;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.atomic.AtomicLong;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.RecordsToDelete;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import redis.clients.jedis.Jedis;
 
-/** What a sidecar can prove about a copy from the region's Redis alone, while no keeper runs. */
+/** What a sidecar can prove about a copy from the region's Redis alone, by what a keeper has left there. */
 class RecallIT {
 
     private static final PartitionId HOME = new PartitionId("eu-1");
@@ -140,6 +157,25 @@ class RecallIT {
     }
 
     @Test
+    void a_gap_that_a_keeper_has_found_while_its_clock_was_behind_ends_the_proof() throws Exception {
+        Key key = fill("anna");
+        try (KafkaServer kafka = KafkaServer.start(folder.resolve("kafka"));
+                Keeper keeper = new Keeper(kafka)) {
+            keeper.restartAt(readAt - 10_000);
+            keeper.followHeartbeatAt(readAt - 9_000);
+            keeper.followHeartbeatAt(readAt + 1_000);
+            keeper.restartAt(readAt + 1_500);
+            keeper.followHeartbeatAt(readAt + 2_000);
+            assertEquals(readAt + 2_000, other.recall(key).join().orElseThrow().asOfMillis(), "a restart is no gap");
+
+            keeper.loseRecords();
+            keeper.restartAt(readAt - 5_000); // the true time is 25 s later
+            keeper.followHeartbeatAt(readAt + 21_000);
+            assertEquals(readAt, other.recall(key).join().orElseThrow().asOfMillis());
+        }
+    }
+
+    @Test
     void a_change_that_redis_has_missed_is_repeated_before_any_copy_is_recalled() {
         Key changed = fill("anna");
         Key same = fill("ben");
@@ -217,5 +253,72 @@ class RecallIT {
             one.leaving(cartOf("anna"));
             return one.flush().join() && !index.take(1).due().isEmpty();
         });
+    }
+
+    /** A keeper whose clock and topic the test controls. */
+    private final class Keeper implements AutoCloseable {
+        private static final TopicPartition STREAM = new TopicPartition("item-changes", 0);
+        private static final Duration POLL = Duration.ofMillis(100);
+
+        private final AtomicLong clockMillis = new AtomicLong();
+        private final Admin admin;
+        private final KafkaProducer<byte[], byte[]> producer;
+        private final CacheInvalidator invalidator;
+
+        Keeper(KafkaServer kafka) throws Exception {
+            Map<String, String> client = Map.of("bootstrap.servers", kafka.bootstrapServers());
+            admin = Admin.create(Map.<String, Object>copyOf(client));
+            admin.createTopics(List.of(new NewTopic(STREAM.topic(), 1, (short) 1)))
+                    .all()
+                    .get();
+            producer = new KafkaProducer<>(
+                    Map.<String, Object>copyOf(client), new ByteArraySerializer(), new ByteArraySerializer());
+            sendHeartbeat(0); // it returns once the partition has a leader
+            InstantSource clock = () -> Instant.ofEpochMilli(clockMillis.get());
+            invalidator = new CacheInvalidator(
+                    client, STREAM.topic(), index, Set.of(), Duration.ofMillis(250), SchemaSource.NONE, clock);
+        }
+
+        void restartAt(long millis) throws IOException {
+            invalidator.close();
+            clockMillis.set(millis);
+            invalidator.follow(POLL);
+        }
+
+        void followHeartbeatAt(long millis) throws Exception {
+            clockMillis.set(millis);
+            sendHeartbeat(millis);
+            Await.atMost(SOON).until("the heartbeat", () -> {
+                invalidator.follow(POLL);
+                return index.progress().get("until/eu-1/0").equals(Optional.of(Long.toString(millis)));
+            });
+        }
+
+        void loseRecords() throws Exception {
+            admin.deleteRecords(Map.of(STREAM, RecordsToDelete.beforeOffset(-1)))
+                    .all()
+                    .get();
+        }
+
+        private void sendHeartbeat(long untilMillis) throws Exception {
+            ItemChange heartbeat = ItemChange.newBuilder()
+                    .setPartition(HOME.name())
+                    .setKind(ChangeKind.HEARTBEAT)
+                    .setWatermark(untilMillis)
+                    .setEpoch(0)
+                    .setVersion(0)
+                    .setSequence(0)
+                    .build();
+            producer.send(new ProducerRecord<>(
+                            STREAM.topic(), RecordCodec.of(ItemChange.class).encode(heartbeat)))
+                    .get();
+        }
+
+        @Override
+        public void close() {
+            invalidator.close();
+            producer.close();
+            admin.close();
+        }
     }
 }
