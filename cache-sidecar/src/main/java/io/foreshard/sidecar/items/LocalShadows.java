@@ -86,7 +86,9 @@ public final class LocalShadows implements TopicHandler<MigrationEvent>, AutoClo
 
     private static Counter reads(String outcome, MeterRegistry registry) {
         return Counter.builder("foreshard.shadow.reads")
-                .description("Reads sent to a shadow of a migration")
+                .description(
+                        "Reads sent to a shadow of a migration, by what its store said. Answers that reached a client"
+                                + " are counted by foreshard_sidecar_reads_total, with the tier SHADOW.")
                 .tag("outcome", outcome)
                 .register(registry);
     }
