@@ -194,8 +194,13 @@ class TableCommandsIT {
     }
 
     private void assertThatAMoveAsksForTheAdoption() {
-        Outcome early = run("migrate", "42:shop", "--to", "us-1", "--dry-run");
-        assertTrue(early.err().contains("shop is not adopted; run foreshard adopt shop --partition"), early.err());
+        for (String moved : List.of("42:shop", "42")) {
+            Outcome early = run("migrate", moved, "--to", "us-1", "--dry-run");
+            assertTrue(
+                    early.err().contains("shop is not adopted; run foreshard adopt shop --partition"),
+                    moved + ": " + early.err());
+        }
+        assertFalse(run("migrate", "42:cart", "--to", "us-1", "--dry-run").err().contains("not adopted"));
     }
 
     private void assertThatBlocksGetRanges() throws SQLException {

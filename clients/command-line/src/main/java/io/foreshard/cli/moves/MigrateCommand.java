@@ -75,15 +75,19 @@ public final class MigrateCommand extends RequestCommand {
     }
 
     /** Until a group is adopted, the map does not know where its rows are, so the outcome alone would mislead. */
-    private void noteIfNotAdopted(EtcdClient client, String group) {
-        if (!deployment.configuration().tables().containsKey(group)) {
+    private void noteIfNotAdopted(EtcdClient client, String itemId) {
+        List<String> groups = deployment.configuration().tables().keySet().stream()
+                .filter(group -> itemId.equals(ItemId.WHOLE_CUSTOMER) || itemId.equals(group))
+                .toList();
+        if (groups.isEmpty()) {
             return;
         }
         new ShardMap(client)
                 .rule()
-                .filter(rule -> !rule.tableGroups().containsKey(group))
-                .ifPresent(rule -> err().println("note: the table group " + group
-                        + " is not adopted; run foreshard adopt " + group + " --partition PARTITION first"));
+                .ifPresent(rule -> groups.stream()
+                        .filter(group -> !rule.tableGroups().containsKey(group))
+                        .forEach(group -> err().println("note: the table group " + group
+                                + " is not adopted; run foreshard adopt " + group + " --partition PARTITION first")));
     }
 
     private OperatorRequests requests() {
