@@ -67,7 +67,7 @@ public final class ClockWatch implements Runnable {
         if (!agree && differing.add(partition)) {
             LOG.warn(
                     "the clock of this host is {} ms {} that of partition '{}'; expected at most {} ms: synchronize both"
-                            + " (NTP); sidecars do not use their caches for a partition whose clock differs",
+                            + " (NTP); until then, reads may go to the home instead of a cache or a shadow",
                     Math.abs(ahead),
                     ahead > 0 ? "behind" : "ahead of",
                     partition,
