@@ -237,8 +237,11 @@ function operations.follow()
   for i, info in ipairs(#far > 0 and infos_of(far.keys) or {}) do
     if info and not head_of(far.keys[i]) then make_due(far.keys[i], info) end
   end
-  -- The progress comes last and in one command, because Redis keeps the writes of a script that fails.
-  redis.call('HSET', PROGRESS, unpack(ARGV, consumed + 1))
+  -- The progress comes last, because Redis keeps the writes of a script that fails. It is written in parts, since unpack has a limited stack.
+  -- Only the first part can be refused: Redis does not stop a script for lack of memory once it has written.
+  for from = consumed + 1, #ARGV, 1000 do
+    redis.call('HSET', PROGRESS, unpack(ARGV, from, math.min(from + 999, #ARGV)))
+  end
   return {1, count_due()}
 end
 

@@ -83,6 +83,13 @@ class RecallIT {
         }
     }
 
+    /** Leaves the progress as release 0.4 stored it. */
+    private void removeCountsOfGaps() {
+        try (Jedis redis = connect()) {
+            assertEquals(2, redis.hdel(CachedCopies.PROGRESS, "gaps/0", "gaps/eu-1/0"));
+        }
+    }
+
     private Jedis connect() {
         return new Jedis("127.0.0.1", server.port(), (int) SOON.toMillis());
     }
@@ -157,6 +164,21 @@ class RecallIT {
     }
 
     @Test
+    void the_progress_of_a_topic_with_the_most_partitions_is_stored_in_one_step() throws Exception {
+        int streams = 10_000;
+        InvalidationProgress progress = index.progress();
+        for (int stream = 0; stream < streams; stream++) {
+            progress.followFrom(stream, stream);
+        }
+        assertTrue(index.follow(List.of(), progress));
+
+        InvalidationProgress stored = index.progress();
+        for (int stream = 0; stream < streams; stream++) {
+            assertEquals(Optional.of(Integer.toString(stream)), stored.get("since/" + stream));
+        }
+    }
+
+    @Test
     void a_gap_that_a_keeper_has_found_while_its_clock_was_behind_ends_the_proof() throws Exception {
         Key key = fill("anna");
         try (KafkaServer kafka = KafkaServer.start(folder.resolve("kafka"));
@@ -164,12 +186,31 @@ class RecallIT {
             keeper.restartAt(readAt - 10_000);
             keeper.followHeartbeatAt(readAt - 9_000);
             keeper.followHeartbeatAt(readAt + 1_000);
+            removeCountsOfGaps();
             keeper.restartAt(readAt + 1_500);
             keeper.followHeartbeatAt(readAt + 2_000);
             assertEquals(readAt + 2_000, other.recall(key).join().orElseThrow().asOfMillis(), "a restart is no gap");
 
             keeper.loseRecords();
             keeper.restartAt(readAt - 5_000); // the true time is 25 s later
+            keeper.followHeartbeatAt(readAt + 21_000);
+            assertEquals(readAt, other.recall(key).join().orElseThrow().asOfMillis());
+        }
+    }
+
+    @Test
+    void another_record_at_the_stored_offset_ends_the_proof() throws Exception {
+        Key key = fill("anna");
+        try (KafkaServer kafka = KafkaServer.start(folder.resolve("kafka"));
+                Keeper keeper = new Keeper(kafka);
+                Jedis redis = connect()) {
+            keeper.restartAt(readAt - 10_000);
+            keeper.followHeartbeatAt(readAt - 9_000);
+            keeper.followHeartbeatAt(readAt + 1_000);
+            assertEquals(readAt + 1_000, other.recall(key).join().orElseThrow().asOfMillis());
+
+            redis.hset(CachedCopies.PROGRESS, InvalidationProgress.latestIn(0), "2 0 0");
+            keeper.restartAt(readAt + 20_000);
             keeper.followHeartbeatAt(readAt + 21_000);
             assertEquals(readAt, other.recall(key).join().orElseThrow().asOfMillis());
         }
