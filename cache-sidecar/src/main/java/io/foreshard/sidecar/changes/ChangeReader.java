@@ -125,7 +125,8 @@ final class ChangeReader {
      * its predecessor. Some stores and publishers do not name their server.
      *
      * <p>A gap is first dated by this clock alone, which may be behind, so the next heartbeat dates it again with the store's time. A heartbeat from the
-     * future shows that one of the two clocks is wrong, so the heartbeat after it does the same.
+     * future shows that one of the two clocks is wrong, so the heartbeat after it does the same. A slow clock goes unnoticed here only while the
+     * watermarks lag by even more.
      */
     private void heartbeat(ItemChange change, int stream, int streams, Follower follower) {
         PartitionId partition = new PartitionId(change.getPartition());
