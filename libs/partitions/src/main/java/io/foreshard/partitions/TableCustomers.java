@@ -37,6 +37,9 @@ public interface TableCustomers {
      */
     void restrict(String group, List<Rule> rules);
 
+    /** Makes these customers known to this partition, even if they have no rows. It leaves out ids that the key column cannot hold. No owner changes. */
+    void addRecords(String group, Collection<String> customers);
+
     /**
      * Gives every customer that this partition knows a record that does not depend on where the group was adopted. No owner changes.
      *

@@ -41,6 +41,13 @@ final class CustomerRecords {
     private static final int MAX_MEASURED_ROWS = 100_000;
 
     private static final String STATE = "SELECT * FROM foreshard_tables.state(?, ?, ?)";
+
+    /** A column for {@link #isLeftOver}, whose parameter is the group. */
+    static final String STARTS_ELSEWHERE =
+            "EXISTS (SELECT FROM foreshard_tables.table_group g WHERE g.name = ? AND g.home <> g.partition) AS starts_elsewhere";
+
+    private static final String STATE_AND_START =
+            "SELECT *, " + STARTS_ELSEWHERE + " FROM foreshard_tables.state(?, ?, ?)";
     private static final String ARGUMENTS = "(?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?::json, ?, ?)";
 
     /** Every release has this function, so a migration that is under way can end before the installation is upgraded. */
@@ -76,8 +83,26 @@ final class CustomerRecords {
         this.pool = pool;
     }
 
+    /** An aborted move can leave a version without a role, which stands for an empty customer only in the partition where customers start. */
+    static boolean isLeftOver(OwnerRecord own, ResultSet row) throws SQLException {
+        return own.role() == Role.INHERIT && row.getBoolean("starts_elsewhere");
+    }
+
+    /** What an abort has left over is nothing to move. An evacuation has not seen it, and may be about to give the customer to the move's target. */
     Held inspect(DefaultRule rule, ItemId item) {
-        return inspect(rule, item, MAX_MEASURED_ROWS);
+        return pool.read(connection -> Statements.one(
+                connection,
+                STATE_AND_START,
+                row -> {
+                    Held held = held(rule, item, row);
+                    return isLeftOver(held.own(), row) && row.getLong("held_rows") == 0
+                            ? new Held(held.own(), held.effective(), Optional.empty(), 0)
+                            : held;
+                },
+                item.itemId(),
+                item.itemId(),
+                item.customerId(),
+                MAX_MEASURED_ROWS));
     }
 
     /** The answer of a partition that has no version of the customer does not depend on its rows. So an abort also ends at a target that cannot read them. */

@@ -37,6 +37,12 @@ final class GroupCustomers implements TableCustomers {
             WHERE g.name = ? AND (g.patterns, g.forbids) IS DISTINCT FROM (n.patterns, n.forbids)
             """;
 
+    private static final String ADD_RECORDS = """
+            INSERT INTO foreshard_tables.owner (table_group, customer)
+            SELECT g.name, c FROM foreshard_tables.table_group g, unnest(?::text[]) c
+            WHERE g.name = ? AND foreshard_tables.spelling(g.name, c) = c
+            ON CONFLICT DO NOTHING""";
+
     private static final String IS_INSTALLED = "SELECT to_regclass('foreshard_tables.table_group') IS NOT NULL";
     private static final String WITH_ROWS =
             "SELECT name FROM foreshard_tables.table_group g WHERE EXISTS (SELECT FROM foreshard_tables.customers(g.name, '', 1)) ORDER BY name";
@@ -119,6 +125,14 @@ final class GroupCustomers implements TableCustomers {
         } else if (!effective.isEmpty()) {
             throw outdated(group);
         }
+    }
+
+    @Override
+    public void addRecords(String group, Collection<String> customers) {
+        if (!hasFunctions()) {
+            throw outdated(group);
+        }
+        pool.write(connection -> Statements.call(connection, ADD_RECORDS, customers.toArray(String[]::new), group));
     }
 
     @Override

@@ -28,9 +28,8 @@ record GroupOwnerRecords(PostgresPool pool, String group) implements OwnerRecord
     private static final String BY_ROWS = "rows:";
 
     private static final String BY_RECORDS = "records:";
-    private static final String STATES = """
-            SELECT c.customer, s.*, EXISTS (SELECT FROM foreshard_tables.table_group g WHERE g.name = ? AND g.home <> g.partition) AS starts_elsewhere
-            FROM unnest(?::text[]) c (customer), foreshard_tables.state(?, c.customer, 1) s""";
+    private static final String STATES = "SELECT c.customer, s.*, " + CustomerRecords.STARTS_ELSEWHERE
+            + " FROM unnest(?::text[]) c (customer), foreshard_tables.state(?, c.customer, 1) s";
 
     /** An empty manifest says that none of the rows is known to be elsewhere. They then count as away, and only an operator can have them deleted. */
     private static final String REPLACE = """
@@ -93,14 +92,10 @@ record GroupOwnerRecords(PostgresPool pool, String group) implements OwnerRecord
                 group);
     }
 
-    /**
-     * A shadow has the version of its source, but its rehearsal has left no rows. An aborted move can also leave a version without a role, which stands for an
-     * empty customer only in the partition where customers start.
-     */
+    /** A shadow has the version of its source, but its rehearsal has left no rows. */
     private static ItemRecord record(ResultSet row) throws SQLException {
         OwnerRecord own = PostgresRows.owner(row);
-        boolean isLeftOver = own.role() == Role.INHERIT && row.getBoolean("starts_elsewhere");
-        long version = own.role() == Role.SHADOW || isLeftOver ? 0 : row.getLong("version");
+        long version = own.role() == Role.SHADOW || CustomerRecords.isLeftOver(own, row) ? 0 : row.getLong("version");
         return new ItemRecord(own, row.getLong("held_rows") > 0 ? Math.max(1, version) : version);
     }
 

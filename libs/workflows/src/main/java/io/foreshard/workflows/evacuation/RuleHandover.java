@@ -3,12 +3,15 @@ package io.foreshard.workflows.evacuation;
 import com.google.common.collect.Maps;
 import io.foreshard.controlplane.client.EtcdClient;
 import io.foreshard.controlplane.homes.EvacuationRegister;
+import io.foreshard.controlplane.migrations.MigrationRecordStore;
 import io.foreshard.controlplane.shardmap.ShardMap;
 import io.foreshard.core.DefaultRule;
 import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.homes.RuleChange;
+import io.foreshard.core.migration.MigrationRecord;
+import io.foreshard.core.migration.StoredRecord;
 import io.foreshard.core.store.PartitionStore.ItemPage;
 import io.foreshard.core.store.StoreException;
 import io.foreshard.partitions.AsyncPartitionStore;
@@ -134,9 +137,10 @@ public final class RuleHandover {
 
     private void copyRecords(RuleChange change) {
         DefaultRule rule = change.present();
-        change.heirsOfGroups()
-                .forEach((group, heir) ->
-                        tables(leaving).pin(group, rule.epoch(), page -> copyRows(rule, group, heir, page)));
+        change.heirsOfGroups().forEach((group, heir) -> {
+            tables(leaving).addRecords(group, migratingCustomers(group));
+            tables(leaving).pin(group, rule.epoch(), page -> copyRows(rule, group, heir, page));
+        });
         if (!change.affectsItems()) {
             return;
         }
@@ -153,6 +157,22 @@ public final class RuleHandover {
             cursor = page.next();
             CurrentTask.reportProgress();
         } while (!cursor.equals(ItemPage.END));
+    }
+
+    /**
+     * A customer whose last row was deleted during its migration may have left no trace in the partition. It needs an entry in the map all the same, because
+     * an abort leaves the target refusing it, and the target may be the heir.
+     */
+    private List<String> migratingCustomers(String group) {
+        MigrationRecordStore.Listing active = new MigrationRecordStore(etcd).list();
+        require(active.unreadable().isEmpty(), String.join("; ", active.unreadable()));
+        return active.records().stream()
+                .map(StoredRecord::record)
+                .filter(migration -> migration.sourceHome().partition().equals(leaving))
+                .map(MigrationRecord::item)
+                .filter(item -> item.itemId().equals(group))
+                .map(ItemId::customerId)
+                .toList();
     }
 
     private void copyHomes(Map<String, Home> homes, RuleChange change) {

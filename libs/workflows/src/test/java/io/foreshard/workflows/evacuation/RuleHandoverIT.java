@@ -157,7 +157,7 @@ class RuleHandoverIT {
     }
 
     /** The same store, which reports the name and the arguments of each call before it makes it. */
-    private static AsyncPartitionStore before(AsyncPartitionStore store, BiConsumer<String, Object[]> listener) {
+    static AsyncPartitionStore before(AsyncPartitionStore store, BiConsumer<String, Object[]> listener) {
         return (AsyncPartitionStore) Proxy.newProxyInstance(
                 AsyncPartitionStore.class.getClassLoader(),
                 new Class<?>[] {AsyncPartitionStore.class},
@@ -178,7 +178,7 @@ class RuleHandoverIT {
                 instanceof WriteOutcome.Accepted;
     }
 
-    private static boolean accepts(TwoShops shops, PartitionId at, int customer) {
+    static boolean accepts(TwoShops shops, PartitionId at, int customer) {
         try {
             shops.execute(at, "INSERT INTO visits VALUES (" + customer + ", 'page')");
             return true;
