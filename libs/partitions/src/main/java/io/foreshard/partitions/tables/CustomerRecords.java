@@ -88,7 +88,10 @@ final class CustomerRecords {
         return own.role() == Role.INHERIT && row.getBoolean("starts_elsewhere");
     }
 
-    /** What an abort has left over is nothing to move. An evacuation has not seen it, and may be about to give the customer to the move's target. */
+    /**
+     * A left-over version is nothing to move: an evacuation may not have seen it, and be about to give the customer to the move's target. A sign-up from just
+     * before the closing looks the same until the evacuation has pinned it. {@link #holding} counts both, so that an abort can still drop its shadow.
+     */
     Held inspect(DefaultRule rule, ItemId item) {
         return pool.read(connection -> Statements.one(
                 connection,
@@ -108,10 +111,10 @@ final class CustomerRecords {
     /** The answer of a partition that has no version of the customer does not depend on its rows. So an abort also ends at a target that cannot read them. */
     Holding holding(DefaultRule rule, ItemId item) {
         try {
-            return Holding.of(inspect(rule, item, 1));
+            return Holding.of(read(rule, item, 1));
         } catch (StoreException e) {
             if (e.code() == StoreException.Code.BROKEN) {
-                Held recorded = inspect(rule, item, 0);
+                Held recorded = read(rule, item, 0);
                 if (recorded.snapshot().isEmpty() && recorded.effective().role() != Role.OWNER) {
                     return Holding.of(recorded);
                 }
@@ -120,7 +123,7 @@ final class CustomerRecords {
         }
     }
 
-    private Held inspect(DefaultRule rule, ItemId item, int maxRows) {
+    private Held read(DefaultRule rule, ItemId item, int maxRows) {
         return pool.read(connection -> Statements.one(
                 connection, STATE, row -> held(rule, item, row), item.itemId(), item.customerId(), maxRows));
     }
