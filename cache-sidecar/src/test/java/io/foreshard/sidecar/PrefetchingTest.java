@@ -17,6 +17,7 @@ import io.foreshard.core.access.ItemVersion;
 import io.foreshard.core.prefetch.PrefetchSchedule;
 import io.foreshard.core.prefetch.RequestPrefetch;
 import io.foreshard.core.store.Mutation;
+import io.foreshard.core.store.PartitionStore;
 import io.foreshard.runtime.Resources;
 import io.foreshard.runtime.Supervisor;
 import io.foreshard.runtime.Ticker;
@@ -326,14 +327,18 @@ class PrefetchingTest {
         write("traveller:a");
         write("traveller:b");
 
+        // The listing begins while the read is on its way. A model store answers at once, unless it is held.
+        PartitionStore guessed = Objects.requireNonNull(sidecar.stores.get(ModelSidecar.EU_1));
+        PartitionStore named = Objects.requireNonNull(sidecar.stores.get(ModelSidecar.US_1));
         Lookup first;
-        synchronized (
-                Objects.requireNonNull(
-                        sidecar.stores.get(ModelSidecar.EU_1))) { // a real store is not faster than the caller
-            first = sidecar.plane
-                    .reads()
-                    .read(List.of(key("traveller:a")), false)
-                    .get(0);
+        synchronized (named) {
+            synchronized (guessed) {
+                first = sidecar.plane
+                        .reads()
+                        .read(List.of(key("traveller:a")), false)
+                        .get(0);
+            }
+            await("the listing", () -> sidecar.listings.get() == 1);
         }
 
         assertEquals(Tier.REMOTE_HOME, first.join().tier());
