@@ -5,9 +5,13 @@ import static io.foreshard.partitions.tables.TwoShops.US;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.etcd.jetcd.op.Op;
+import io.etcd.jetcd.options.PutOption;
 import io.foreshard.controlplane.client.EtcdClient;
+import io.foreshard.controlplane.client.EtcdKeys;
 import io.foreshard.controlplane.client.EtcdOptions;
 import io.foreshard.controlplane.client.SessionLease;
 import io.foreshard.controlplane.migrations.LockClaims;
@@ -22,6 +26,7 @@ import io.foreshard.core.migration.Origin;
 import io.foreshard.core.migration.Verdict;
 import io.foreshard.core.store.Fence;
 import io.foreshard.core.store.StoreCommand;
+import io.foreshard.core.store.StoreException;
 import io.foreshard.core.store.StoreFixture;
 import io.foreshard.partitions.AsyncPartitionStore;
 import io.foreshard.partitions.tables.TwoShops;
@@ -113,6 +118,19 @@ class AbortDuringHandoverIT {
         handOver(leaving);
 
         assertEquals(US, map.locate(impossible).home().partition());
+    }
+
+    /** The record may be that of a customer without rows, who would get no entry in the map. */
+    @Test
+    void aMigrationRecordThatCannotBeReadHoldsTheHandoverUp() {
+        String key = etcd.keys().record(CUSTOMER);
+        Op newer = Op.put(EtcdKeys.bytes(key), EtcdKeys.bytes("{\"v\":2}"), PutOption.DEFAULT);
+        etcd.change("write what a newer release may write", List.of(), newer);
+
+        StoreException stopped = assertThrows(StoreException.class, () -> handOver(leaving));
+
+        assertTrue(String.valueOf(stopped.getMessage()).contains(key), stopped::getMessage);
+        assertOnlyHomeIs(EU);
     }
 
     private void handOver(AsyncPartitionStore from) {
