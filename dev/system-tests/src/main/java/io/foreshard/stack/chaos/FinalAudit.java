@@ -1,11 +1,17 @@
 package io.foreshard.stack.chaos;
 
 import io.foreshard.controlplane.client.ControlPlaneException;
+import io.foreshard.controlplane.controls.ControlKeys;
 import io.foreshard.controlplane.migrations.CustomerMoveRecords;
 import io.foreshard.controlplane.migrations.MigrationRecordStore;
 import io.foreshard.core.ItemId;
+import io.foreshard.core.migration.MigrationRecord;
+import io.foreshard.core.migration.MigrationState;
+import io.foreshard.core.migration.StoredRecord;
+import io.foreshard.core.migration.Verdict;
 import io.foreshard.stack.DirectStores;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -14,11 +20,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** Once the faults are over: waits until every migration has ended, then asks stores, map and sidecars. For one thread. */
+/** Once the faults are over and no planner runs: waits until every migration has ended, then asks stores, map and sidecars. For one thread. */
 final class FinalAudit {
 
-    /** Longer than any deadline and any backoff. */
+    /** Longer than any backoff, and than any deadline but that of a long probation. */
     static final Duration CONVERGENCE = Duration.ofMinutes(2);
+
+    /** A probation whose deadline is further away than this is long. The others have to end by themselves. */
+    private static final Duration LONG_PROBATION = Duration.ofMinutes(1);
 
     /** Requests that still lie in Kafka become records within it. */
     private static final Duration QUIET = Duration.ofSeconds(5);
@@ -34,6 +43,7 @@ final class FinalAudit {
     private final SidecarConnection connection;
     private final DirectStores stores;
     private final MigrationRecordStore records;
+    private final ControlKeys controls;
     private Duration timeout = ANSWER;
 
     /** @param connection a strict one */
@@ -42,6 +52,7 @@ final class FinalAudit {
         this.connection = connection;
         this.stores = stores;
         this.records = new MigrationRecordStore(stores.etcd());
+        this.controls = new ControlKeys(stores.etcd(), "final audit");
     }
 
     FinalState look() throws InterruptedException {
@@ -56,13 +67,34 @@ final class FinalAudit {
     private List<String> awaitNoMigrations() throws InterruptedException {
         long deadline = System.nanoTime() + CONVERGENCE.toNanos();
         long quietSince = System.nanoTime();
+        Instant latestDeadline = Instant.now().plus(LONG_PROBATION);
         List<String> left = left();
         while (System.nanoTime() < deadline && System.nanoTime() - quietSince < QUIET.toNanos()) {
+            cancelProbationsBeyond(latestDeadline);
             TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
             left = left();
             quietSince = left.isEmpty() ? quietSince : System.nanoTime();
         }
         return left;
+    }
+
+    /**
+     * A shadow for a predicted arrival rightly waits until that arrival, which may be an hour away. It is cancelled as by an operator, and then has to end
+     * like any other migration.
+     */
+    private void cancelProbationsBeyond(Instant latestDeadline) {
+        try {
+            for (StoredRecord stored : records.list().records()) {
+                MigrationRecord move = stored.record();
+                boolean waitsForDemand =
+                        move.verdict() == Verdict.PROBATION && move.state() == MigrationState.SHADOWING;
+                if (waitsForDemand && move.deadline().isAfter(latestDeadline)) {
+                    var unused = controls.cancel(move.item(), move.migrationId(), "the run is over");
+                }
+            }
+        } catch (ControlPlaneException away) {
+            // The next poll tries again, and a probation that remains is reported.
+        }
     }
 
     private List<String> left() {

@@ -50,7 +50,7 @@ record FinalState(Map<String, Item> items, List<String> migrations) {
             claims = List.copyOf(claims);
         }
 
-        /** With what map and stores say of it at rest. A planner can begin a move at any time, which gets as long to end as all earlier ones had. */
+        /** With what map and stores say of it at rest. A request that was held up can still begin a move, which gets as long to end as all earlier ones had. */
         static Item of(ItemId item, Optional<String> value, boolean writable, DirectStores stores)
                 throws InterruptedException {
             long deadline = System.nanoTime() + FinalAudit.CONVERGENCE.toNanos();

@@ -111,8 +111,14 @@ final class MigrationPressure implements AutoCloseable {
 
     /** Requests one move to another partition. Thread-safe. */
     void ask(ItemId item) {
+        boolean probation = random.nextDouble() < PROBATION_SHARE;
+        ask(item, probation ? Verdict.PROBATION : Verdict.CONFIDENT, probation ? PROBATION : DEADLINE);
+    }
+
+    /** Requests one move whose deadline is that far away. Thread-safe. */
+    void ask(ItemId item, Verdict verdict, Duration deadline) {
         try {
-            MigrationRequest request = request(item, map.locate(item).home());
+            MigrationRequest request = request(item, map.locate(item).home(), verdict, deadline);
             var unused = producer.send(new ProducerRecord<>(
                     configuration.kafka().name(Topic.MIGRATION_REQUESTS),
                     RecordKeys.ofCustomer(item.customerId()),
@@ -122,8 +128,7 @@ final class MigrationPressure implements AutoCloseable {
         }
     }
 
-    private MigrationRequest request(ItemId item, Home home) {
-        boolean probation = random.nextDouble() < PROBATION_SHARE;
+    private MigrationRequest request(ItemId item, Home home, Verdict verdict, Duration deadline) {
         Instant now = Instant.now();
         return MigrationRequest.newBuilder()
                 .setId("chaos-" + seed + "-" + asked.getAndIncrement())
@@ -132,10 +137,10 @@ final class MigrationPressure implements AutoCloseable {
                 .setSourcePartition(home.partition().name())
                 .setTargetPartition(otherThan(home.partition()).name())
                 .setExpectedEpoch(home.epoch())
-                .setVerdict(probation ? Verdict.PROBATION : Verdict.CONFIDENT)
+                .setVerdict(verdict)
                 .setTrigger(RequestTrigger.SCORE)
                 .setCreatedAt(now.toEpochMilli())
-                .setDeadline(now.plus(probation ? PROBATION : DEADLINE).toEpochMilli())
+                .setDeadline(now.plus(deadline).toEpochMilli())
                 .setReason("chaos")
                 .build();
     }

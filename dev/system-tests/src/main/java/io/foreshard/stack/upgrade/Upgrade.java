@@ -105,7 +105,7 @@ public final class Upgrade implements Callable<Integer> {
             stack.settings.put("controlGroup.share", "0");
             stack.settings.put("executor.cooldown", "1s");
             stack.settings.put("executor.migrationDeadline", "30s");
-            // A move on probation waits this long for its demand, and the final audit expects every move to have ended.
+            // With this deadline, most moves on probation end by themselves before the final audit would cancel them.
             stack.settings.put("planner.requestDeadline", "45s");
             stack.settings.put("sidecar.stalenessBound", UpgradeRun.STALENESS_BOUND.toMillis() + "ms");
             stack.settings.put("analyzer.window", "5s");

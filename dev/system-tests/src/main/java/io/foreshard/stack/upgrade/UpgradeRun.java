@@ -108,6 +108,8 @@ final class UpgradeRun {
 
         requireStamps();
         violations.addAll(scores.violations());
+        // The final audit waits for all moves to end, and a planner would go on requesting new ones.
+        stopJobs();
     }
 
     private void requireStamps() {
