@@ -40,7 +40,8 @@ class EtcdClientTest {
         try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
                 ServerSocket other = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
                 EtcdClient client = withoutTimeouts(silent, other)) {
-            for (int i = 0; i < EtcdClient.MAX_IN_FLIGHT * 3 / 4; i++) {
+            // If this loop is slow, its first reads are rightly repeated, which takes up to a third of the places.
+            for (int i = 0; i < EtcdClient.MAX_IN_FLIGHT * 5 / 8; i++) {
                 var unused = client.get("/key", GetOption.DEFAULT);
             }
             TimeUnit.SECONDS.sleep(2); // others are asked after 0.5 and 1.5 s
