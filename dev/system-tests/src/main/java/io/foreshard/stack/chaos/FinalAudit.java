@@ -23,10 +23,10 @@ import java.util.stream.Stream;
 /** Once the faults are over and no planner runs: waits until every migration has ended, then asks stores, map and sidecars. For one thread. */
 final class FinalAudit {
 
-    /** Longer than any backoff, and than any deadline but that of a long probation. */
+    /** Longer than any backoff, and than any deadline but that of a shadow for a predicted arrival. */
     static final Duration CONVERGENCE = Duration.ofMinutes(2);
 
-    /** A probation whose deadline is further away than this is long. The others have to end by themselves. */
+    /** Such a shadow is cancelled if its deadline is further away than this. All others have to end by themselves. */
     private static final Duration LONG_PROBATION = Duration.ofMinutes(1);
 
     /** Requests that still lie in Kafka become records within it. */
@@ -86,9 +86,10 @@ final class FinalAudit {
         try {
             for (StoredRecord stored : records.list().records()) {
                 MigrationRecord move = stored.record();
-                boolean waitsForDemand =
-                        move.verdict() == Verdict.PROBATION && move.state() == MigrationState.SHADOWING;
-                if (waitsForDemand && move.deadline().isAfter(latestDeadline)) {
+                boolean waitsForArrival = move.verdict() == Verdict.PROBATION
+                        && move.state() == MigrationState.SHADOWING
+                        && move.predictedArrival().isPresent();
+                if (waitsForArrival && move.deadline().isAfter(latestDeadline)) {
                     var unused = controls.cancel(move.item(), move.migrationId(), "the run is over");
                 }
             }

@@ -34,6 +34,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
@@ -111,14 +112,22 @@ final class MigrationPressure implements AutoCloseable {
 
     /** Requests one move to another partition. Thread-safe. */
     void ask(ItemId item) {
-        boolean probation = random.nextDouble() < PROBATION_SHARE;
-        ask(item, probation ? Verdict.PROBATION : Verdict.CONFIDENT, probation ? PROBATION : DEADLINE);
+        ask(item, UnaryOperator.identity());
     }
 
-    /** Requests one move whose deadline is that far away. Thread-safe. */
-    void ask(ItemId item, Verdict verdict, Duration deadline) {
+    /** Requests a shadow that waits for a predicted arrival, as the planner does for a move ahead. Thread-safe. */
+    void askAhead(ItemId item, Instant arrival) {
+        ask(
+                item,
+                request -> request.setVerdict(Verdict.PROBATION)
+                        .setPredictedArrival(arrival.toEpochMilli())
+                        .setDeadline(arrival.plus(PROBATION).toEpochMilli()));
+    }
+
+    private void ask(ItemId item, UnaryOperator<MigrationRequest.Builder> changes) {
         try {
-            MigrationRequest request = request(item, map.locate(item).home(), verdict, deadline);
+            MigrationRequest request =
+                    changes.apply(request(item, map.locate(item).home())).build();
             var unused = producer.send(new ProducerRecord<>(
                     configuration.kafka().name(Topic.MIGRATION_REQUESTS),
                     RecordKeys.ofCustomer(item.customerId()),
@@ -128,7 +137,8 @@ final class MigrationPressure implements AutoCloseable {
         }
     }
 
-    private MigrationRequest request(ItemId item, Home home, Verdict verdict, Duration deadline) {
+    private MigrationRequest.Builder request(ItemId item, Home home) {
+        boolean probation = random.nextDouble() < PROBATION_SHARE;
         Instant now = Instant.now();
         return MigrationRequest.newBuilder()
                 .setId("chaos-" + seed + "-" + asked.getAndIncrement())
@@ -137,12 +147,11 @@ final class MigrationPressure implements AutoCloseable {
                 .setSourcePartition(home.partition().name())
                 .setTargetPartition(otherThan(home.partition()).name())
                 .setExpectedEpoch(home.epoch())
-                .setVerdict(verdict)
+                .setVerdict(probation ? Verdict.PROBATION : Verdict.CONFIDENT)
                 .setTrigger(RequestTrigger.SCORE)
                 .setCreatedAt(now.toEpochMilli())
-                .setDeadline(now.plus(deadline).toEpochMilli())
-                .setReason("chaos")
-                .build();
+                .setDeadline(now.plus(probation ? PROBATION : DEADLINE).toEpochMilli())
+                .setReason("chaos");
     }
 
     private PartitionId otherThan(PartitionId partition) {

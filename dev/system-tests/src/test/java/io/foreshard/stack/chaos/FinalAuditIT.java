@@ -7,7 +7,6 @@ import io.foreshard.controlplane.migrations.MigrationRecordStore;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.Region;
 import io.foreshard.core.migration.MigrationState;
-import io.foreshard.schemas.Verdict;
 import io.foreshard.servers.Await;
 import io.foreshard.servers.TemporaryFolder;
 import io.foreshard.stack.DirectStores;
@@ -16,8 +15,10 @@ import io.foreshard.stack.LocalStack;
 import io.foreshard.stack.Progress;
 import io.foreshard.stack.StackOptions;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -39,14 +40,16 @@ class FinalAuditIT {
                 SidecarConnection client = new SidecarConnection("audit", stack.sidecarPort(NEAR), true, history);
                 MigrationPressure planner = new MigrationPressure(stack.configuration(), List::of, 1)) {
             assertTrue(client.increment(item).isPresent());
-            planner.ask(item, Verdict.PROBATION, Duration.ofHours(1));
+            Instant arrival = Instant.now().plus(Duration.ofHours(1));
             MigrationRecordStore records = new MigrationRecordStore(stores.etcd());
-            Await.atMost(Duration.ofMinutes(1))
-                    .until(
-                            "the shadow",
-                            () -> records.get(item)
-                                    .filter(stored -> stored.record().state() == MigrationState.SHADOWING)
-                                    .isPresent());
+            Await.atMost(Duration.ofMinutes(1)).everyMillis(2_000).until("the shadow", () -> {
+                Optional<MigrationState> reached =
+                        records.get(item).map(stored -> stored.record().state());
+                if (reached.isEmpty()) {
+                    planner.askAhead(item, arrival); // a request that Kafka does not take at once is left out
+                }
+                return reached.equals(Optional.of(MigrationState.SHADOWING));
+            });
 
             FinalState state = new FinalAudit(stores, items, client).look();
 
