@@ -18,9 +18,13 @@ import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
 
 /** The members of etcd, each called by its HTTP gateway. Thread-safe. */
 public final class EtcdCluster {
+
+    /** The key that fills etcd. */
+    static final String BALLAST = "chaos/ballast";
 
     /** Below etcd's limit of 1.5 MiB per request. */
     private static final int VALUE_BYTES = 1_000_000;
@@ -32,7 +36,7 @@ public final class EtcdCluster {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final Duration AWAIT_TIMEOUT = Duration.ofSeconds(60);
     private static final int PAUSE_MILLIS = 200;
-    private static final String KEY = encoded("chaos/ballast".getBytes(US_ASCII));
+    private static final String KEY = encoded(BALLAST.getBytes(US_ASCII));
 
     private final HttpClient http =
             HttpClient.newBuilder().connectTimeout(STATUS_TIMEOUT).build();
@@ -41,10 +45,12 @@ public final class EtcdCluster {
     private final List<Integer> ports;
 
     public EtcdCluster(LocalStack stack) {
-        this.names = stack.names("etcd");
-        this.ports = names.stream()
-                .map(name -> stack.component(name).server().port())
-                .toList();
+        this(stack.names("etcd"), name -> stack.component(name).server().port());
+    }
+
+    EtcdCluster(List<String> names, Function<String, Integer> portOfMember) {
+        this.names = names;
+        this.ports = names.stream().map(portOfMember).toList();
     }
 
     /** While there is none, the first member stands for it. */
@@ -117,7 +123,7 @@ public final class EtcdCluster {
         }
     }
 
-    /** Compaction, defragmentation of each member, end of the alarm: the runbook in {@code docs/runbook.md}. */
+    /** Compaction, defragmentation of each member, end of the alarm, one write: the runbook in {@code docs/runbook.md}. */
     void free() throws InterruptedException {
         int first = ports.get(0);
         repeat("etcd keeps its alarm", () -> {
@@ -134,6 +140,26 @@ public final class EtcdCluster {
             }
             return alarms(first).isEmpty();
         });
+        writeThroughToDisk();
+    }
+
+    /**
+     * After a crash, etcd 3.4 replays its log from the last write that changed a key. It would then perform the writes that it has refused for lack of
+     * space, and differ from the other members for good.
+     */
+    private void writeThroughToDisk() throws InterruptedException {
+        repeat("etcd takes no write after its alarm", () -> succeeds(ports.get(0), "kv/put", Map.of("key", KEY)));
+        for (int port : ports) {
+            // The read waits until the member has applied the write, and the hash makes it commit its database.
+            repeat(
+                    "a member of etcd does not store the write after its alarm",
+                    () -> succeeds(port, "kv/range", Map.of("key", KEY))
+                            && succeeds(port, "maintenance/hash", Map.of()));
+        }
+    }
+
+    private boolean succeeds(int port, String method, Map<String, ?> body) throws IOException, InterruptedException {
+        return call(port, method, body).has("header");
     }
 
     private JsonNode alarms(int port) throws IOException, InterruptedException {
