@@ -47,9 +47,6 @@ import java.util.stream.Stream;
  */
 public final class PostgresPartitionStore implements AsyncPartitionStore {
 
-    /** Rows deleted by one statement of a trim. */
-    private static final long TRIM_BATCH = 10_000;
-
     /** Up to this many items are counted exactly, and more are estimated from a sample. */
     private static final long COUNT_LIMIT = 100_000;
 
@@ -62,6 +59,7 @@ public final class PostgresPartitionStore implements AsyncPartitionStore {
     private final PostgresChangeMark changeMark;
     private final LazyMeasurement<ItemCount> recentItems;
     private final PostgresCommands commands;
+    private final PostgresTrimming trimming;
     private final RowItems rows;
     private final KnownRule rule;
     private final Standbys standbys;
@@ -86,6 +84,7 @@ public final class PostgresPartitionStore implements AsyncPartitionStore {
         this.changeMark = new PostgresChangeMark(reads.clock());
         this.recentItems = new LazyMeasurement<>(this::countItems, ItemCount::rows, ticker);
         this.commands = new PostgresCommands(options, pool, reads);
+        this.trimming = new PostgresTrimming(options, pool);
         this.rows = rows.apply(options, pool);
         this.rule = new KnownRule(options, () -> pool.read(PostgresSchema::rule));
         this.standbys = new Standbys(
@@ -300,16 +299,7 @@ public final class PostgresPartitionStore implements AsyncPartitionStore {
 
     @Override
     public void trim(long belowSequence) {
-        update(PostgresStatements.RAISE_FLOOR, belowSequence);
-        update(PostgresStatements.DELETE_FUTURE);
-        long trimmed;
-        do {
-            trimmed = update(PostgresStatements.TRIM_LOG, TRIM_BATCH);
-        } while (trimmed == TRIM_BATCH);
-        long window = options.retryWindow().toMillis();
-        do {
-            trimmed = update(PostgresStatements.TRIM_OPERATIONS, window, TRIM_BATCH);
-        } while (trimmed == TRIM_BATCH);
+        trimming.trim(belowSequence);
     }
 
     @Override
@@ -426,9 +416,5 @@ public final class PostgresPartitionStore implements AsyncPartitionStore {
     private Size count(String sql) {
         return pool.read(connection ->
                 Statements.one(connection, sql, row -> new Size(Math.max(0, row.getLong(1)), row.getLong(2))));
-    }
-
-    private long update(String sql, Object... arguments) {
-        return pool.write(connection -> Statements.call(connection, sql, arguments));
     }
 }

@@ -168,24 +168,6 @@ final class PostgresStatements {
 
     static final String END_OF_CHANGE_LOG = "SELECT pg_snapshot_xmin(pg_current_snapshot())::text::bigint << 20";
 
-    /** Never beyond the end: what is still to come must not be missed. A floor that is there came with a logical copy, and counts for nothing. */
-    static final String RAISE_FLOOR = "UPDATE foreshard.change_log_floor f SET sequence = least(h.horizon,"
-            + " greatest(?, CASE WHEN f.sequence > h.horizon THEN 0 ELSE f.sequence END))"
-            + " FROM (SELECT pg_snapshot_xmin(pg_current_snapshot())::text::bigint << 20 AS horizon) h WHERE f.singleton";
-
-    static final String TRIM_LOG = "DELETE FROM foreshard.change_log WHERE ctid = ANY (ARRAY(SELECT l.ctid"
-            + " FROM foreshard.change_log l WHERE l.sequence < (SELECT f.sequence FROM foreshard.change_log_floor f WHERE f.singleton)"
-            + " ORDER BY l.sequence LIMIT ?))";
-
-    /** Entries of transaction ids that are not given yet: they came with a logical copy, and writes would collide with them. */
-    static final String DELETE_FUTURE = "DELETE FROM foreshard.change_log"
-            + " WHERE sequence >= pg_snapshot_xmax(pg_current_snapshot())::text::bigint << 20";
-
-    /** Passes by what a move is about to delete or to take along. The time is a subquery, because a volatile function cannot bound the scan of an index. */
-    static final String TRIM_OPERATIONS = "DELETE FROM foreshard.operation WHERE ctid = ANY (ARRAY(SELECT o.ctid"
-            + " FROM foreshard.operation o WHERE o.applied_at < (SELECT foreshard.now_millis() - ?)"
-            + " ORDER BY o.applied_at LIMIT ? FOR UPDATE SKIP LOCKED))";
-
     static final String ROUGH_COUNT = "SELECT reltuples::bigint FROM pg_class WHERE oid = 'foreshard.item'::regclass";
 
     /** From about 2,000 pages. The size of the files would not do, since it stays when items leave. */

@@ -60,13 +60,11 @@ public final class RedisPartitionStore implements AsyncPartitionStore {
 
     private static final int KEYS_PER_REPAIR = 500;
 
-    /** Operations forgotten by one script of a trim. */
-    private static final int TRIM_BATCH = 2_000;
-
     private final PartitionOptions options;
     private final RedisConnections connections;
     private final StoreClock clock = new StoreClock();
     private final RedisAnswers answers;
+    private final RedisTrimming trimming;
     private final KnownRule rule;
     private final Standbys standbys;
 
@@ -75,6 +73,7 @@ public final class RedisPartitionStore implements AsyncPartitionStore {
         this.options = options;
         this.connections = new RedisConnections(options);
         this.answers = new RedisAnswers(options);
+        this.trimming = new RedisTrimming(options, connections);
         this.rule = new KnownRule(
                 options, () -> answers.rule(connections.read(RedisScripts.READ, reading("", 0, ANY_SIZE))));
         this.standbys = new Standbys(options, () -> connections.ask(RedisReplicas::progress), InstantSource.system());
@@ -386,14 +385,7 @@ public final class RedisPartitionStore implements AsyncPartitionStore {
 
     @Override
     public void trim(long belowSequence) {
-        ScriptArguments arguments = new ScriptArguments()
-                .number(Math.max(0, belowSequence))
-                .number(options.retryWindow().toMillis())
-                .number(TRIM_BATCH);
-        long forgotten;
-        do {
-            forgotten = (Long) connections.write(RedisScripts.TRIM, arguments);
-        } while (forgotten == TRIM_BATCH);
+        trimming.trim(belowSequence);
     }
 
     @Override
