@@ -172,7 +172,8 @@ final class ModelSidecar implements AutoCloseable {
         Map<PartitionId, PartitionStore> distant = new TreeMap<>();
         stores.forEach((id, store) -> distant.put(id, (PartitionStore) Proxy.newProxyInstance(
                 ModelSidecar.class.getClassLoader(), new Class<?>[] {PartitionStore.class}, (proxy, method, given) -> {
-                    if (millis > 0 && Set.of("apply", "readUpTo", "list").contains(method.getName())) {
+                    if (millis > 0
+                            && Set.of("apply", "applyOne", "readUpTo", "list").contains(method.getName())) {
                         int before = roundTrips.get();
                         TimeUnit.MILLISECONDS.sleep(millis);
                         roundTrips.accumulateAndGet(before + 1, Math::max);

@@ -8,7 +8,7 @@ import io.foreshard.core.store.Mutation.HashPut;
 import io.foreshard.core.store.Mutation.Put;
 
 /**
- * Which writes of one item may share a batch. A batch without an answer is repeated, and a home remembers only writes that had an effect:
+ * Which writes of one item may share a batch. A batch without an answer is repeated, and of a first attempt a home remembers only the writes that had an effect:
  * one that had none is judged again, after the later ones of its batch. {@code SETNX k a}, {@code DEL k} would then leave k behind.
  */
 public final class BatchRetryRule {

@@ -250,7 +250,8 @@ final class HomeConnection implements AutoCloseable {
                                 write.home().epoch(),
                                 step.operation(),
                                 step.mutation(),
-                                perhapsNew.contains(write.key().item().customerId()))))
+                                perhapsNew.contains(write.key().item().customerId()),
+                                write.earlierAttempts.mustBeRemembered())))
                 .toList();
         return reachability.request(() -> settings.writes().apply(store, writes));
     }

@@ -2,6 +2,7 @@ package io.foreshard.sidecar.items;
 
 import io.foreshard.core.Home;
 import io.foreshard.core.access.Routing;
+import io.foreshard.core.access.WriteAttempts;
 import io.foreshard.core.store.ItemValue;
 import io.foreshard.core.store.Mutation;
 import io.foreshard.core.store.OperationId;
@@ -66,8 +67,7 @@ abstract class HomeRequest<R> {
         private final boolean prompt;
         private volatile int done;
 
-        /** An attempt had no answer: it may have been done, whatever a later one returns. */
-        boolean unanswered;
+        volatile WriteAttempts earlierAttempts = WriteAttempts.ALL_ANSWERED;
 
         /** Its customer was given a home, or could not be given one: the store is no longer asked whether it knows the customer. */
         boolean customerIsPlaced;
@@ -91,7 +91,7 @@ abstract class HomeRequest<R> {
         @Override
         Optional<HomeRequest<List<Step>>> repetition() {
             Write again = new Write(key(), remaining(), prompt);
-            again.unanswered = true;
+            again.earlierAttempts = WriteAttempts.SOME_UNANSWERED;
             return again.steps.isEmpty() ? Optional.empty() : Optional.of(again);
         }
 
@@ -110,7 +110,7 @@ abstract class HomeRequest<R> {
         }
 
         /**
-         * The first of those that remain was accepted. After a handover only the successor may answer: a home does not remember a write that had no effect,
+         * The first of those that remain was accepted. After a handover only the successor may answer: a home does not remember a first attempt that had no effect,
          * so the successor could still do it after the client's next write.
          */
         void accepted(WriteOutcome.Accepted accepted) {

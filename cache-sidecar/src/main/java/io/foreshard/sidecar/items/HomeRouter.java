@@ -7,11 +7,13 @@ import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.access.Routing;
 import io.foreshard.core.access.Watermark;
+import io.foreshard.core.access.WriteAttempts;
 import io.foreshard.core.store.Mutation;
 import io.foreshard.core.store.OwnerRules;
 import io.foreshard.core.store.PartitionStore;
 import io.foreshard.core.store.ReadOutcome;
 import io.foreshard.core.store.Refusal;
+import io.foreshard.core.store.RememberedReplies;
 import io.foreshard.core.store.StoreClock;
 import io.foreshard.core.store.StoreException;
 import io.foreshard.core.store.WriteOutcome;
@@ -41,8 +43,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * All homes: sends an operation to the one that owns its item under the map's epoch, and to the next one if the item has moved, is
- * frozen, or the home does not answer, within {@link Routing}'s bounds. Thread-safe; nothing blocks the caller. Results fail with
- * {@link HomeException}.
+ * frozen, or the home does not answer, within {@link Routing}'s bounds. No other layer repeats a write that got no answer, and
+ * {@link WriteAttempts} decides what follows from one. Thread-safe; nothing blocks the caller. Results fail with {@link HomeException}.
  */
 public final class HomeRouter implements AutoCloseable {
 
@@ -319,9 +321,9 @@ public final class HomeRouter implements AutoCloseable {
     /** A write that may have been done is never reported as failed, and a read never as unknown. */
     void giveUp(HomeRequest<?> request, Routing.Reason reason, String why) {
         Routing.Reason reported = reason;
-        if (request instanceof HomeRequest.Write write && write.unanswered) {
-            reported = Routing.Reason.UNKNOWN;
-        } else if (request instanceof HomeRequest.Read && reason == Routing.Reason.UNKNOWN) {
+        if (request instanceof HomeRequest.Write write) {
+            reported = write.earlierAttempts.reported(reason);
+        } else if (reason == Routing.Reason.UNKNOWN) {
             reported = Routing.Reason.UNREACHABLE;
         }
         Optional<String> obstacle = reported == Routing.Reason.MOVING && request instanceof HomeRequest.Write
@@ -380,6 +382,10 @@ public final class HomeRouter implements AutoCloseable {
     void onWrite(HomeRequest.Write write, List<WriteOutcome> outcomes) {
         for (WriteOutcome outcome : outcomes) {
             if (outcome instanceof WriteOutcome.Accepted accepted) {
+                if (RememberedReplies.isLost(write.remaining().get(0).mutation(), accepted.reply())) {
+                    giveUp(write, Routing.Reason.UNKNOWN, "its reply was lost, and was too long to be remembered");
+                    return;
+                }
                 write.accepted(accepted);
             } else if (outcome instanceof WriteOutcome.Refused refused) {
                 if (refused.refusal() instanceof Refusal.UnknownCustomer) {
@@ -407,7 +413,7 @@ public final class HomeRouter implements AutoCloseable {
     /** Ends a request that only an operator can help. */
     private void refuse(HomeRequest<?> request, String ofPartition) {
         String why = "partition " + request.home().partition() + " " + ofPartition;
-        if (request instanceof HomeRequest.Write write && write.unanswered) {
+        if (request instanceof HomeRequest.Write write && write.earlierAttempts == WriteAttempts.SOME_UNANSWERED) {
             giveUp(request, Routing.Reason.UNKNOWN, why);
         } else {
             request.fail(HomeException.inDoubt(request.key(), why));
@@ -438,8 +444,8 @@ public final class HomeRouter implements AutoCloseable {
     }
 
     void onFailure(HomeRequest<?> request, StoreException failure) {
-        if (request instanceof HomeRequest.Write write && failure.code().mayHaveHappened()) {
-            write.unanswered = true;
+        if (request instanceof HomeRequest.Write write) {
+            write.earlierAttempts = write.earlierAttempts.after(failure.code());
         }
         int attempt = request.nextAttemptAfter(failure);
         unlessElsewhere(request, attempt, () -> {
@@ -484,10 +490,11 @@ public final class HomeRouter implements AutoCloseable {
         });
     }
 
-    /** The store broke its contract. */
+    /** The store broke its contract, perhaps after it has applied a write. */
     void onDefect(HomeRequest<?> request, RuntimeException defect) {
         LOG.error("partition '{}' returned an impossible answer", request.home().partition(), defect);
-        giveUp(request, Routing.Reason.BROKEN, "see the sidecar's log");
+        boolean isWrite = request instanceof HomeRequest.Write;
+        giveUp(request, isWrite ? Routing.Reason.UNKNOWN : Routing.Reason.BROKEN, "see the sidecar's log");
     }
 
     @Override

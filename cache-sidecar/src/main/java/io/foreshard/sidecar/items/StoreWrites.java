@@ -24,7 +24,6 @@ public interface StoreWrites {
         if (writes.isEmpty() || !PartitionStore.Write.needNoBatch(writes)) {
             return store.apply(writes);
         }
-        PartitionStore.Write one = writes.get(0);
-        return List.of(store.apply(one.item(), one.epoch(), one.operation(), one.mutation()));
+        return List.of(store.applyOne(writes.get(0)));
     }
 }

@@ -8,6 +8,7 @@ import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.access.Routing;
+import io.foreshard.core.access.WriteAttempts;
 import io.foreshard.core.store.StoreException;
 import io.foreshard.partitions.PartitionOptions;
 import io.foreshard.partitions.StoreGate;
@@ -111,7 +112,7 @@ class ClosedHomeTest {
 
     @Test
     void aWriteThatMayHaveHappenedStaysUnknown() {
-        write.unanswered = true;
+        write.earlierAttempts = WriteAttempts.SOME_UNANSWERED;
         homes.onFailure(write, failureAtGate());
         assertEquals("UNKNOWN whether the operation on 'anna:cart' was done; " + IN_AUDIT, answer());
     }

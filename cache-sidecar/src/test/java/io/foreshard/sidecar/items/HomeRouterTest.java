@@ -11,9 +11,11 @@ import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.access.Routing;
+import io.foreshard.core.store.Bytes;
 import io.foreshard.core.store.Mutation;
 import io.foreshard.core.store.PartitionStore;
 import io.foreshard.core.store.Refusal;
+import io.foreshard.core.store.RememberedReplies;
 import io.foreshard.core.store.StoreException;
 import io.foreshard.core.store.StoreException.Code;
 import io.foreshard.core.store.WriteOutcome;
@@ -118,7 +120,7 @@ class HomeRouterTest {
         }
         try {
             Object answer = method.invoke(model, arguments);
-            Supplier<WriteOutcome> instead = method.getName().equals("apply") ? answers.poll() : null;
+            Supplier<WriteOutcome> instead = method.getName().startsWith("apply") ? answers.poll() : null;
             return instead == null ? answer : instead.get();
         } catch (InvocationTargetException e) {
             throw e.getCause();
@@ -145,6 +147,30 @@ class HomeRouterTest {
         HomeException reported = failureOfWrite();
         assertEquals(Routing.Reason.UNKNOWN, reported.reason());
         assertTrue(String.valueOf(reported.getMessage()).startsWith("UNKNOWN whether"), reported.toString());
+    }
+
+    @Test
+    void a_write_that_breaks_the_reading_of_its_answer_is_not_called_undone() {
+        answers.add(() -> {
+            throw new IllegalStateException("caused by the test");
+        });
+        assertEquals(Routing.Reason.UNKNOWN, failureOfWrite().reason());
+    }
+
+    @Test
+    void a_repetition_whose_reply_was_too_long_to_keep_is_unknown_and_not_applied_again() throws Exception {
+        Bytes suffix = Bytes.wrap(new byte[(int) RememberedReplies.MAX_TEXT_BYTES + 1]);
+        var unused = homes.write(KEY, new Mutation.Append(suffix)).get(60, TimeUnit.SECONDS);
+        answers.add(failing(Code.OUTCOME_UNKNOWN));
+
+        ExecutionException failure = assertThrows(
+                ExecutionException.class,
+                () -> homes.write(KEY, new Mutation.Delete(true)).get(60, TimeUnit.SECONDS));
+
+        assertEquals(
+                Routing.Reason.UNKNOWN,
+                assertInstanceOf(HomeException.class, failure.getCause()).reason());
+        assertEquals(2, model.inspect(KEY.item()).snapshot().orElseThrow().version());
     }
 
     @Test

@@ -94,7 +94,7 @@ class MovingItemTest {
                 (proxy, method, given) -> {
                     try {
                         Object answer = method.invoke(store, given);
-                        Runnable meanwhile = method.getName().equals("apply") ? instead.getAndSet(null) : null;
+                        Runnable meanwhile = method.getName().startsWith("apply") ? instead.getAndSet(null) : null;
                         if (meanwhile != null) {
                             meanwhile.run();
                             throw new StoreException(StoreException.Code.OUTCOME_UNKNOWN, "caused by the test", null);

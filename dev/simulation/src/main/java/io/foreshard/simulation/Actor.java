@@ -63,8 +63,19 @@ abstract class Actor {
     }
 
     final <R> Call<R> call(Node to, String what, Network.Service<R> service, Consumer<R> then) {
-        Call<R> call = new Call<>(then, code -> onNoAnswer(to, what, code));
-        cluster.network.send(new Network.Trip(node, to, what, state(), timeoutMicros), service, call);
+        return transmit(
+                new Network.Trip(node, to, what, state(), timeoutMicros, /* mayBeRepeated= */ true), service, then);
+    }
+
+    /** A call that arrives at most once, as a client's write does. */
+    final <R> Call<R> callOnce(Node to, String what, Network.Service<R> service, Consumer<R> then) {
+        return transmit(
+                new Network.Trip(node, to, what, state(), timeoutMicros, /* mayBeRepeated= */ false), service, then);
+    }
+
+    private <R> Call<R> transmit(Network.Trip trip, Network.Service<R> service, Consumer<R> then) {
+        Call<R> call = new Call<>(then, code -> onNoAnswer(trip.to(), trip.what(), code));
+        cluster.network.send(trip, service, call);
         return call;
     }
 

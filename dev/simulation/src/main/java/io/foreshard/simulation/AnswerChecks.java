@@ -2,6 +2,7 @@ package io.foreshard.simulation;
 
 import io.foreshard.core.ItemId;
 import io.foreshard.core.access.ItemVersion;
+import io.foreshard.core.access.Routing;
 import io.foreshard.core.store.ItemContent;
 import io.foreshard.core.store.ItemValue;
 import io.foreshard.core.store.ReadOutcome;
@@ -60,8 +61,29 @@ final class AnswerChecks {
         if (tookEffect && !truth.version(accepted.version()).reply().equals(accepted.reply())) {
             throw new Violation("a repeated write gets its first answer", connection + " was kept " + accepted);
         }
+        if (!tookEffect && truth.versionOf(write.id()) > 0) {
+            throw appliedUnnoticed(write, accepted);
+        }
+        truth.answered.add(write.id());
         long epoch = tookEffect ? truth.version(accepted.version()).epoch() : stamp.epoch();
         strict(write.item(), new ItemVersion(epoch, accepted.version()), write.floor(), tookEffect);
+    }
+
+    /** Every reason but UNKNOWN promises that the write has not happened, and never will. */
+    void givenUp(Client.Write write, Routing.Reason reason) {
+        Truth truth = cluster.truth(write.item());
+        if (reason != Routing.Reason.UNKNOWN) {
+            if (truth.versionOf(write.id()) > 0) {
+                throw appliedUnnoticed(write, reason);
+            }
+            truth.answered.add(write.id());
+        }
+    }
+
+    private Violation appliedUnnoticed(Client.Write write, Object answer) {
+        return new Violation(
+                "a write that was applied is never reported as not done",
+                connection + " was answered " + answer + " for " + write.mutation() + " of " + write.item());
     }
 
     /** At most as old as the bound, and never older than what this connection has seen. */

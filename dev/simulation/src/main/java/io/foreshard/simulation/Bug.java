@@ -28,6 +28,12 @@ enum Bug {
     CLEANUP_REMOVES_OWNER_RECORD,
     /** The clean-up deletes whatever is there. */
     DELETE_SKIPS_FENCE,
+    /** A repeated write that has no effect is not remembered, so its first attempt can still take effect. */
+    IDLE_REPETITION_FORGOTTEN,
+    /** A write is reported by its last refusal, although an earlier attempt got no answer. */
+    REFUSAL_HIDES_UNANSWERED_ATTEMPT,
+    /** A pool sends a write twice, and the sidecar does not learn of it. */
+    POOL_REPEATS_WRITE,
     /** The copy travels without the operations that it remembers. */
     OPERATION_IDS_LEFT_BEHIND,
     /** Operations that the source has reported are taken for known at the target, whether they have arrived there or not. */

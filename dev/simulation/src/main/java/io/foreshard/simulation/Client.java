@@ -3,6 +3,8 @@ package io.foreshard.simulation;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.access.ItemVersion;
+import io.foreshard.core.access.Routing;
+import io.foreshard.core.access.WriteAttempts;
 import io.foreshard.core.store.Bytes;
 import io.foreshard.core.store.ItemValue.StringValue;
 import io.foreshard.core.store.Mutation;
@@ -88,8 +90,10 @@ final class Client extends Actor {
 
     /** @param tries 1 for the first */
     private void attempt(Write write, int tries) {
-        sidecar.write(write, (stamp, accepted) -> hasWritten(write, tries, stamp, accepted), () -> {
-            if (tries < MAX_TRIES && dice.chance(0.7)) {
+        WriteAttempts earlier = tries == 1 ? WriteAttempts.ALL_ANSWERED : WriteAttempts.SOME_UNANSWERED;
+        sidecar.write(write, earlier, (stamp, accepted) -> hasWritten(write, tries, stamp, accepted), reason -> {
+            checks.givenUp(write, reason);
+            if (reason == Routing.Reason.UNKNOWN && tries < MAX_TRIES && dice.chance(0.7)) {
                 again(write, tries);
             } else {
                 thenNext();

@@ -197,11 +197,11 @@ final class Invariants {
         world.log(() -> at.id() + " applies " + write.mutation() + " to " + write.item() + " at epoch " + write.epoch()
                 + ": " + accepted);
         if (accepted.repeated()) {
-            if (truth.versionOf(write.operation()) != accepted.version()) {
+            int made = truth.versionOf(write.operation());
+            if (made > 0 && made != accepted.version()) {
                 throw new Violation(
                         "a repeated write gets its first answer",
-                        at.id() + " answers " + accepted + ", but it made version "
-                                + truth.versionOf(write.operation()));
+                        at.id() + " answers " + accepted + ", but it made version " + made);
             }
         } else if (accepted.version() > versionBefore) {
             append(truth, at, write, accepted);
@@ -214,6 +214,12 @@ final class Invariants {
                     "no write is applied twice",
                     at.id() + " made version " + accepted.version() + " of " + write.item()
                             + " by an operation that had made version " + truth.versionOf(write.operation()));
+        }
+        if (truth.answered.contains(write.operation())) {
+            throw new Violation(
+                    "no attempt of a write takes effect after its definite answer",
+                    at.id() + " made version " + accepted.version() + " of " + write.item() + " by "
+                            + write.mutation());
         }
         if (write.mutation() instanceof Mutation.IfVersion conditional && conditional.version() != truth.version()) {
             throw new Violation(

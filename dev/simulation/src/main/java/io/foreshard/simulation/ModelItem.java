@@ -1,6 +1,7 @@
 package io.foreshard.simulation;
 
 import io.foreshard.core.ItemId;
+import io.foreshard.core.store.Bytes;
 import io.foreshard.core.store.CommandRules;
 import io.foreshard.core.store.ItemContent;
 import io.foreshard.core.store.ItemSnapshot;
@@ -13,6 +14,7 @@ import io.foreshard.core.store.OperationId;
 import io.foreshard.core.store.OwnerRecord;
 import io.foreshard.core.store.ReadOutcome;
 import io.foreshard.core.store.Refusal;
+import io.foreshard.core.store.RememberedReplies;
 import io.foreshard.core.store.Role;
 import io.foreshard.core.store.StoreCommand;
 import io.foreshard.core.store.StoreCommand.InstallShadow;
@@ -117,16 +119,21 @@ final class ModelItem {
         own = record;
     }
 
-    Accepted write(OperationId operation, Mutation mutation, long now) {
+    Accepted write(OperationId operation, Mutation mutation, boolean mustBeRemembered, long now) {
         AppliedOperation known = operations.get(operation);
         if (known != null) {
-            return new Accepted(known.reply(), known.version(), content.at(now).expiresAtMillis(), true);
+            Mutation.Reply reply =
+                    RememberedReplies.toRepeat(mutation, known.reply(), content.at(now), Bytes::hashCode);
+            return new Accepted(reply, known.version(), content.at(now).expiresAtMillis(), true);
         }
         MutationResult result = MutationRules.apply(mutation, content, version, now);
         if (result.change().isPresent()) {
             content = result.change().get();
             version++;
-            operations.put(operation, new AppliedOperation(operation, now, version, result.reply()));
+        }
+        if (result.change().isPresent() || mustBeRemembered) {
+            Mutation.Reply kept = RememberedReplies.toKeep(mutation, result.reply(), Bytes::hashCode);
+            operations.put(operation, new AppliedOperation(operation, now, version, kept));
         }
         return new Accepted(result.reply(), version, content.at(now).expiresAtMillis(), false);
     }

@@ -10,8 +10,6 @@ import io.foreshard.core.store.CommandOutcome;
 import io.foreshard.core.store.CommandRules;
 import io.foreshard.core.store.ItemSnapshot;
 import io.foreshard.core.store.ItemValue;
-import io.foreshard.core.store.Mutation;
-import io.foreshard.core.store.OperationId;
 import io.foreshard.core.store.OwnerRecord;
 import io.foreshard.core.store.OwnerRules;
 import io.foreshard.core.store.PartitionStore;
@@ -91,10 +89,10 @@ public final class ModelPartitionStore implements PartitionStore {
     }
 
     @Override
-    public synchronized WriteOutcome apply(ItemId item, long epoch, OperationId operation, Mutation mutation) {
-        return admit(item, epoch)
+    public synchronized WriteOutcome applyOne(Write write) {
+        return admit(write.item(), write.epoch())
                 .<WriteOutcome>map(WriteOutcome.Refused::new)
-                .orElseGet(() -> applyAdmitted(new Write(item, epoch, operation, mutation)));
+                .orElseGet(() -> applyAdmitted(write));
     }
 
     @Override
@@ -138,7 +136,8 @@ public final class ModelPartitionStore implements PartitionStore {
     synchronized WriteOutcome.Accepted applyAdmitted(Write write) {
         ModelItem held = item(write.item());
         long before = held.version();
-        WriteOutcome.Accepted accepted = held.write(write.operation(), rules.toApply(write.mutation()), clock.millis());
+        WriteOutcome.Accepted accepted = held.write(
+                write.operation(), rules.toApply(write.mutation()), write.mustBeRemembered(), clock.millis());
         if (held.version() > before) {
             log.append(ChangeLogPage.Kind.WRITE, write.item(), write.epoch(), held.version());
         }

@@ -29,8 +29,15 @@ final class Network {
      * One request.
      *
      * @param state of the migration that it is for, if it is for one
+     * @param mayBeRepeated whether a layer below the sender, such as a pool, may send it twice
      */
-    record Trip(Node from, Node to, String what, Optional<MigrationState> state, long timeoutMicros) {}
+    record Trip(
+            Node from,
+            Node to,
+            String what,
+            Optional<MigrationState> state,
+            long timeoutMicros,
+            boolean mayBeRepeated) {}
 
     /** What is done where the request arrives. */
     interface Service<R> {
@@ -77,7 +84,7 @@ final class Network {
             return;
         }
         world.scheduler.after(transit(trip, leg), to, arrival);
-        if (dice.chance(faults.duplicate())) {
+        if (dice.chance(faults.duplicate()) && trip.mayBeRepeated()) {
             met(trip, leg, Fault.DUPLICATED);
             world.scheduler.after(transit(trip, leg), to, arrival);
         }

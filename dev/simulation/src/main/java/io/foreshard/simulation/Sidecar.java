@@ -5,6 +5,7 @@ import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.access.ItemVersion;
 import io.foreshard.core.access.Routing;
+import io.foreshard.core.access.WriteAttempts;
 import io.foreshard.core.homes.HomeGoal;
 import io.foreshard.core.store.Bytes;
 import io.foreshard.core.store.ItemValue.StringValue;
@@ -15,6 +16,7 @@ import io.foreshard.core.store.OperationId;
 import io.foreshard.core.store.PartitionStore;
 import io.foreshard.core.store.ReadOutcome;
 import io.foreshard.core.store.Refusal;
+import io.foreshard.core.store.StoreException;
 import io.foreshard.core.store.WriteOutcome;
 import io.foreshard.simulation.SidecarCache.Copy;
 import java.time.Duration;
@@ -72,10 +74,15 @@ final class Sidecar extends Actor {
     private void fetch(
             ItemId item, BiConsumer<ItemVersion, ReadOutcome.Answered> then, Runnable givenUp, Bug uncheckedWith) {
         long token = cache.token(item);
-        run(new Operation<ReadOutcome>(item, givenUp) {
+        run(new Operation<ReadOutcome>(item) {
             @Override
-            void serve(StoreServer store, long epoch, Consumer<ReadOutcome> answer) {
-                answer.accept(store.read(item, epoch));
+            Network.Service<ReadOutcome> request(StoreServer store, long epoch) {
+                return answer -> answer.accept(store.read(item, epoch));
+            }
+
+            @Override
+            void giveUp(Routing.Reason reason) {
+                givenUp.run();
             }
 
             @Override
@@ -92,10 +99,16 @@ final class Sidecar extends Actor {
         });
     }
 
-    void write(Client.Write write, BiConsumer<ItemVersion, WriteOutcome.Accepted> then, Runnable givenUp) {
+    /** @param earlier the attempts that were made under the same operation id */
+    void write(
+            Client.Write write,
+            WriteAttempts earlier,
+            BiConsumer<ItemVersion, WriteOutcome.Accepted> then,
+            Consumer<Routing.Reason> givenUp) {
         long token = cache.token(write.item());
         run(new Writing(
                 write,
+                earlier,
                 (stamp, accepted) -> {
                     cache.wrote(write.item(), stamp, token, nowMillis());
                     then.accept(stamp, accepted);
@@ -109,12 +122,20 @@ final class Sidecar extends Actor {
         private final Client.Write write;
         private final BiConsumer<ItemVersion, WriteOutcome.Accepted> then;
         private final Optional<PartitionId> forbidden;
+        private final Consumer<Routing.Reason> givenUp;
+        private WriteAttempts earlier;
         private boolean isPlaced;
         private boolean isLate;
         private boolean hasTriedAssignment;
 
-        Writing(Client.Write write, BiConsumer<ItemVersion, WriteOutcome.Accepted> then, Runnable givenUp) {
-            super(write.item(), givenUp);
+        Writing(
+                Client.Write write,
+                WriteAttempts earlier,
+                BiConsumer<ItemVersion, WriteOutcome.Accepted> then,
+                Consumer<Routing.Reason> givenUp) {
+            super(write.item());
+            this.earlier = earlier;
+            this.givenUp = givenUp;
             this.write = write;
             this.then = then;
             this.forbidden = cluster.residency.forbiddenAt(node, write.item());
@@ -179,15 +200,26 @@ final class Sidecar extends Actor {
         }
 
         @Override
-        void serve(StoreServer store, long epoch, Consumer<WriteOutcome> answer) {
-            store.write(
-                    new PartitionStore.Write(write.item(), epoch, write.id(), write.mutation(), mayBeFirst(epoch)),
-                    outcome -> {
-                        if (isForbidden(store.id())) {
-                            cluster.invariants.wroteWhereForbidden(store, write.item(), write.id(), outcome);
-                        }
-                        answer.accept(outcome);
-                    });
+        Network.Service<WriteOutcome> request(StoreServer store, long epoch) {
+            boolean mustBeRemembered = earlier.mustBeRemembered() && !world.has(Bug.IDLE_REPETITION_FORGOTTEN);
+            PartitionStore.Write attempt = new PartitionStore.Write(
+                    write.item(), epoch, write.id(), write.mutation(), mayBeFirst(epoch), mustBeRemembered);
+            return answer -> store.write(attempt, outcome -> {
+                if (isForbidden(store.id())) {
+                    cluster.invariants.wroteWhereForbidden(store, write.item(), write.id(), outcome);
+                }
+                answer.accept(outcome);
+            });
+        }
+
+        @Override
+        void failed(StoreException.Code code) {
+            earlier = earlier.after(code);
+        }
+
+        @Override
+        void giveUp(Routing.Reason reason) {
+            givenUp.accept(world.has(Bug.REFUSAL_HIDES_UNANSWERED_ATTEMPT) ? reason : earlier.reported(reason));
         }
 
         /** If the assignment takes too long, the write goes to the home by the rule and races with it. */
@@ -238,23 +270,25 @@ final class Sidecar extends Actor {
     /** One operation on its way to the home, which answers an {@code R}. */
     private abstract class Operation<R> {
         private final ItemId item;
-        private final Runnable givenUp;
         private final long startedMicros = nowMicros();
         private int attempts;
 
-        Operation(ItemId item, Runnable givenUp) {
+        Operation(ItemId item) {
             this.item = item;
-            this.givenUp = givenUp;
         }
 
-        /** What is done at the store. */
-        abstract void serve(StoreServer store, long epoch, Consumer<R> answer);
+        /** Returns what an attempt that is sent now does at the store. */
+        abstract Network.Service<R> request(StoreServer store, long epoch);
+
+        void failed(StoreException.Code code) {}
+
+        abstract void giveUp(Routing.Reason reason);
 
         abstract void answered(R outcome, Home home, long askedAtMillis);
 
         void askMap() {
-            Consumer<Optional<Home>> first =
-                    ModelLookUps.firstOf(2, home -> home.ifPresentOrElse(this::askHome, givenUp));
+            Consumer<Optional<Home>> first = ModelLookUps.firstOf(
+                    2, home -> home.ifPresentOrElse(this::askHome, () -> giveUp(Routing.Reason.UNREACHABLE)));
             refresh(item, home -> first.accept(Optional.of(home))).onFailure(code -> first.accept(Optional.empty()));
             lookUps.find(item, first);
         }
@@ -262,15 +296,19 @@ final class Sidecar extends Actor {
         void askHome(Home home) {
             long askedAtMillis = nowMillis();
             StoreServer store = cluster.store(home.partition());
-            Network.Service<R> service = answer -> serve(store, home.epoch(), answer);
-            send(home, service, outcome -> answered(outcome, home, askedAtMillis));
+            send(home, request(store, home.epoch()), outcome -> answered(outcome, home, askedAtMillis));
         }
 
         <T> void send(Home home, Network.Service<T> service, Consumer<T> then) {
             attempts++;
-            call(cluster.store(home.partition()).node, "operation", service, then)
-                    .onFailure(code -> unlessArrived(
-                            home, () -> take(ROUTING.afterFailure(code, attempts, elapsedMillis()), home)));
+            Node store = cluster.store(home.partition()).node;
+            Network.Call<T> sent = world.has(Bug.POOL_REPEATS_WRITE)
+                    ? call(store, "operation", service, then)
+                    : callOnce(store, "operation", service, then);
+            sent.onFailure(code -> {
+                failed(code);
+                unlessArrived(home, () -> take(ROUTING.afterFailure(code, attempts, elapsedMillis()), home));
+            });
         }
 
         /** The call to the silent home may still arrive there. */
@@ -296,8 +334,8 @@ final class Sidecar extends Actor {
                 after(next.pauseMillis() * 1_000, this::askMap);
             } else if (step instanceof Routing.Step.Repeat next) {
                 after(next.pauseMillis() * 1_000, () -> askHome(asked));
-            } else {
-                givenUp.run();
+            } else if (step instanceof Routing.Step.GiveUp end) {
+                giveUp(end.reason());
             }
         }
     }

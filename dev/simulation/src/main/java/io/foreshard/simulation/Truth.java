@@ -33,6 +33,9 @@ final class Truth {
     /** Acknowledged purchases, if the item is of a table group. */
     final Set<Long> orders = new TreeSet<>();
 
+    /** The writes whose clients have got a definite answer. */
+    final Set<OperationId> answered = new HashSet<>();
+
     private final List<Version> versions = new ArrayList<>();
     private final Map<OperationId, Integer> byOperation = new HashMap<>();
     private final TreeMap<Long, Home> homes = new TreeMap<>();

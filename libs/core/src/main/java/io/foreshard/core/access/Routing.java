@@ -87,7 +87,7 @@ public record Routing(Duration freezeWait, Duration deadline, Duration firstPaus
         return !named.equals(refused) || sinceRefusalNanos >= Math.min(3 * answerTookNanos, freezeWait.toNanos() / 4);
     }
 
-    /** Returns the step after a failure. A write may be repeated as freely as a read, because it carries its operation id. */
+    /** Returns the step after a failure. A write may be repeated as freely as a read, because it carries its operation id; see {@link WriteAttempts}. */
     public Step afterFailure(StoreException.Code code, int attempt, long elapsedMillis) {
         boolean worthIt = code.isRetryable() && (code != StoreException.Code.UNREACHABLE || attempt == 1);
         long pause = pauseMillis(attempt);

@@ -38,7 +38,7 @@ public record ItemSnapshot(
     }
 
     /**
-     * A write that took effect, remembered so that a retry gets the same answer and no second effect.
+     * A write that a home has judged, remembered so that a retry gets the same answer and no second effect.
      *
      * @param appliedAtMillis when, by the clock of the store that applied it
      * @param version the version that the item had afterwards

@@ -7,8 +7,8 @@ import java.util.Set;
 
 /**
  * One atomic change of one item, done at its home. Every mutation reads what is there, checks, and writes at most one new
- * version; one that takes no effect (its condition is not met, it failed, there is nothing to change) makes no version, no
- * entry in the change log and is not remembered. Points in time are in milliseconds
+ * version; one that takes no effect (its condition is not met, it failed, there is nothing to change) makes no version and no
+ * entry in the change log, and is remembered only {@link PartitionStore.Write#mustBeRemembered on request}. Points in time are in milliseconds
  * since the epoch, by the clock of the store. An item past its expiry counts as absent.
  */
 public sealed interface Mutation {
@@ -222,7 +222,7 @@ public sealed interface Mutation {
         }
     }
 
-    /** What a mutation answers. The answer of a remembered operation is given again, word for word. */
+    /** What a mutation answers. The answer of a remembered operation is given again, within the bounds of {@link RememberedReplies}. */
     sealed interface Reply {
         /** It took effect and returns no value. */
         record Done() implements Reply {}

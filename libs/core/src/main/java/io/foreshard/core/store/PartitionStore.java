@@ -18,7 +18,8 @@ import java.util.stream.Collectors;
  * checked and changed in one atomic step. Thread-safe; calls block.
  *
  * <p>Expected answers are values. What did not work is a {@link StoreException}; one whose outcome is unknown is marked, and
- * the same call with the same operation id or fence may be repeated.
+ * the same call with the same operation id or fence may be repeated. A store never repeats an unanswered write itself, because its caller has to know of
+ * every attempt that may still take effect.
  */
 public interface PartitionStore extends AutoCloseable {
 
@@ -36,6 +37,12 @@ public interface PartitionStore extends AutoCloseable {
 
     /** Later than every version. */
     long NO_OPERATIONS = Long.MAX_VALUE;
+
+    /**
+     * A store ignores a write that has been on its way for longer than this. The retry window outlasts a client's request by more, so no attempt can arrive
+     * after its operation was forgotten.
+     */
+    Duration MAX_WRITE_DELAY = Duration.ofSeconds(20);
 
     PartitionId id();
 
@@ -58,7 +65,12 @@ public interface PartitionStore extends AutoCloseable {
     }
 
     /** A write at the home, exactly once for each operation id within the retry window. */
-    WriteOutcome apply(ItemId item, long epoch, OperationId operation, Mutation mutation);
+    WriteOutcome applyOne(Write write);
+
+    /** The first attempt of a write; see {@link #applyOne}. */
+    default WriteOutcome apply(ItemId item, long epoch, OperationId operation, Mutation mutation) {
+        return applyOne(new Write(item, epoch, operation, mutation));
+    }
 
     /**
      * Writes in one round trip if the store can do that, each judged and answered for itself, in the order given. Once a write of an item is refused or
@@ -104,7 +116,13 @@ public interface PartitionStore extends AutoCloseable {
 
     private WriteOutcome outcomeOf(Write write) {
         try {
-            return apply(write.item(), write.epoch(), write.operation(), write.mutation());
+            return applyOne(new Write(
+                    write.item(),
+                    write.epoch(),
+                    write.operation(),
+                    write.mutation(),
+                    /* onlyIfKnown= */ false,
+                    write.mustBeRemembered()));
         } catch (StoreException e) {
             return new WriteOutcome.Failed(e);
         }
@@ -284,18 +302,30 @@ public interface PartitionStore extends AutoCloseable {
     void close();
 
     /**
-     * One write of a batch, with what {@link #apply(ItemId, long, OperationId, Mutation)} takes.
+     * One attempt of a write.
      *
      * @param onlyIfKnown asks the store to answer {@link Refusal.UnknownCustomer} rather than create a new customer. That is a preference, which a store
      *     ignores when it has to take the writes of a batch one at a time. It must be the same for all writes of a customer in one batch
+     * @param mustBeRemembered asks the store to remember the operation even if it has no effect, because an earlier attempt may still arrive. That makes no
+     *     version. The record need not move with the item either, since a former home refuses the late attempt anyway
      */
-    record Write(ItemId item, long epoch, OperationId operation, Mutation mutation, boolean onlyIfKnown) {
+    record Write(
+            ItemId item,
+            long epoch,
+            OperationId operation,
+            Mutation mutation,
+            boolean onlyIfKnown,
+            boolean mustBeRemembered) {
+
+        public Write(ItemId item, long epoch, OperationId operation, Mutation mutation, boolean onlyIfKnown) {
+            this(item, epoch, operation, mutation, onlyIfKnown, false);
+        }
 
         public Write(ItemId item, long epoch, OperationId operation, Mutation mutation) {
             this(item, epoch, operation, mutation, false);
         }
 
-        /** Whether {@link #apply(ItemId, long, OperationId, Mutation)} can do all that these ask for in one call. */
+        /** Whether {@link #applyOne} can do all that these ask for in one call. */
         public static boolean needNoBatch(List<Write> writes) {
             return writes.isEmpty() || (writes.size() == 1 && !writes.get(0).onlyIfKnown());
         }

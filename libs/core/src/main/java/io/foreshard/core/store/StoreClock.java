@@ -75,6 +75,17 @@ public final class StoreClock {
                 .orElse(ownMillis);
     }
 
+    /**
+     * Returns the time, by the store's clock, after which it must ignore a write that is sent now. Before the first answer, that time has passed.
+     *
+     * @param nanos what the caller's monotonic clock shows
+     */
+    public long writeDeadline(long nanos) {
+        return at(nanos)
+                .map(store -> store.millis() + PartitionStore.MAX_WRITE_DELAY.toMillis())
+                .orElse(0L);
+    }
+
     /** Empty until the first answer. */
     public Optional<Reading> at(long nanos) {
         return Optional.ofNullable(best).map(answer -> answer.at(nanos));

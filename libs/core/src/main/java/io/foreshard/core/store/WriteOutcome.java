@@ -10,7 +10,7 @@ public sealed interface WriteOutcome {
      *
      * @param version of the item afterwards; 0 if it has never existed
      * @param expiresAtMillis of the item afterwards; if repeated, of the item now
-     * @param repeated whether it was remembered from before, and had its effect then
+     * @param repeated whether it was remembered from before, and had its effect then, if any; see {@link RememberedReplies} for its reply
      */
     record Accepted(Mutation.Reply reply, long version, OptionalLong expiresAtMillis, boolean repeated)
             implements WriteOutcome {}

@@ -55,11 +55,6 @@ public final class KnownRule {
     }
 
     /** @param work empty if the store goes by another rule */
-    public <T> T apply(Function<DefaultRule, Optional<T>> work) {
-        return work.apply(get()).or(() -> work.apply(read())).orElseThrow(this::changing);
-    }
-
-    /** @param work empty if the store goes by another rule */
     public <T> CompletableFuture<T> applyAsync(Function<DefaultRule, CompletableFuture<Optional<T>>> work) {
         return work.apply(get())
                 .thenCompose(done -> done.isPresent() ? CompletableFuture.completedFuture(done) : work.apply(read()))

@@ -14,6 +14,7 @@ import io.foreshard.core.store.Mutation.HashAdd;
 import io.foreshard.core.store.Mutation.HashPut;
 import io.foreshard.core.store.Mutation.HashRemove;
 import io.foreshard.core.store.Mutation.Put;
+import io.foreshard.core.store.RememberedReplies;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -26,7 +27,7 @@ import java.util.Set;
  * @param expiryMillis the time for AT, the time to live for AFTER
  * @param condition of a PUT or, in other words, of an EXPIRE
  * @param flag return the previous value; for HASH_PUT: only if absent
- * @param delta to add
+ * @param amount to add; for a mutation that returns a string, the length of the longest one that the store remembers
  * @param names the field to add to, or the fields to remove
  * @param ifVersion the version that the item must have; the other components then describe the change
  */
@@ -37,7 +38,7 @@ public record FlatMutation(
         long expiryMillis,
         String condition,
         boolean flag,
-        long delta,
+        long amount,
         Set<Bytes> names,
         OptionalLong ifVersion) {
 
@@ -55,7 +56,13 @@ public record FlatMutation(
                 Put put = (Put) mutation;
                 yield expiring(put, Optional.of(put.value()), put.expiry(), put.condition(), put.returnPrevious());
             }
-            case DELETE -> plain(mutation, Optional.empty(), ((Delete) mutation).returnPrevious(), 0, Set.of());
+            case DELETE ->
+                plain(
+                        mutation,
+                        Optional.empty(),
+                        ((Delete) mutation).returnPrevious(),
+                        RememberedReplies.maxTextBytes(mutation),
+                        Set.of());
             case ADD -> plain(mutation, Optional.empty(), false, ((Add) mutation).delta(), Set.of());
             case APPEND -> {
                 ItemValue suffix = new StringValue(((Append) mutation).suffix());
@@ -83,7 +90,7 @@ public record FlatMutation(
 
     private FlatMutation ifVersion(long version) {
         return new FlatMutation(
-                kind, value, expiry, expiryMillis, condition, flag, delta, names, OptionalLong.of(version));
+                kind, value, expiry, expiryMillis, condition, flag, amount, names, OptionalLong.of(version));
     }
 
     private static FlatMutation expiring(
@@ -95,14 +102,14 @@ public record FlatMutation(
                 millis(expiry),
                 condition.name(),
                 flag,
-                0,
+                RememberedReplies.maxTextBytes(mutation),
                 Set.of(),
                 OptionalLong.empty());
     }
 
     private static FlatMutation plain(
-            Mutation mutation, Optional<ItemValue> value, boolean flag, long delta, Set<Bytes> names) {
-        return new FlatMutation(mutation.kind(), value, "KEEP", 0, ALWAYS, flag, delta, names, OptionalLong.empty());
+            Mutation mutation, Optional<ItemValue> value, boolean flag, long amount, Set<Bytes> names) {
+        return new FlatMutation(mutation.kind(), value, "KEEP", 0, ALWAYS, flag, amount, names, OptionalLong.empty());
     }
 
     private static String name(Expiry expiry) {

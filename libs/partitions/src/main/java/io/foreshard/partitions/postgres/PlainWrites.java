@@ -7,6 +7,7 @@ import io.foreshard.core.store.Mutation.Expiry;
 import io.foreshard.core.store.MutationRules;
 import io.foreshard.core.store.PartitionStore.Write;
 import io.foreshard.core.store.WriteOutcome;
+import io.foreshard.partitions.calls.WriteSender;
 import io.foreshard.partitions.codec.FlatMutation;
 import io.foreshard.partitions.postgres.PostgresWrites.Row;
 import io.foreshard.runtime.Ticker;
@@ -16,13 +17,11 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 
 /**
- * Sends unconditional SETs and INCRs to the functions of {@code plain.sql}, and leaves every other batch to {@link PostgresWrites}. Results are empty if the
- * store goes by another rule. Thread-safe.
+ * Sends unconditional SETs and INCRs to the functions of {@code plain.sql}, and leaves every other batch to {@link PostgresWrites}. Outcomes are as
+ * there. Thread-safe.
  *
  * <p>A batch goes to {@code apply_plain}, which takes the items' locks in the usual order and then writes all rows in one statement. A single SET goes to
  * {@code apply_set}, which has less to set up. Both pass what may fail to {@code apply_mutation} in the same transaction, such as a repeated operation, a
@@ -31,9 +30,11 @@ import java.util.TreeMap;
 final class PlainWrites {
 
     private static final String APPLY_SET =
-            "SELECT * FROM foreshard.apply_set(?, ?, ?, ?, ?, ?, ?, ?, nullif(?, 0), ?, ?, ?, ?, ?)";
+            "SELECT * FROM foreshard.apply_set(?, ?, ?, ?, ?, ?, ?, ?, nullif(?, 0), ?, ?, ?, ?, ?)"
+                    + PostgresStatements.IF_IN_TIME;
     private static final String APPLY_PLAIN =
-            "SELECT * FROM foreshard.apply_plain(?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)";
+            "SELECT * FROM foreshard.apply_plain(?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)"
+                    + PostgresStatements.IF_IN_TIME;
     private static final String UNDEFINED_FUNCTION = "42883";
 
     /** The sum of two numbers of 18 digits cannot overflow. */
@@ -55,27 +56,17 @@ final class PlainWrites {
         this.usableFromNanos = ticker.nanos();
     }
 
-    Optional<WriteOutcome> apply(Connection connection, DefaultRule rule, Write write) throws SQLException {
-        if (isUsable() && isPlain(write.mutation())) {
-            try {
-                return applyPlain(connection, rule, List.of(write)).map(outcomes -> outcomes.get(0));
-            } catch (SQLException e) {
-                pauseOrThrow(e);
-            }
-        }
-        return rowByRow.apply(connection, rule, write.item(), write.epoch(), write.operation(), write.mutation());
-    }
-
-    Optional<List<WriteOutcome>> applyAll(Connection connection, DefaultRule rule, List<Write> writes)
+    /** See {@link WriteSender.Call#send}. A plain write may be without an effect too, so one that must be remembered does not count as plain. */
+    List<Optional<WriteOutcome>> apply(Connection connection, DefaultRule rule, List<Write> writes)
             throws SQLException {
-        if (isUsable() && writes.stream().allMatch(write -> isPlain(write.mutation()))) {
+        if (isUsable() && writes.stream().allMatch(write -> isPlain(write.mutation()) && !write.mustBeRemembered())) {
             try {
                 return applyPlain(connection, rule, writes);
             } catch (SQLException e) {
                 pauseOrThrow(e);
             }
         }
-        return rowByRow.applyAll(connection, rule, writes);
+        return rowByRow.apply(connection, rule, writes);
     }
 
     private boolean isUsable() {
@@ -101,19 +92,17 @@ final class PlainWrites {
                 && put.value().size() <= MutationRules.MAX_VALUE_BYTES;
     }
 
-    private Optional<List<WriteOutcome>> applyPlain(Connection connection, DefaultRule rule, List<Write> writes)
+    private List<Optional<WriteOutcome>> applyPlain(Connection connection, DefaultRule rule, List<Write> writes)
             throws SQLException {
         if (writes.size() == 1
                 && writes.get(0).mutation() instanceof Mutation.Put put
                 && (put.expiry() instanceof Expiry.Never || put.expiry() instanceof Expiry.After)) {
-            return applySet(connection, rule, writes.get(0), put).map(List::of);
+            return List.of(applySet(connection, rule, writes.get(0), put));
         }
         List<Row> rows = Row.inLockOrder(writes);
         try (PreparedStatement call = connection.prepareStatement(APPLY_PLAIN)) {
             setArrays(new Parameters(call), rule, rows);
-            try (ResultSet answers = call.executeQuery()) {
-                return outcomes(answers, rule, rows);
-            }
+            return rowByRow.outcomes(call, "place", rule, rows);
         }
     }
 
@@ -128,8 +117,7 @@ final class PlainWrites {
             set.add(FlatMutation.of(put).expiryMillis(), write.onlyIfKnown());
             setConstants(set, rule);
             try (ResultSet answer = call.executeQuery()) {
-                answer.next();
-                return rowByRow.outcome(answer, rule, write);
+                return answer.next() ? rowByRow.outcome(answer, rule, write) : Optional.empty();
             }
         }
     }
@@ -141,23 +129,17 @@ final class PlainWrites {
         PostgresWrites.setIdentities(set, rule, rows);
         set.bytes(mutations, mutation -> PostgresRows.bytes(mutation.value().orElse(null)));
         set.texts(mutations, FlatMutation::expiry);
-        set.numbers(mutations, mutation -> mutation.value().isPresent() ? mutation.expiryMillis() : mutation.delta());
+        set.numbers(mutations, mutation -> mutation.value().isPresent() ? mutation.expiryMillis() : mutation.amount());
         set.array("boolean", rows.stream().map(row -> row.write().onlyIfKnown()).toArray(Boolean[]::new));
         setConstants(set, rule);
     }
 
     private void setConstants(Parameters set, DefaultRule rule) throws SQLException {
-        set.add(PostgresSchema.RULE_LOCK, rowByRow.self().name(), rule.epoch(), MutationRules.MAX_VALUE_BYTES);
-    }
-
-    /** A write without an answer is repeated with its batch, like one that went by another rule. */
-    private Optional<List<WriteOutcome>> outcomes(ResultSet answers, DefaultRule rule, List<Row> rows)
-            throws SQLException {
-        Map<Integer, WriteOutcome> byPosition = new TreeMap<>();
-        while (answers.next()) {
-            Row row = rows.get(answers.getInt("place") - 1);
-            rowByRow.outcome(answers, rule, row.write()).ifPresent(outcome -> byPosition.put(row.position(), outcome));
-        }
-        return byPosition.size() == rows.size() ? Optional.of(List.copyOf(byPosition.values())) : Optional.empty();
+        set.add(
+                PostgresSchema.RULE_LOCK,
+                rowByRow.self().name(),
+                rule.epoch(),
+                MutationRules.MAX_VALUE_BYTES,
+                rowByRow.deadlineMillis());
     }
 }

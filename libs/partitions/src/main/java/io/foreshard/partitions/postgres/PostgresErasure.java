@@ -27,6 +27,10 @@ record PostgresErasure(PartitionOptions options, PostgresPool pool) implements I
     private static final String PAGE =
             "SELECT item FROM foreshard.item WHERE customer = ? AND item > ? ORDER BY item LIMIT ?";
 
+    /** A write without an effect can be remembered for an item that has no record. */
+    private static final String ERASE_OTHER_REPLIES =
+            "DELETE FROM foreshard.operation WHERE customer = ? AND version = 0 AND (" + HAS_HOME + ")";
+
     private static final String ERASE = """
             WITH a AS MATERIALIZED (SELECT ?::bytea AS customer, ?::bigint AS epoch),
             held AS MATERIALIZED (
@@ -71,7 +75,15 @@ record PostgresErasure(PartitionOptions options, PostgresPool pool) implements I
                     PostgresPool.transaction(connection, unused -> erase(connection, customerId, items, closed))));
             page = page(customerId, items.get(items.size() - 1).itemId());
         }
-        return erased;
+        byte[] customer = ItemKeys.bytes(customerId);
+        long replies = pool.write(connection -> Statements.call(
+                connection,
+                ERASE_OTHER_REPLIES,
+                customer,
+                customer,
+                closed.partition().name(),
+                closed.epoch()));
+        return erased.plus(new Erased(0, replies, 0, 0, OptionalLong.empty()));
     }
 
     private List<ItemId> page(String customerId, String afterItemId) {

@@ -7,8 +7,6 @@ import io.foreshard.core.PartitionId;
 import io.foreshard.core.store.ChangeLogPage;
 import io.foreshard.core.store.CommandOutcome;
 import io.foreshard.core.store.Holding;
-import io.foreshard.core.store.Mutation;
-import io.foreshard.core.store.OperationId;
 import io.foreshard.core.store.PartitionStore;
 import io.foreshard.core.store.PartitionStore.ItemPage;
 import io.foreshard.core.store.PartitionStore.Listed;
@@ -28,6 +26,7 @@ import io.foreshard.partitions.Standbys;
 import io.foreshard.partitions.StorePing;
 import io.foreshard.partitions.TableCustomers;
 import io.foreshard.partitions.calls.KnownRule;
+import io.foreshard.partitions.calls.WriteSender;
 import io.foreshard.runtime.Ticker;
 import java.time.InstantSource;
 import java.util.HashMap;
@@ -55,7 +54,7 @@ public final class PostgresPartitionStore implements AsyncPartitionStore {
     private final PartitionOptions options;
     private final PostgresPool pool;
     private final PostgresReads reads;
-    private final PlainWrites writes;
+    private final WriteSender writes;
     private final PostgresChangeMark changeMark;
     private final LazyMeasurement<ItemCount> recentItems;
     private final PostgresCommands commands;
@@ -80,13 +79,17 @@ public final class PostgresPartitionStore implements AsyncPartitionStore {
         this.options = options;
         this.pool = PostgresPool.ofStore(options, ticker);
         this.reads = new PostgresReads(options.id());
-        this.writes = new PlainWrites(new PostgresWrites(options.id()), ticker);
         this.changeMark = new PostgresChangeMark(reads.clock());
         this.recentItems = new LazyMeasurement<>(this::countItems, ItemCount::rows, ticker);
         this.commands = new PostgresCommands(options, pool, reads);
         this.trimming = new PostgresTrimming(options, pool);
         this.rows = rows.apply(options, pool);
         this.rule = new KnownRule(options, () -> pool.read(PostgresSchema::rule));
+        PlainWrites plain = new PlainWrites(new PostgresWrites(options.id(), reads.clock()), ticker);
+        this.writes = new WriteSender(
+                rule,
+                this::readClock,
+                (known, given) -> pool.writeOnce(connection -> plain.apply(connection, known, given)));
         this.standbys = new Standbys(
                 options,
                 () -> pool.read(connection -> PostgresStandbys.progress(connection, ignoredSlots)),
@@ -112,15 +115,15 @@ public final class PostgresPartitionStore implements AsyncPartitionStore {
     }
 
     @Override
-    public WriteOutcome apply(ItemId item, long epoch, OperationId operation, Mutation mutation) {
+    public WriteOutcome applyOne(Write write) {
+        ItemId item = write.item();
         if (rule.get().isOfTables(item)) {
             throw new StoreException(
                     StoreException.Code.BROKEN,
                     item + " are rows of the table group " + item.itemId() + ": write them with SQL",
                     null);
         }
-        Write write = new Write(item, epoch, operation, mutation);
-        return rule.apply(known -> pool.write(connection -> writes.apply(connection, known, write)));
+        return writes.sendOne(write);
     }
 
     @Override
@@ -133,7 +136,7 @@ public final class PostgresPartitionStore implements AsyncPartitionStore {
             return AsyncPartitionStore.super.apply(given);
         }
         try {
-            return rule.apply(known -> pool.write(connection -> writes.applyAll(connection, known, given)));
+            return writes.send(given);
         } catch (StoreException e) {
             if (e.code() != StoreException.Code.BROKEN) {
                 throw e;

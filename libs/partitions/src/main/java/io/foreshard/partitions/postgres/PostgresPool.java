@@ -22,7 +22,7 @@ public final class PostgresPool implements AutoCloseable {
 
     /**
      * An idle connection is used without asking whether it is alive, which would cost a round trip: a dead one is found
-     * when it is used, and the operation is repeated on a new one.
+     * when it is used, and the operation is repeated on a new one, here or by the caller of {@link #writeOnce}.
      */
     private static final String ALIVE_BYPASS = "com.zaxxer.hikari.aliveBypassWindowMs";
 
@@ -84,9 +84,24 @@ public final class PostgresPool implements AutoCloseable {
         return run(work, true, () -> once(work));
     }
 
-    /** Work that may be repeated without harm, on a second connection if the first is dead. */
+    /**
+     * Runs the work, on a second connection if the first is dead. The first attempt may have been applied, or may arrive later, so the work has to be harmless
+     * in both cases.
+     */
     public <T> T write(Work<T> work) {
         return run(work, false, () -> once(work));
+    }
+
+    /** Runs the work at most once, for a caller that repeats it itself and has to know of every unanswered attempt. */
+    <T> T writeOnce(Work<T> work) {
+        try {
+            return once(work);
+        } catch (SQLException e) {
+            if (needsNewConnection(e)) {
+                evictConnections.run();
+            }
+            throw PostgresFailures.answering(options, false, e);
+        }
     }
 
     /**
@@ -269,14 +284,12 @@ public final class PostgresPool implements AutoCloseable {
         try {
             return firstAttempt.run();
         } catch (SQLException first) {
-            boolean standby = PostgresFailures.isReadOnly(first);
-            if (!(standby || PostgresFailures.isConnectionFailure(first)) || isTimeout(first)) {
+            if (!needsNewConnection(first)) {
                 throw PostgresFailures.answering(options, reads, first);
             }
-            unanswered = !reads && !standby;
+            unanswered = !reads && !PostgresFailures.isReadOnly(first);
         }
-        // The server went away meanwhile: what idles in the pool is as dead as this one was.
-        pool.getHikariPoolMXBean().softEvictConnections();
+        evictConnections.run();
         try {
             return once(work);
         } catch (SQLException second) {
@@ -285,6 +298,12 @@ public final class PostgresPool implements AutoCloseable {
         } catch (StoreException unreachable) {
             throw unanswered ? outcomeOfFirstUnknown(unreachable) : unreachable;
         }
+    }
+
+    /** Returns whether the server has gone away or is a standby, in which case the idle connections are no better than the one that has failed. */
+    private static boolean needsNewConnection(SQLException failure) {
+        return (PostgresFailures.isReadOnly(failure) || PostgresFailures.isConnectionFailure(failure))
+                && !isTimeout(failure);
     }
 
     private <T> T once(Work<T> work) throws SQLException {

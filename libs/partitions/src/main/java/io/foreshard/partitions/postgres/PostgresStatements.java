@@ -3,10 +3,16 @@ package io.foreshard.partitions.postgres;
 /** The statements of the store; each is one round trip. */
 final class PostgresStatements {
 
+    /**
+     * Ends every statement of clients' writes, and takes their deadline in milliseconds. It refers to no row, so the server checks it first, and neither calls
+     * a function nor returns a row for writes that come too late.
+     */
+    static final String IF_IN_TIME = " WHERE statement_timestamp() <= to_timestamp(?::float8 / 1000)";
+
     /** A time to live becomes a time here, since the stored function is that of all releases. */
     static final String APPLY = "SELECT * FROM foreshard.apply_mutation("
             + "?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?::jsonb, ?,"
-            + " ?::bigint + CASE WHEN ? THEN foreshard.now_millis() ELSE 0 END, ?, ?, ?, ?, ?)";
+            + " ?::bigint + CASE WHEN ? THEN foreshard.now_millis() ELSE 0 END, ?, ?, ?, ?, ?)" + IF_IN_TIME;
 
     /**
      * An EXPIRE that depends on the expiry held: looked at under the item's lock, which the second statement finds taken. KEEP
@@ -20,7 +26,7 @@ final class PostgresStatements {
             + " CASE WHEN CASE e.condition WHEN 'IF_NONE' THEN e.held IS NULL WHEN 'IF_SET' THEN e.held IS NOT NULL"
             + " WHEN 'IF_LATER' THEN e.next > e.held WHEN 'IF_EARLIER' THEN e.held IS NULL OR e.next < e.held"
             + " WHEN 'IF_SET_AND_EARLIER' THEN e.next < e.held END THEN 'AT' ELSE 'KEEP' END,"
-            + " e.next, 'ALWAYS', ?, 0, NULL, NULL) r";
+            + " e.next, 'ALWAYS', ?, ?, NULL, NULL) r" + IF_IN_TIME;
 
     /**
      * Whether the item {@code k} has the version that its write asks for. No plain query could say so, because it would see neither the writes that committed
@@ -35,7 +41,7 @@ final class PostgresStatements {
 
     /** As {@link #APPLY}, an array for each argument that differs. */
     private static final String APPLY_EACH =
-            "SELECT r.* FROM unnest(?::bytea[], ?::bytea[], ?::bigint[], ?::bigint[], ?::text[],"
+            "SELECT r.*, k.position, k.customer, k.item, k.operation, k.delta FROM unnest(?::bytea[], ?::bytea[], ?::bigint[], ?::bigint[], ?::text[],"
                     + " ?::bigint[], ?::uuid[], ?::text[], ?::text[], ?::bytea[], ?::text[], ?::text[], ?::bigint[], ?::text[],"
                     + " ?::text[], ?::boolean[], ?::bigint[], ?::text[], ?::boolean[], ?::bigint[]) WITH ORDINALITY AS k(customer, item, item_lock,"
                     + " customer_lock, rule_home, epoch, operation, mutation, kind, value, fields, expiry, expiry_millis,"
@@ -59,10 +65,27 @@ final class PostgresStatements {
     /** The change of each write gets a number of its own before the next one is made. */
     static final String APPLY_ALL = APPLY_EACH.formatted(
                     "WHEN k.expiry_condition IS NOT NULL THEN foreshard.expiry_if(k.item_lock, k.customer, k.item, k.expiry_condition, t.expires_at)")
-            + " CROSS JOIN LATERAL foreshard.number_change(k.position + length(r.outcome) * 0) n";
+            + " CROSS JOIN LATERAL foreshard.number_change(k.position + length(r.outcome) * 0) n" + IF_IN_TIME;
 
-    /** One conditional write, with the arguments of {@link #APPLY_ALL}. It also works in a store that lacks the functions for batches. */
-    static final String APPLY_IF_VERSION = APPLY_EACH.formatted("");
+    /** One write other than a conditional expiry, with the arguments of {@link #APPLY_ALL}. It also works in a store that lacks the functions for batches. */
+    static final String APPLY_ALONE = APPLY_EACH.formatted("") + IF_IN_TIME;
+
+    /**
+     * Surrounds {@link #APPLY_ALL} or {@link #APPLY_ALONE}, and also remembers the writes without an effect that a further array of flags chooses. The function
+     * has remembered the others already, and the items stay locked until the commit. A long string is kept as its digest, as the function does it.
+     */
+    static final String REMEMBERING = """
+            WITH judged AS MATERIALIZED (%s),
+            remembered AS (
+                INSERT INTO foreshard.operation
+                SELECT customer, item, operation, foreshard.now_millis(), version,
+                    CASE WHEN is_long THEN 'AMOUNT' ELSE reply END,
+                    CASE WHEN is_long THEN ('x' || encode(sha256(reply_text), 'hex'))::bit(52)::bigint ELSE reply_amount END,
+                    CASE WHEN is_long THEN NULL ELSE reply_text END
+                FROM judged, LATERAL (SELECT length(reply_text) > delta) l (is_long)
+                WHERE outcome = 'ACCEPTED' AND NOT repeated AND (?::boolean[])[position::integer]
+                ON CONFLICT DO NOTHING)
+            SELECT * FROM judged ORDER BY position""";
 
     private static final String OWNER_COLUMNS = " p.rule_epoch, p.rule_partitions, foreshard.now_millis() AS now,"
             + " c.home AS customer_home, c.epoch AS customer_epoch, i.version, i.expires_at,"
@@ -114,10 +137,9 @@ final class PostgresStatements {
             + " AS k(customer, item, operations_after, position)"
             + " CROSS JOIN (SELECT ?::bigint AS most) m"
             + RECORDS_OF_KEYS
-            // Every operation raised the version by one, so most items need not be looked at.
-            + " LEFT JOIN LATERAL (SELECT i.size > m.most"
-            + " OR (i.size + 100 * greatest(0, i.version - k.operations_after) > m.most"
-            + " AND i.size + 100 * (SELECT count(*) FROM foreshard.operation o WHERE o.customer = i.customer"
+            // An operation counts as in ItemSnapshot.bytes.
+            + " LEFT JOIN LATERAL (SELECT i.size > m.most OR (i.version > k.operations_after"
+            + " AND i.size + (SELECT sum(100 + coalesce(length(o.reply_text), 0)) FROM foreshard.operation o WHERE o.customer = i.customer"
             + " AND o.item = i.item AND o.version > k.operations_after) > m.most) AS large) l ON true"
             + " ORDER BY k.position";
 

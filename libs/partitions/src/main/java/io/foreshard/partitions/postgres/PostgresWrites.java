@@ -12,26 +12,36 @@ import io.foreshard.core.store.OwnerRecord;
 import io.foreshard.core.store.OwnerRules;
 import io.foreshard.core.store.PartitionStore.Write;
 import io.foreshard.core.store.Refusal;
+import io.foreshard.core.store.StoreClock;
+import io.foreshard.core.store.StoreException;
 import io.foreshard.core.store.WriteOutcome;
+import io.foreshard.partitions.calls.WriteSender;
 import io.foreshard.partitions.codec.FlatMutation;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.util.Arrays;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.IntStream;
 
-/** Writes: one call each of the function that judges and does it. */
-record PostgresWrites(PartitionId self) {
+/**
+ * Sends clients' writes to the function that judges and does each. An outcome is empty if the store goes by another rule, or if the write's deadline has
+ * passed. Thread-safe.
+ */
+record PostgresWrites(PartitionId self, StoreClock clock) {
 
     record Row(int position, Write write, ItemKeys keys) {
 
-        /** The writes of one item keep their order. */
+        /**
+         * Sorts the writes of one transaction. Each keeps the lock of its item until the commit, so in this order two transactions never wait for each other.
+         * The writes of one item keep their order.
+         */
         static List<Row> inLockOrder(List<Write> given) {
             return IntStream.range(0, given.size())
                     .mapToObj(i ->
@@ -41,65 +51,77 @@ record PostgresWrites(PartitionId self) {
         }
     }
 
-    /** Empty if the store goes by another rule. */
-    Optional<WriteOutcome> apply(
-            Connection connection, DefaultRule rule, ItemId item, long epoch, OperationId operation, Mutation mutation)
+    /** See {@link WriteSender.Call#send}. */
+    List<Optional<WriteOutcome>> apply(Connection connection, DefaultRule rule, List<Write> writes)
             throws SQLException {
-        FlatMutation flat = FlatMutation.of(mutation);
-        if (flat.ifVersion().isPresent()) {
-            List<Write> one = List.of(new Write(item, epoch, operation, mutation));
-            return applyAll(connection, PostgresStatements.APPLY_IF_VERSION, rule, one)
-                    .map(outcomes -> outcomes.get(0));
+        Write first = writes.get(0);
+        boolean isRemembering = writes.stream().anyMatch(Write::mustBeRemembered);
+        if (Write.needNoBatch(writes) && !isRemembering && first.mutation().kind() != Mutation.Kind.IF_VERSION) {
+            return List.of(applyOne(connection, rule, first));
         }
+        boolean isAlone =
+                writes.size() == 1 && !FlatMutation.of(first.mutation()).isConditionalExpiry();
+        String sql = isAlone ? PostgresStatements.APPLY_ALONE : PostgresStatements.APPLY_ALL;
+        List<Row> rows = Row.inLockOrder(writes);
+        try (PreparedStatement call =
+                connection.prepareStatement(isRemembering ? PostgresStatements.REMEMBERING.formatted(sql) : sql)) {
+            Parameters set = new Parameters(call);
+            setAll(set, rule, rows);
+            if (isRemembering) {
+                set.array(
+                        "boolean",
+                        rows.stream().map(row -> row.write().mustBeRemembered()).toArray(Boolean[]::new));
+            }
+            return outcomes(call, "position", rule, rows);
+        }
+    }
+
+    private Optional<WriteOutcome> applyOne(Connection connection, DefaultRule rule, Write write) throws SQLException {
+        FlatMutation flat = FlatMutation.of(write.mutation());
         boolean conditional = flat.isConditionalExpiry();
         String sql = conditional ? PostgresStatements.EXPIRE_IF : PostgresStatements.APPLY;
         try (PreparedStatement call = connection.prepareStatement(sql)) {
-            int next = setItem(call, conditional ? setCondition(call, item, flat) : 1, rule, item);
-            call.setLong(next++, epoch);
-            call.setObject(next++, uuid(operation));
+            int next = setItem(call, conditional ? setCondition(call, write.item(), flat) : 1, rule, write.item());
+            call.setLong(next++, write.epoch());
+            call.setObject(next++, uuid(write.operation()));
             call.setLong(next++, MutationRules.MAX_VALUE_BYTES);
             if (conditional) {
-                call.setBoolean(next, flat.flag());
+                call.setBoolean(next++, flat.flag());
+                call.setLong(next++, flat.amount());
             } else {
-                setMutation(call, next, flat);
+                next = setMutation(call, next, flat);
             }
+            call.setLong(next, deadlineMillis());
             call.execute();
             if (conditional) {
                 var unused = call.getMoreResults(Statement.CLOSE_CURRENT_RESULT);
             }
             try (ResultSet row = call.getResultSet()) {
-                row.next();
-                return outcome(row, rule, new Write(item, epoch, operation, mutation));
+                return row.next() ? outcome(row, rule, write) : Optional.empty();
             }
         }
+    }
+
+    /** Returns the argument of {@link PostgresStatements#IF_IN_TIME} for a statement that is sent now. */
+    long deadlineMillis() {
+        return clock.writeDeadline(System.nanoTime());
     }
 
     /**
-     * Writes in one transaction, so that the server flushes its log once for all of them. Each keeps the lock of its item until the commit: they go in the
-     * order of their locks, so that two transactions never wait for each other. Empty if the store goes by another rule.
+     * Runs the statement of a batch, and returns the outcomes in the caller's order.
+     *
+     * @param column of the answers that numbers the rows from 1
      */
-    Optional<List<WriteOutcome>> applyAll(Connection connection, DefaultRule rule, List<Write> given)
+    List<Optional<WriteOutcome>> outcomes(PreparedStatement call, String column, DefaultRule rule, List<Row> rows)
             throws SQLException {
-        return applyAll(connection, PostgresStatements.APPLY_ALL, rule, given);
-    }
-
-    private Optional<List<WriteOutcome>> applyAll(
-            Connection connection, String sql, DefaultRule rule, List<Write> given) throws SQLException {
-        List<Row> rows = Row.inLockOrder(given);
-        WriteOutcome[] outcomes = new WriteOutcome[given.size()];
-        boolean complete = true;
-        try (PreparedStatement call = connection.prepareStatement(sql)) {
-            setAll(new Parameters(call), rule, rows);
-            try (ResultSet answers = call.executeQuery()) {
-                for (Row row : rows) {
-                    answers.next();
-                    Optional<WriteOutcome> outcome = outcome(answers, rule, row.write());
-                    complete &= outcome.isPresent();
-                    outcome.ifPresent(known -> outcomes[row.position()] = known);
-                }
+        List<Optional<WriteOutcome>> outcomes = new ArrayList<>(Collections.nCopies(rows.size(), Optional.empty()));
+        try (ResultSet answers = call.executeQuery()) {
+            while (answers.next()) {
+                Row row = rows.get(answers.getInt(column) - 1);
+                outcomes.set(row.position(), outcome(answers, rule, row.write()));
             }
         }
-        return complete ? Optional.of(Arrays.asList(outcomes)) : Optional.empty();
+        return outcomes;
     }
 
     /** Sets the seven arrays with which both statements for batches begin. */
@@ -127,7 +149,7 @@ record PostgresWrites(PartitionId self) {
         set.texts(mutations, mutation -> mutation.isConditionalExpiry() ? mutation.condition() : null);
         set.texts(mutations, mutation -> mutation.isConditionalExpiry() ? FlatMutation.ALWAYS : mutation.condition());
         set.array("boolean", mutations.stream().map(FlatMutation::flag).toArray(Boolean[]::new));
-        set.numbers(mutations, FlatMutation::delta);
+        set.numbers(mutations, FlatMutation::amount);
         set.texts(mutations, mutation -> String.join(",", names(mutation)));
         set.array("boolean", writes.stream().map(Write::onlyIfKnown).toArray(Boolean[]::new));
         set.array(
@@ -137,7 +159,7 @@ record PostgresWrites(PartitionId self) {
                                 ? mutation.ifVersion().getAsLong()
                                 : null)
                         .toArray(Long[]::new));
-        set.add(PostgresSchema.RULE_LOCK, self.name(), rule.epoch(), MutationRules.MAX_VALUE_BYTES);
+        set.add(PostgresSchema.RULE_LOCK, self.name(), rule.epoch(), MutationRules.MAX_VALUE_BYTES, deadlineMillis());
     }
 
     /** Empty if the store goes by another rule. */
@@ -179,7 +201,7 @@ record PostgresWrites(PartitionId self) {
         return next;
     }
 
-    private static void setMutation(PreparedStatement call, int first, FlatMutation mutation) throws SQLException {
+    private static int setMutation(PreparedStatement call, int first, FlatMutation mutation) throws SQLException {
         int next = first;
         ItemValue value = mutation.value().orElse(null);
         call.setString(next++, mutation.kind().name());
@@ -191,10 +213,11 @@ record PostgresWrites(PartitionId self) {
         call.setBoolean(next++, isRelative(mutation));
         call.setString(next++, mutation.condition());
         call.setBoolean(next++, mutation.flag());
-        call.setLong(next++, mutation.delta());
+        call.setLong(next++, mutation.amount());
         String[] names = names(mutation);
         call.setString(next++, names.length == 0 ? null : names[0]);
-        call.setArray(next, call.getConnection().createArrayOf("text", names));
+        call.setArray(next++, call.getConnection().createArrayOf("text", names));
+        return next;
     }
 
     private static WriteOutcome accepted(ResultSet row) throws SQLException {
@@ -211,11 +234,13 @@ record PostgresWrites(PartitionId self) {
         OwnerRecord own = PostgresRows.owner(row);
         OwnerRecord effective =
                 OwnerRules.effective(self, item.customerId(), own, PostgresReads.customerHome(row), rule);
-        Refusal refusal = OwnerRules.refusal(self, effective, epoch)
+        return OwnerRules.refusal(self, effective, epoch)
                 .or(() -> write.onlyIfKnown() ? Optional.of(new Refusal.UnknownCustomer()) : Optional.empty())
-                .orElseThrow(() -> new SQLException(
-                        "the store refused what its rules allow: " + effective + " at epoch " + epoch, "XX000"));
-        return new WriteOutcome.Refused(refusal);
+                .<WriteOutcome>map(WriteOutcome.Refused::new)
+                .orElseGet(() -> new WriteOutcome.Failed(new StoreException(
+                        StoreException.Code.BROKEN,
+                        "partition " + self + " refused what its rules allow: " + effective + " at epoch " + epoch,
+                        null)));
     }
 
     static UUID uuid(OperationId operation) {

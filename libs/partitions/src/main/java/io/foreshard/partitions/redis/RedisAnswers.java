@@ -53,7 +53,7 @@ record RedisAnswers(PartitionOptions options) {
 
     private static final int VALUE_VERSION = 2;
 
-    /** Empty if the store goes by another rule. */
+    /** Empty if the store goes by another rule, or if the write's deadline has passed. */
     Optional<WriteOutcome> outcome(RedisRows answer, DefaultRule known, ItemId item, long epoch) {
         return switch (answer.text(0)) {
             case "ACCEPTED" -> Optional.of(accepted(answer));
@@ -98,11 +98,12 @@ record RedisAnswers(PartitionOptions options) {
         ItemContent content = row.content(at.version() + 1);
         long since = nowMillis - options.retryWindow().toMillis();
         return Optional.of(new ItemSnapshot(
-                content.value(),
-                row.number(at.version()),
-                content.expiresAtMillis(),
-                row.list(at.operations()).operations(since),
-                operationsAfter));
+                        content.value(),
+                        row.number(at.version()),
+                        content.expiresAtMillis(),
+                        row.list(at.operations()).operations(since),
+                        operationsAfter)
+                .without(operationsAfter));
     }
 
     /** Empty if its value is larger than asked for. */
@@ -193,8 +194,10 @@ record RedisAnswers(PartitionOptions options) {
     private WriteOutcome refused(RedisRows answer, DefaultRule known, ItemId item, long epoch) {
         OwnerRecord effective =
                 OwnerRules.effective(options.id(), item.customerId(), answer.owner(1), answer.home(8), known);
-        return new WriteOutcome.Refused(OwnerRules.refusal(options.id(), effective, epoch)
-                .orElseThrow(() -> broken("refused what its rules allow: " + effective + " at epoch " + epoch)));
+        return OwnerRules.refusal(options.id(), effective, epoch)
+                .<WriteOutcome>map(WriteOutcome.Refused::new)
+                .orElseGet(() -> new WriteOutcome.Failed(
+                        broken("refused what its rules allow: " + effective + " at epoch " + epoch)));
     }
 
     static ChangeLogPage page(RedisRows answer, long sequence, int limit) {

@@ -24,7 +24,8 @@ final class RedisArguments {
 
     private RedisArguments() {}
 
-    static ScriptArguments apply(PartitionId self, DefaultRule rule, PartitionStore.Write write) {
+    /** @param deadlineMillis by the store's clock */
+    static ScriptArguments apply(PartitionId self, DefaultRule rule, PartitionStore.Write write, long deadlineMillis) {
         FlatMutation flat = FlatMutation.of(write.mutation());
         ScriptArguments arguments = item(self, rule, write.item())
                 .number(write.epoch())
@@ -36,20 +37,23 @@ final class RedisArguments {
                 .number(Math.max(0, flat.expiryMillis()))
                 .text(flat.condition())
                 .flag(flat.flag())
-                .number(flat.delta())
+                .number(flat.amount())
                 .flag(write.onlyIfKnown())
                 .text(
                         flat.ifVersion().isPresent()
                                 ? Long.toString(flat.ifVersion().getAsLong())
-                                : "");
+                                : "")
+                .flag(write.mustBeRemembered())
+                .number(deadlineMillis);
         fields(arguments, flat.value());
         flat.names().forEach(arguments::bytes);
         return arguments;
     }
 
-    static ScriptArguments applyAll(PartitionId self, DefaultRule rule, List<PartitionStore.Write> writes) {
+    static ScriptArguments applyAll(
+            PartitionId self, DefaultRule rule, List<PartitionStore.Write> writes, long deadlineMillis) {
         ScriptArguments arguments = new ScriptArguments();
-        writes.forEach(write -> arguments.all(apply(self, rule, write)));
+        writes.forEach(write -> arguments.all(apply(self, rule, write, deadlineMillis)));
         return arguments;
     }
 

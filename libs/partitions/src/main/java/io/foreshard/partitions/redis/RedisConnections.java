@@ -103,20 +103,28 @@ final class RedisConnections implements AutoCloseable {
         return RedisRows.of(run(Call.read(script, arguments)));
     }
 
-    /** Work that may be repeated without harm, on a second connection if the first is dead. */
+    /**
+     * Runs a script, on a second connection if the first is dead. The first attempt may have been applied, or may arrive later, so the script has to be
+     * harmless in both cases.
+     */
     Object write(RedisScripts script, ScriptArguments arguments) {
         return run(Call.write(script, arguments));
     }
 
+    /** Runs a script at most once, for a caller that repeats it itself and has to know of every unanswered attempt. */
+    Object writeOnce(RedisScripts script, ScriptArguments arguments) {
+        return attempt(false, () -> once(script, arguments));
+    }
+
     /**
-     * The same script several times in one pipeline, which may be repeated without harm, on a second connection if the first is dead.
+     * As {@link #writeOnce}, for the same script several times in one pipeline.
      *
      * @return an answer for each, or a {@link StoreException} in its place
      */
-    List<Object> writeAll(RedisScripts script, List<ScriptArguments> arguments) {
+    List<Object> writeAllOnce(RedisScripts script, List<ScriptArguments> arguments) {
         List<Call> calls =
                 arguments.stream().map(each -> Call.write(script, each)).toList();
-        List<Object> answers = withSecondAttempt(false, () -> pipeline(calls));
+        List<Object> answers = attempt(false, () -> pipeline(calls));
         List<Call> unloaded = IntStream.range(0, calls.size())
                 .filter(i -> answers.get(i) instanceof JedisNoScriptException)
                 .mapToObj(calls::get)
@@ -137,7 +145,7 @@ final class RedisConnections implements AutoCloseable {
             return List.of();
         }
         try {
-            return withSecondAttempt(false, () -> pipeline(calls.subList(0, 1), calls.subList(1, calls.size())));
+            return attempt(false, () -> pipeline(calls.subList(0, 1), calls.subList(1, calls.size())));
         } catch (StoreException e) {
             return Collections.nCopies(calls.size(), e);
         }
@@ -206,7 +214,7 @@ final class RedisConnections implements AutoCloseable {
             return leavingReplicas(work);
         } catch (JedisException first) {
             if (RedisFailures.isFromReplica(first)) {
-                return lastAttempt(reads, work);
+                return attempt(reads, work);
             }
             if (!RedisFailures.isDeadConnection(first)) {
                 throw RedisFailures.of(options, reads, first);
@@ -215,16 +223,20 @@ final class RedisConnections implements AutoCloseable {
         // The server went away meanwhile: what idles in the pool is as dead as this one was.
         pool.evictAll();
         try {
-            return lastAttempt(reads, work);
+            return attempt(reads, work);
         } catch (StoreException second) {
             throw afterTwo(reads, second);
         }
     }
 
-    private <T> T lastAttempt(boolean reads, Supplier<T> work) {
+    /** After a dead connection, the next attempt gets a new one. */
+    private <T> T attempt(boolean reads, Supplier<T> work) {
         try {
             return leavingReplicas(work);
         } catch (JedisException e) {
+            if (RedisFailures.isDeadConnection(e)) {
+                pool.evictAll();
+            }
             throw RedisFailures.of(options, reads, e);
         }
     }

@@ -48,7 +48,7 @@ record RedisOwnerRecords(RedisConnections connections) implements OwnerRecords {
         List<Reading> open = new ArrayList<>(readings.values());
         while (!open.isEmpty()) {
             Iterator<Object> answers = connections
-                    .writeAll(
+                    .writeAllOnce(
                             RedisScripts.READ_RECORDS,
                             open.stream().map(Reading::question).toList())
                     .iterator();

@@ -8,15 +8,12 @@ import io.foreshard.core.store.ChangeLogPage;
 import io.foreshard.core.store.CommandOutcome;
 import io.foreshard.core.store.Holding;
 import io.foreshard.core.store.ItemSnapshot;
-import io.foreshard.core.store.Mutation;
-import io.foreshard.core.store.OperationId;
 import io.foreshard.core.store.PartitionStore;
 import io.foreshard.core.store.PartitionStore.ItemPage;
 import io.foreshard.core.store.PartitionStore.Listed;
 import io.foreshard.core.store.ReadOutcome;
 import io.foreshard.core.store.StoreClock;
 import io.foreshard.core.store.StoreCommand;
-import io.foreshard.core.store.StoreException;
 import io.foreshard.core.store.WriteOutcome;
 import io.foreshard.partitions.AsyncPartitionStore;
 import io.foreshard.partitions.ItemErasure;
@@ -27,12 +24,12 @@ import io.foreshard.partitions.Standbys;
 import io.foreshard.partitions.StorePing;
 import io.foreshard.partitions.calls.BatchQueue;
 import io.foreshard.partitions.calls.KnownRule;
+import io.foreshard.partitions.calls.WriteSender;
 import io.foreshard.partitions.codec.RuleText;
 import io.foreshard.partitions.redis.RedisConnections.Call;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.HashMap;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -66,6 +63,7 @@ public final class RedisPartitionStore implements AsyncPartitionStore {
     private final RedisAnswers answers;
     private final RedisTrimming trimming;
     private final KnownRule rule;
+    private final WriteSender writes;
     private final Standbys standbys;
 
     /** Opens no connection yet: a store that is down is reported by the first operation. */
@@ -76,6 +74,8 @@ public final class RedisPartitionStore implements AsyncPartitionStore {
         this.trimming = new RedisTrimming(options, connections);
         this.rule = new KnownRule(
                 options, () -> answers.rule(connections.read(RedisScripts.READ, reading("", 0, ANY_SIZE))));
+        this.writes = new WriteSender(
+                rule, this::readClock, new RedisWrites(options.id(), connections, answers, clock)::send);
         this.standbys = new Standbys(options, () -> connections.ask(RedisReplicas::progress), InstantSource.system());
     }
 
@@ -117,49 +117,17 @@ public final class RedisPartitionStore implements AsyncPartitionStore {
     }
 
     @Override
-    public WriteOutcome apply(ItemId item, long epoch, OperationId operation, Mutation mutation) {
-        return rule.apply(known -> {
-            RedisRows answer = RedisRows.of(connections.write(
-                    RedisScripts.APPLY,
-                    RedisArguments.apply(id(), known, new Write(item, epoch, operation, mutation))));
-            return answers.outcome(answer, known, item, epoch);
-        });
+    public WriteOutcome applyOne(Write write) {
+        return writes.sendOne(write);
     }
 
-    /** Sends all writes in one pipeline, as the calls that {@link WriteCalls} chooses. */
     @Override
     public List<WriteOutcome> apply(List<Write> given) {
         PartitionStore.requireBatch(given);
         if (Write.needNoBatch(given) || Write.haveSeveralEpochs(given)) {
             return AsyncPartitionStore.super.apply(given);
         }
-        return rule.apply(known -> applyAll(known, given));
-    }
-
-    /** Returns empty if the store holds another rule. */
-    private Optional<List<WriteOutcome>> applyAll(DefaultRule known, List<Write> given) {
-        List<List<Integer>> calls = WriteCalls.of(given);
-        List<ScriptArguments> arguments = calls.stream()
-                .map(call -> RedisArguments.applyAll(
-                        id(), known, call.stream().map(given::get).toList()))
-                .toList();
-        Iterator<Object> replies =
-                connections.writeAll(RedisScripts.APPLY_ALL, arguments).iterator();
-        WriteOutcome[] outcomes = new WriteOutcome[given.size()];
-        for (List<Integer> call : calls) {
-            Object reply = replies.next();
-            for (int row = 0; row < call.size(); row++) {
-                Write write = given.get(call.get(row));
-                Optional<WriteOutcome> outcome = reply instanceof StoreException failure
-                        ? Optional.of(new WriteOutcome.Failed(failure))
-                        : answers.outcome(RedisRows.of(reply).list(row), known, write.item(), write.epoch());
-                if (outcome.isEmpty()) {
-                    return Optional.empty();
-                }
-                outcomes[call.get(row)] = outcome.get();
-            }
-        }
-        return Optional.of(List.of(outcomes));
+        return writes.send(given);
     }
 
     @Override

@@ -148,10 +148,14 @@ BEGIN
             WHERE o.customer = p_customer AND o.item = p_item AND o.version > p_operations_after;
         END IF;
         IF p_operations <> '[]' THEN
+            -- This store may remember an attempt without an effect of a write that has since taken effect elsewhere.
             INSERT INTO foreshard.operation
             SELECT p_customer, p_item, o.id, o.at, o.version, o.reply, o.amount, decode(o.text, 'hex')
             FROM jsonb_to_recordset(p_operations)
-                AS o(id uuid, at bigint, version bigint, reply text, amount bigint, text text);
+                AS o(id uuid, at bigint, version bigint, reply text, amount bigint, text text)
+            ON CONFLICT (customer, item, operation) DO UPDATE SET
+                applied_at = excluded.applied_at, version = excluded.version, reply = excluded.reply,
+                reply_amount = excluded.reply_amount, reply_text = excluded.reply_text;
         END IF;
     ELSE
         INSERT INTO foreshard.item AS i

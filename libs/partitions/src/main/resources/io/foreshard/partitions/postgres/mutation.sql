@@ -116,6 +116,8 @@ END
 $$;
 
 -- One write of a client, judged and done in one transaction under the item's lock.
+-- For a write that returns a string, p_delta is the length of the longest one that is remembered, or 0 for no limit. Of a longer one, 52 bits of its digest are
+-- kept as an amount: see core.store.RememberedReplies.
 -- outcome: ACCEPTED, REFUSED, or RULE if the caller went by an outdated rule.
 CREATE OR REPLACE FUNCTION foreshard.apply_mutation(
     p_customer bytea, p_item bytea, p_item_lock bigint, p_customer_lock bigint, p_rule_lock bigint, p_self text,
@@ -183,6 +185,12 @@ BEGIN
         reply_amount := v_known.reply_amount;
         reply_text := v_known.reply_text;
         version := v_known.version;
+        IF reply = 'AMOUNT' AND p_flag AND p_mutation <> 'HASH_PUT' AND v_present
+            AND reply_amount = ('x' || encode(sha256(v_held.value), 'hex'))::bit(52)::bigint THEN
+            reply := 'TEXT';
+            reply_amount := NULL;
+            reply_text := v_held.value;
+        END IF;
         RETURN;
     END IF;
 
@@ -215,8 +223,13 @@ BEGIN
         INSERT INTO foreshard.item (customer, item, kind, value, fields, size, version, expires_at)
         VALUES (p_customer, p_item, v_new.kind, v_new.value, v_new.fields, v_size, version, v_new.expires_at);
     END IF;
-    INSERT INTO foreshard.operation
-    VALUES (p_customer, p_item, p_operation, v_now, version, reply, reply_amount, reply_text);
+    IF length(reply_text) > nullif(p_delta, 0) THEN
+        INSERT INTO foreshard.operation
+        VALUES (p_customer, p_item, p_operation, v_now, version, 'AMOUNT', ('x' || encode(sha256(reply_text), 'hex'))::bit(52)::bigint);
+    ELSE
+        INSERT INTO foreshard.operation
+        VALUES (p_customer, p_item, p_operation, v_now, version, reply, reply_amount, reply_text);
+    END IF;
     INSERT INTO foreshard.change_log VALUES (
         pg_current_xact_id()::text::bigint << 20, 'WRITE', p_customer, p_item, p_epoch, version, v_now);
 END

@@ -1,11 +1,15 @@
--- One write of a client: core.store.OwnerRules and MutationRules, to the letter.
+-- One write of a client: core.store.OwnerRules, MutationRules and RememberedReplies, to the letter.
+-- For a write that returns a string, delta is the length of the longest one that is remembered.
 local customer, item, self, rule_epoch, rule_home = ARGV[1], ARGV[2], ARGV[3], ARGV[4], ARGV[5]
 local epoch, operation, limit = ARGV[6], ARGV[7], tonumber(ARGV[8])
 local mutation, new_kind, new_value = ARGV[9], ARGV[10], ARGV[11]
 local expiry, expires_at, condition, flag, delta = ARGV[12], ARGV[13], ARGV[14], ARGV[15] == '1', ARGV[16]
 local only_if_known, if_version = ARGV[17] == '1', ARGV[18]
+local must_be_remembered, deadline = ARGV[19] == '1', ARGV[20]
+local now = now_millis()
+if compare(now, deadline) > 0 then return {'LATE'} end
 local list = {}
-for i = 19, #ARGV do list[#list + 1] = ARGV[i] end
+for i = 21, #ARGV do list[#list + 1] = ARGV[i] end
 
 local key, hash, operations = item_key(customer, item), fields_key(customer, item), operations_key(customer, item)
 local held = load(customer, item)
@@ -26,25 +30,38 @@ if held.role == 'PREPARED' then
     redis.call('HSET', key, 'role', 'OWNER')
 end
 
-local now = now_millis()
 local present = held.kind and (held.expires == '' or compare(held.expires, now) > 0)
 local kind = present and held.kind or nil
 local expires = present and held.expires or ''
 local function accepted(reply, amount, text, version, repeated)
     return {'ACCEPTED', reply, amount or '0', text or '', version, expires, repeated and '1' or '0'}
 end
+local function digest(text) return string.format('%.0f', tonumber('0x' .. string.sub(redis.sha1hex(text), 1, 13))) end
+local function remember_reply(reply, amount, text, version)
+    if reply == 'TEXT' and #text > tonumber(delta) then reply, amount, text = 'AMOUNT', digest(text), nil end
+    redis.call('HSET', operations, operation, now .. '|' .. version .. '|' .. reply .. '|' .. (amount or '0') .. '|' .. (text or ''))
+    redis.call('ZADD', OPERATIONS, now, operation .. customer .. ':' .. item)
+end
+local function unchanged(reply, amount, text)
+    if must_be_remembered then remember_reply(reply, amount, text, held.version) end
+    return accepted(reply, amount, text, held.version)
+end
 local known = redis.call('HGET', operations, operation)
 if known then
     local _, version, reply, amount, text = string.match(known, '^(%d+)|(%d+)|([A-Z_]+)|(%-?%d+)|(.*)$')
+    if reply == 'AMOUNT' and flag and mutation ~= 'HASH_PUT' and kind == 'STRING' then
+        local value = redis.call('HGET', key, 'value')
+        if digest(value) == amount then reply, amount, text = 'TEXT', nil, value end
+    end
     return accepted(reply, amount, text, version, true)
 end
 
-if if_version ~= '' and if_version ~= held.version then return accepted('NOT_PERFORMED', nil, nil, held.version) end
+if if_version ~= '' and if_version ~= held.version then return unchanged('NOT_PERFORMED') end
 if expiry == 'AFTER' then expiry, expires_at = 'AT', add(now, expires_at) end
 if ((mutation == 'PUT' or mutation == 'DELETE' or mutation == 'EXPIRE') and flag and kind == 'HASH')
     or ((mutation == 'ADD' or mutation == 'APPEND') and kind == 'HASH')
     or (string.sub(mutation, 1, 5) == 'HASH_' and kind == 'STRING') then
-    return accepted('WRONG_TYPE', nil, nil, held.version)
+    return unchanged('WRONG_TYPE')
 end
 
 local value = ''
@@ -65,7 +82,7 @@ end
 
 if mutation == 'PUT' then
     if (condition == 'IF_ABSENT' and present) or (condition == 'IF_PRESENT' and not present) then
-        return accepted(previous or 'NOT_PERFORMED', nil, text, held.version)
+        return unchanged(previous or 'NOT_PERFORMED', nil, text)
     end
     reply = previous or 'DONE'
     if expiry == 'AT' and compare(expires_at, now) <= 0 then
@@ -88,7 +105,7 @@ elseif mutation == 'EXPIRE' then
         or (condition == 'IF_LATER' and order > 0) or (condition == 'IF_EARLIER' and order < 0)
         or (condition == 'IF_SET_AND_EARLIER' and limited and order < 0)
     if not present or not met or expiry == 'KEEP' or (expiry == 'NEVER' and expires == '') then
-        return accepted(previous or 'NOT_PERFORMED', nil, text, held.version)
+        return unchanged(previous or 'NOT_PERFORMED', nil, text)
     end
     reply = previous or 'DONE'
     if expiry == 'AT' and compare(expires_at, now) <= 0 then
@@ -98,12 +115,12 @@ elseif mutation == 'EXPIRE' then
     end
 elseif mutation == 'ADD' then
     local total, failure = add(present and value or '0', delta)
-    if not total then return accepted(failure, nil, nil, held.version) end
+    if not total then return unchanged(failure) end
     reply, amount, action, after, size = 'AMOUNT', total, 'string', total, #total
 elseif mutation == 'APPEND' then
     -- The length first: a value beyond the limit is not even built.
     size = #value + #new_value
-    if size > limit then return accepted('TOO_LARGE', nil, nil, held.version) end
+    if size > limit then return unchanged('TOO_LARGE') end
     reply, amount, action, after = 'AMOUNT', string.format('%.0f', size), 'string', value .. new_value
 elseif mutation == 'HASH_PUT' then
     local added = 0
@@ -111,7 +128,7 @@ elseif mutation == 'HASH_PUT' then
         if not present or redis.call('HEXISTS', hash, list[i]) == 0 then added = added + 1 end
     end
     reply, amount = 'AMOUNT', tostring(added)
-    if flag and added == 0 then return accepted(reply, amount, nil, held.version) end
+    if flag and added == 0 then return unchanged(reply, amount) end
     action, set, size, text = 'fields', list, field_sizes(list, false), nil
 elseif mutation == 'HASH_REMOVE' then
     size = present and held.size or 0
@@ -123,18 +140,18 @@ elseif mutation == 'HASH_REMOVE' then
         end
     end
     reply, amount = 'AMOUNT', tostring(#removed)
-    if #removed == 0 then return accepted(reply, amount, nil, held.version) end
+    if #removed == 0 then return unchanged(reply, amount) end
     action = redis.call('HLEN', hash) == #removed and 'delete' or 'fields'
 elseif mutation == 'HASH_ADD' then
     local total, failure = add(present and redis.call('HGET', hash, list[1]) or '0', delta)
-    if not total then return accepted(failure, nil, nil, held.version) end
+    if not total then return unchanged(failure) end
     set = {list[1], total}
     reply, amount, action, size = 'AMOUNT', total, 'fields', field_sizes({list[1], total}, false)
 end
-if not action then return accepted(reply, amount, text, held.version) end
+if not action then return unchanged(reply, amount, text) end
 if action ~= 'delete' and action ~= 'expiry' and size > limit then
     expires = present and held.expires or ''
-    return accepted('TOO_LARGE', nil, nil, held.version)
+    return unchanged('TOO_LARGE')
 end
 
 -- From here on nothing may fail: a script is not rolled back. Every call costs about as much as a whole SET, so none is made that cannot change anything.
@@ -165,8 +182,6 @@ if expires ~= held.expires and kind then
 end
 count(held, kind, size)
 redis.call('ZADD', list_key(customer), '0', item)
-local packed = now .. '|' .. version .. '|' .. reply .. '|' .. (amount or '0') .. '|' .. (text or '')
-redis.call('HSET', operations, operation, packed)
-redis.call('ZADD', OPERATIONS, now, operation .. customer .. ':' .. item)
+remember_reply(reply, amount, text, version)
 log('WRITE', customer, item, epoch, version)
 return accepted(reply, amount, text, version)

@@ -19,7 +19,9 @@ import io.foreshard.core.store.Fence;
 import io.foreshard.core.store.Mutation;
 import io.foreshard.core.store.Mutation.Expiry;
 import io.foreshard.core.store.OperationId;
+import io.foreshard.core.store.PartitionStore;
 import io.foreshard.core.store.PartitionStore.Write;
+import io.foreshard.core.store.StoreClock;
 import io.foreshard.core.store.StoreCommand;
 import io.foreshard.core.store.StoreFixture;
 import io.foreshard.core.store.WriteOutcome;
@@ -27,6 +29,7 @@ import io.foreshard.runtime.Ticker;
 import io.foreshard.servers.Await;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -61,13 +64,20 @@ class PlainWritesIT {
             "SELECT (customer, item, operation, version, reply, reply_amount, reply_text)::text FROM foreshard.operation ORDER BY 1",
             "SELECT (kind, customer, item, epoch, version)::text FROM foreshard.change_log ORDER BY sequence");
 
-    private final PostgresWrites rowByRow = new PostgresWrites(HERE);
+    private final PostgresWrites rowByRow = new PostgresWrites(HERE, clockBehindBy(Duration.ZERO));
     private final PlainWrites plain = new PlainWrites(rowByRow, Ticker.SYSTEM);
     private final StoreDatabases databases = new StoreDatabases();
 
     @AfterAll
     void stop() {
         databases.close();
+    }
+
+    private static StoreClock clockBehindBy(Duration lag) {
+        StoreClock clock = new StoreClock();
+        long nanos = System.nanoTime();
+        clock.answered(System.currentTimeMillis() - lag.toMillis(), nanos, nanos);
+        return clock;
     }
 
     private Connection initialized(String name) throws SQLException {
@@ -89,8 +99,8 @@ class PlainWritesIT {
                         List.of(random.nextInt(10) == 0 ? THERE : HERE), random.nextInt(10) == 0 ? 2 : 1);
                 List<Write> batch = randomBatch(random);
                 assertEquals(
-                        roughly(rowByRow.applyAll(expected, rule, batch)),
-                        roughly(plain.applyAll(actual, rule, batch)),
+                        roughly(rowByRow.apply(expected, rule, batch)),
+                        roughly(plain.apply(actual, rule, batch)),
                         where);
                 for (String query : CONTENTS) {
                     assertEquals(lines(expected, query), lines(actual, query), where);
@@ -99,22 +109,55 @@ class PlainWritesIT {
         }
     }
 
+    /** A deadline from a clock that is behind is that of a write which has been on its way for as long. */
+    @Test
+    void noStatementJudgesAWriteThatArrivesAfterItsDeadline() throws SQLException {
+        Duration delay = PartitionStore.MAX_WRITE_DELAY.plusSeconds(1);
+        PlainWrites late = new PlainWrites(new PostgresWrites(HERE, clockBehindBy(delay)), Ticker.SYSTEM);
+        ItemId item = new ItemId("c", "i");
+        List<Mutation> mutations = List.of(
+                put("2"),
+                new Mutation.Add(1),
+                new Mutation.Delete(false),
+                new Mutation.Expire(new Mutation.Expiry.After(FAR_MILLIS), false, Mutation.ExpiryCondition.IF_NONE),
+                new Mutation.IfVersion(1, put("2")));
+        try (Connection connection = initialized("late")) {
+            var unused =
+                    plain.apply(connection, StoreDatabases.RULE, List.of(new Write(item, 1, operation(), put("1"))));
+            for (Mutation mutation : mutations) {
+                for (boolean isRepetition : List.of(false, true)) {
+                    Write write = new Write(item, 1, operation(), mutation, false, isRepetition);
+                    assertEquals(
+                            List.of(Optional.empty()), late.apply(connection, StoreDatabases.RULE, List.of(write)));
+                    assertEquals(
+                            List.of(Optional.empty(), Optional.empty()),
+                            late.apply(connection, StoreDatabases.RULE, List.of(write, write)));
+                }
+            }
+            assertEquals(1, number(connection, "SELECT count(*) FROM foreshard.operation"));
+        }
+    }
+
     private static List<String> lines(Connection connection, String query) throws SQLException {
         return Statements.list(connection, query, row -> row.getString(1));
     }
 
-    private static Optional<List<WriteOutcome>> roughly(Optional<List<WriteOutcome>> outcomes) {
-        return outcomes.map(all -> all.stream()
-                .map(outcome -> outcome instanceof WriteOutcome.Accepted done
-                        ? new WriteOutcome.Accepted(
-                                done.reply(),
-                                done.version(),
-                                done.expiresAtMillis().stream()
-                                        .map(millis -> millis / FAR_MILLIS)
-                                        .findAny(),
-                                done.repeated())
-                        : outcome)
-                .toList());
+    private static List<Optional<WriteOutcome>> roughly(List<Optional<WriteOutcome>> outcomes) {
+        return outcomes.stream()
+                .map(outcome -> outcome.map(PlainWritesIT::roughly))
+                .toList();
+    }
+
+    private static WriteOutcome roughly(WriteOutcome outcome) {
+        return outcome instanceof WriteOutcome.Accepted done
+                ? new WriteOutcome.Accepted(
+                        done.reply(),
+                        done.version(),
+                        done.expiresAtMillis().stream()
+                                .map(millis -> millis / FAR_MILLIS)
+                                .findAny(),
+                        done.repeated())
+                : outcome;
     }
 
     /** Returns SQL that leaves what a move, an expiry, another command, a handover, an erasure or a trim would. */
@@ -191,13 +234,15 @@ class PlainWritesIT {
                     Statements.run(
                             holder,
                             "TRUNCATE foreshard.item, foreshard.customer_owner; UPDATE foreshard.partition SET rule_epoch = 1");
-                    accepted(plain.apply(writer, StoreDatabases.RULE, new Write(item, 1, operation(), mutation))
-                            .orElseThrow());
+                    accepted(
+                            plain.apply(writer, StoreDatabases.RULE, List.of(new Write(item, 1, operation(), mutation)))
+                                    .get(0)
+                                    .orElseThrow());
                     Statements.run(
                             holder,
                             "BEGIN; SELECT pg_advisory_xact_lock(" + change.getKey() + "); " + change.getValue());
-                    Future<?> late = started(
-                            () -> plain.apply(writer, StoreDatabases.RULE, new Write(item, 1, operation(), mutation)));
+                    Future<?> late = started(() -> plain.apply(
+                            writer, StoreDatabases.RULE, List.of(new Write(item, 1, operation(), mutation))));
                     Await.atMost(TIMEOUT)
                             .until("the write waits or ends", () -> late.isDone() || number(holder, WAITING) == 1);
                     Statements.run(holder, "COMMIT");
@@ -259,12 +304,11 @@ class PlainWritesIT {
                                 pick(random, items), 1, new OperationId(1, random.nextLong()), new Mutation.Add(1)))
                         .limit(4)
                         .toList();
-                List<WriteOutcome> outcomes = (writer % 2 == 0
-                                ? plain.applyAll(connection, StoreDatabases.RULE, batch)
-                                : rowByRow.applyAll(connection, StoreDatabases.RULE, batch))
-                        .orElseThrow();
+                List<Optional<WriteOutcome>> outcomes = writer % 2 == 0
+                        ? plain.apply(connection, StoreDatabases.RULE, batch)
+                        : rowByRow.apply(connection, StoreDatabases.RULE, batch);
                 IntStream.range(0, batch.size())
-                        .filter(i -> outcomes.get(i) instanceof WriteOutcome.Accepted)
+                        .filter(i -> outcomes.get(i).orElseThrow() instanceof WriteOutcome.Accepted)
                         .forEach(i -> acknowledged.add(batch.get(i).operation()));
             }
         }

@@ -18,6 +18,7 @@ import io.foreshard.core.store.StoreFixture;
 import io.foreshard.partitions.Manual;
 import io.foreshard.partitions.PartitionOptions;
 import io.foreshard.partitions.PartitionStores;
+import io.foreshard.partitions.ServerWriteContract;
 import io.foreshard.partitions.SnapshotContract;
 import io.foreshard.servers.Await;
 import io.foreshard.servers.PostgresOptions;
@@ -46,7 +47,7 @@ import org.postgresql.PGConnection;
 
 /** The contract, on two real databases, with the roles and grants of the manual. */
 @Tag("essential")
-class PostgresPartitionStoreIT extends PartitionStoreContractTest implements SnapshotContract {
+class PostgresPartitionStoreIT extends PartitionStoreContractTest implements SnapshotContract, ServerWriteContract {
 
     private static final String OWNER = "foreshard";
     private static final String DATABASE = "foreshard";

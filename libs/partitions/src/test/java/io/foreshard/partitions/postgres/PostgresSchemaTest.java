@@ -10,7 +10,7 @@ class PostgresSchemaTest {
     @Test
     void changedFunctionsHaveANewRevision() {
         assertEquals(
-                "4 6227f8a28e171662",
+                "5 7635c6f030a8212d",
                 PostgresSchema.SQL.revision() + " " + PostgresSchema.SQL.checksum(),
                 "raise PostgresSchema.REVISION, and then record both here");
     }

@@ -46,7 +46,7 @@ class RedisSwitchoverIT {
     }
 
     @Test
-    void everyKindOfCallFollowsTheAddressWithoutAFailure() {
+    void everyKindOfCallFollowsTheAddressAndOnlyWritesLeaveTheRepetitionToTheirCaller() {
         RedisSwitchover switchover = resources.add(new RedisSwitchover(primary, folder.resolve("new")));
         AsyncPartitionStore writer = open();
         AsyncPartitionStore batcher = open();
@@ -62,6 +62,9 @@ class RedisSwitchoverIT {
         switchover.demote();
         switchover.moveAddress();
 
+        assertTrue(RedisFailures.isReplica(assertThrows(StoreException.class, () -> writer.applyOne(increment()))));
+        assertTrue(RedisFailures.isReplica(
+                assertThrows(StoreException.class, () -> batcher.apply(List.of(repeated, increment())))));
         StoreFixture.write(writer, ITEM, 1, new Mutation.Add(1));
         batcher.apply(List.of(repeated, increment())).forEach(StoreFixture::accepted);
         assertEquals(StoreFixture.text("4"), read(reader));

@@ -1,0 +1,66 @@
+package io.foreshard.partitions.calls;
+
+import io.foreshard.core.DefaultRule;
+import io.foreshard.core.store.PartitionStore.Write;
+import io.foreshard.core.store.StoreException;
+import io.foreshard.core.store.WriteOutcome;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+
+/**
+ * Sends clients' writes with what this process knows of a store: its default rule, and its clock for the writes' deadline. A store does not judge a write
+ * for which that is outdated, and says so. Such a write has certainly not happened, so it is sent once more with fresh knowledge. Nothing else is repeated
+ * here. Thread-safe; calls block.
+ *
+ * @param readClock asks the store for its time
+ */
+public record WriteSender(KnownRule rule, Runnable readClock, Call call) {
+
+    /** One round trip to the store. */
+    @FunctionalInterface
+    public interface Call {
+        /** Returns an outcome for each write, which is empty if the store has not judged it. */
+        List<Optional<WriteOutcome>> send(DefaultRule rule, List<Write> writes);
+    }
+
+    /** @throws StoreException if the write has failed */
+    public WriteOutcome sendOne(Write write) {
+        WriteOutcome outcome = send(List.of(write)).get(0);
+        if (outcome instanceof WriteOutcome.Failed failed) {
+            throw failed.failure();
+        }
+        return outcome;
+    }
+
+    /** @throws StoreException if the first round trip has failed, which concerns all writes */
+    public List<WriteOutcome> send(List<Write> writes) {
+        List<Optional<WriteOutcome>> first = call.send(rule.get(), writes);
+        List<Write> unjudged = IntStream.range(0, writes.size())
+                .filter(i -> first.get(i).isEmpty())
+                .mapToObj(writes::get)
+                .toList();
+        Iterator<WriteOutcome> second = sendAgain(unjudged).iterator();
+        List<WriteOutcome> outcomes = new ArrayList<>(writes.size());
+        first.forEach(outcome -> outcomes.add(outcome.orElseGet(second::next)));
+        return outcomes;
+    }
+
+    /** A failure concerns only these writes, because the others of their batch may have been applied. */
+    private List<WriteOutcome> sendAgain(List<Write> writes) {
+        if (writes.isEmpty()) {
+            return List.of();
+        }
+        try {
+            readClock.run();
+            return call.send(rule.read(), writes).stream()
+                    .map(outcome -> outcome.orElseGet(() -> new WriteOutcome.Failed(rule.changing())))
+                    .toList();
+        } catch (StoreException e) {
+            return Collections.nCopies(writes.size(), new WriteOutcome.Failed(e));
+        }
+    }
+}
