@@ -13,6 +13,7 @@ import io.foreshard.configuration.NeededServers;
 import io.foreshard.configuration.PartitionConfiguration;
 import io.foreshard.controlplane.client.EtcdCheck;
 import io.foreshard.controlplane.client.EtcdClient;
+import io.foreshard.controlplane.client.MemberComparison;
 import io.foreshard.core.DefaultRule;
 import io.foreshard.core.recovery.StoreVerdict;
 import io.foreshard.core.store.PartitionStore;
@@ -188,7 +189,20 @@ public abstract class Checkup extends DeploymentCommand {
         EtcdCheck check = new EtcdCheck(client);
         Stream.concat(check.warnings().stream(), create ? Stream.empty() : check.versionWarnings().stream())
                 .forEach(warning -> out().println("WARNING etcd: " + warning));
-        return found;
+        return create ? found : found + compareMembers(client);
+    }
+
+    /** Only a member that differs fails the check. One that is down does not stop etcd, and scripts rely on the exit code meanwhile. */
+    private String compareMembers(EtcdClient client) {
+        MemberComparison members = MemberComparison.of(client);
+        members.doubts().forEach(doubt -> out().println("WARNING etcd: " + doubt));
+        if (!members.differences().isEmpty()) {
+            throw new CommandFailure(String.join("; ", members.differences()));
+        }
+        if (!members.doubts().isEmpty()) {
+            return "; its members could not all be compared";
+        }
+        return members.size() > 1 ? "; its " + members.size() + " members have the same hash" : "";
     }
 
     private String check(PartitionConfiguration partition, PartitionStore store, ServerChecks checks) {

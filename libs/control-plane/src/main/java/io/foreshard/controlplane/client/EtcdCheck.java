@@ -33,7 +33,10 @@ public final class EtcdCheck {
         this.youngRevisions = youngRevisions;
     }
 
-    /** Why etcd takes no writes now; empty if it does. */
+    /**
+     * Why etcd takes no writes now; empty if it does. The remedy ends with a write, because a member of etcd 3.4 that crashes before the next one would apply
+     * the writes that it has refused.
+     */
     public List<String> alarms() {
         AlarmResponse answer = client.await(client.call(
                 "list alarms", false, etcd -> etcd.getMaintenanceClient().listAlarms()));
@@ -44,15 +47,19 @@ public final class EtcdCheck {
                 .distinct()
                 .map(type -> type == AlarmType.NOSPACE
                         ? "its database quota is used up, and it takes no writes: run " + etcdctl("compact " + revision)
-                                + ", " + etcdctl("defrag") + " and " + etcdctl("alarm disarm")
+                                + ", " + etcdctl("defrag") + ", " + etcdctl("alarm disarm") + " and right after it "
+                                + etcdctl("put unused 1")
                         : "alarm " + type + ": a member's data is damaged; replace that member")
                 .toList();
     }
 
     private String etcdctl(String command) {
-        String endpoints =
-                client.options().endpoints().stream().map(URI::toString).collect(Collectors.joining(","));
-        return "'etcdctl --endpoints=" + endpoints + " " + command + "'";
+        return etcdctl(client.options().endpoints(), command);
+    }
+
+    static String etcdctl(List<URI> endpoints, String command) {
+        return "'etcdctl --endpoints=" + endpoints.stream().map(URI::toString).collect(Collectors.joining(",")) + " "
+                + command + "'";
     }
 
     /** What will go wrong if nothing is changed. */

@@ -132,7 +132,10 @@ public final class EtcdClient implements AutoCloseable {
         return read("read " + what, transaction(List.of(), reads, List.of()));
     }
 
-    /** One transaction; never repeated by this client, whatever comes of it. */
+    /**
+     * One transaction. It is sent again only if etcd has refused the login, so a failed comparison never stems from its own first attempt. After an unknown
+     * outcome it may still take effect later, so a caller that repeats it needs a comparison.
+     */
     public CompletableFuture<TxnResponse> transact(
             String what, List<Cmp> compares, List<Op> changes, List<Op> otherwise) {
         return call(what, true, transaction(compares, changes, otherwise));
@@ -145,6 +148,7 @@ public final class EtcdClient implements AutoCloseable {
 
     private static Function<Client, CompletableFuture<TxnResponse>> transaction(
             List<Cmp> compares, List<Op> changes, List<Op> otherwise) {
+        // With the option autoRetry, jetcd would repeat a transaction whose answer was lost.
         return client -> client.getKVClient()
                 .txn()
                 .If(compares.toArray(Cmp[]::new))
@@ -153,6 +157,7 @@ public final class EtcdClient implements AutoCloseable {
                 .commit();
     }
 
+    /** jetcd repeats a grant whose answer was lost. The surplus lease has no keys, and expires. */
     CompletableFuture<LeaseGrantResponse> grantLease(long seconds) {
         return callAlways(
                 "grant a lease", true, client -> client.getLeaseClient().grant(seconds));
@@ -218,7 +223,7 @@ public final class EtcdClient implements AutoCloseable {
      * A member that hangs does not hold up a read for long: others are asked as well, and the first answer counts. Not while many calls are under
      * way, since then all members are slow, and more reads would make them slower.
      */
-    private <T> CompletableFuture<T> read(String operation, Function<Client, CompletableFuture<T>> request) {
+    <T> CompletableFuture<T> read(String operation, Function<Client, CompletableFuture<T>> request) {
         CompletableFuture<T> first = call(operation, false, request);
         if (options.endpoints().size() == 1 || first.isDone()) {
             return first;

@@ -52,6 +52,10 @@ public record EtcdOptions(
                 DEFAULT_CONNECT_TIMEOUT);
     }
 
+    EtcdOptions withEndpoints(List<URI> endpoints) {
+        return new EtcdOptions(endpoints, credentials, tls, prefix, callTimeout, connectTimeout);
+    }
+
     public EtcdOptions withCredentials(Credentials credentials) {
         return new EtcdOptions(endpoints, Optional.of(credentials), tls, prefix, callTimeout, connectTimeout);
     }

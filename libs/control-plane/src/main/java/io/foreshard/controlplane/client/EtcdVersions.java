@@ -5,14 +5,17 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Knows from etcd's changelog which versions can lose events of a watch or answer a linearizable read with old data. */
+/**
+ * Knows from etcd's changelog which versions can lose events of a watch or answer a linearizable read with old data. No patch of 3.4 is sound, because a member
+ * of that series can apply refused writes when it restarts after a space alarm.
+ */
 final class EtcdVersions {
 
     private static final Pattern VERSION = Pattern.compile("(\\d{1,4})\\.(\\d{1,4})\\.(\\d{1,4}).*");
-    private static final int OLDEST_MINOR = 4;
+    private static final int OLDEST_MINOR = 5;
 
     /** The first patch with both corrections, by the minor version of etcd 3. */
-    private static final Map<Integer, Integer> FIRST_SOUND_PATCH = Map.of(4, 42, 5, 28, 6, 9);
+    private static final Map<Integer, Integer> FIRST_SOUND_PATCH = Map.of(5, 28, 6, 9);
 
     private EtcdVersions() {}
 
@@ -25,10 +28,12 @@ final class EtcdVersions {
         int series = Math.max(minor, OLDEST_MINOR);
         int sound = FIRST_SOUND_PATCH.getOrDefault(series, 0);
         boolean isFaulty = parts.group(1).equals("3") && (minor < series || Integer.parseInt(parts.group(3)) < sound);
+        String faults = minor < OLDEST_MINOR
+                ? "that can make members differ, and is no longer maintained"
+                : "in reads or watches";
         return isFaulty
-                ? Optional.of(
-                        "runs version " + version + ", which has known faults in reads or watches: upgrade it to 3."
-                                + series + "." + sound + " or later")
+                ? Optional.of("runs version " + version + ", which has known faults " + faults + ": upgrade it to 3."
+                        + series + "." + sound + " or later")
                 : Optional.empty();
     }
 }

@@ -75,7 +75,7 @@ public final class LockClaims {
         return new Claim.HeldBy(holder(item).orElse("nobody, but it was taken a moment ago"));
     }
 
-    /** Gives the lock back if this process holds it. Does not block. */
+    /** Gives the lock back if this process holds it. A late call can free a later lock, which only leads to a takeover with a higher claim. Does not block. */
     public CompletableFuture<?> release(ItemId item) {
         return client.transact("release the lock of " + item, List.of(isOwn(item)), List.of(giveBack(item)), List.of());
     }

@@ -36,9 +36,9 @@ class EtcdCheckIT {
             assertEquals(List.of(), check.warnings());
             assertEquals(List.of(), check.alarms());
             fill(client);
+            String alarms = check.alarms().toString();
             assertTrue(
-                    check.alarms().toString().contains("quota is used up"),
-                    check.alarms().toString());
+                    alarms.matches(".*quota is used up.* compact .* defrag.* alarm disarm.* put unused 1.*"), alarms);
         }
     }
 

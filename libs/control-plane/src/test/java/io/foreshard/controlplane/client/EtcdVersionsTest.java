@@ -11,7 +11,8 @@ class EtcdVersionsTest {
     @CsvSource({
         "3.3.99, true",
         "3.4.41, true",
-        "3.4.42, false",
+        "3.4.42, true",
+        "3.4.45, true",
         "3.5.9, true",
         "3.5.28, false",
         "3.6.0-rc.1, true",

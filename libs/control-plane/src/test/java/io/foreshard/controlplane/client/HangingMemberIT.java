@@ -6,17 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.etcd.jetcd.op.Op;
 import io.etcd.jetcd.options.GetOption;
 import io.etcd.jetcd.options.PutOption;
-import io.foreshard.servers.EtcdMember;
-import io.foreshard.servers.EtcdServer;
-import io.foreshard.servers.PortLease;
-import io.foreshard.servers.TemporaryFolder;
-import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -29,30 +23,13 @@ class HangingMemberIT {
 
     @Test
     void delays_only_changes_that_were_sent_to_it() throws Exception {
-        List<PortLease> leases = PortLease.take(6);
-        List<EtcdMember> members = IntStream.range(0, 3)
-                .mapToObj(i -> new EtcdMember(
-                        "m" + i, leases.get(2 * i).port(), leases.get(2 * i + 1).port()))
-                .toList();
-        try (TemporaryFolder folder = TemporaryFolder.create("hanging-member-it")) {
-            List<EtcdServer> servers = members.stream()
-                    .map(member -> CompletableFuture.supplyAsync(
-                            () -> EtcdServer.startMember(folder.resolve(member.name()), member, members),
-                            task -> new Thread(task).start()))
-                    .toList()
-                    .stream()
-                    .map(CompletableFuture::join)
-                    .toList();
-            EtcdOptions options = EtcdOptions.of(servers.stream()
-                            .map(server -> URI.create(server.endpoint()))
-                            .toList())
-                    .withPrefix("/foreshard")
-                    .withCallTimeout(CALL_TIMEOUT);
+        try (ThreeMembers cluster = new ThreeMembers()) {
+            EtcdOptions options = cluster.options().withCallTimeout(CALL_TIMEOUT);
             try (EtcdClient client = EtcdClient.connect(options)) {
                 for (int i = 0; i < 10; i++) {
                     Fixtures.now(change(client, i)); // connected to all
                 }
-                servers.get(2).pause();
+                cluster.member(2).pause();
                 TimeUnit.SECONDS.sleep(3); // if it led, another one does now
                 List<CompletableFuture<?>> changes = new ArrayList<>();
                 List<CompletableFuture<?>> reads = new ArrayList<>();
@@ -67,11 +44,8 @@ class HangingMemberIT {
                 assertEquals(0, open, "changes that still wait for the member that hangs");
                 long read = answered(reads);
                 assertTrue(read >= CALLS * 9 / 10, read + " of " + CALLS + " reads are answered");
-                servers.get(2).resume();
+                cluster.member(2).resume();
             }
-            servers.forEach(EtcdServer::close);
-        } finally {
-            leases.forEach(PortLease::close);
         }
     }
 
