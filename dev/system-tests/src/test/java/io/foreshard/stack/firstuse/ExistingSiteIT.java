@@ -32,6 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
@@ -52,6 +53,7 @@ class ExistingSiteIT {
     private final List<Headers> served = new CopyOnWriteArrayList<>();
     private final List<String> lookedUp = new CopyOnWriteArrayList<>();
     private final AtomicInteger refusals = new AtomicInteger();
+    private final AtomicInteger lostAnswers = new AtomicInteger();
     private final int site = open(PortLease.take()).port();
     private final int forProxies = open(PortLease.take()).port();
 
@@ -164,6 +166,38 @@ class ExistingSiteIT {
         }
     }
 
+    /** Each request follows one that has left its connections open, since nginx would repeat it only on such a connection. */
+    @Test
+    void onlyAReadIsSentAgainWhenItsAnswerIsLost() throws Exception {
+        start("", "");
+        for (String path : CUSTOMERS) {
+            for (String method : List.of("GET", "POST", "PATCH", "PUT", "DELETE")) {
+                assertStatus(200, get(site, path));
+                served.clear();
+                lostAnswers.set(1);
+                String answer = send(site, method + " " + path, "article=tea");
+                assertEquals(method.equals("GET") ? 2 : 1, served.size(), method + " " + path);
+                assertStatus(method.equals("GET") ? 200 : 502, answer);
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"POST, 9", "PUT, 8"})
+    void aRefusedRequestIsSentAgainWithItsBodyUntilItsAttemptsAreUsedUp(String method, int attemptsAtHome)
+            throws Exception {
+        start("", "");
+        for (String path : List.of("/customers/near", "/customers/far", "/session")) {
+            refusals.set(attemptsAtHome - 1);
+            String answer = send(site, method + " " + path, "article=tea");
+            assertStatus(200, answer);
+            assertTrue(answer.endsWith("\r\n\r\narticle=tea"), answer);
+            refusals.set(attemptsAtHome);
+            assertStatus(503, send(site, method + " " + path, "article=tea"));
+        }
+        assertStatus(403, send(forProxies, method + " /customers/near", "article=tea"));
+    }
+
     private void start(String inHttp, String inServer) throws Exception {
         HttpServer others = HttpServer.create(new InetSocketAddress(loopback(PROXY_ADDRESS), 0), 0);
         others.createContext("/", this::answer);
@@ -214,7 +248,10 @@ class ExistingSiteIT {
         } else {
             served.add(request);
             exchange.getResponseHeaders().add("X-Accel-Buffering", "no");
-            status = refusals.getAndSet(0) > 0 ? 421 : 200;
+            status = refusals.getAndUpdate(left -> Math.max(0, left - 1)) > 0 ? 421 : 200;
+            if (lostAnswers.getAndSet(0) > 0) {
+                throw new IOException("the server closes the connection without an answer");
+            }
         }
         exchange.sendResponseHeaders(status, body.length == 0 ? -1 : body.length);
         exchange.getResponseBody().write(body);
