@@ -95,6 +95,8 @@ public interface AsyncPartitionStore extends PartitionStore {
 
     Stamps stamps();
 
+    Trimming trimming();
+
     /**
      * Returns the owner records of the keys, or of a table group. It is empty if that group is not installed here.
      *

@@ -25,6 +25,7 @@ import io.foreshard.partitions.Stamps;
 import io.foreshard.partitions.Standbys;
 import io.foreshard.partitions.StorePing;
 import io.foreshard.partitions.TableCustomers;
+import io.foreshard.partitions.Trimming;
 import io.foreshard.partitions.calls.KnownRule;
 import io.foreshard.partitions.calls.WriteSender;
 import io.foreshard.runtime.Ticker;
@@ -303,6 +304,11 @@ public final class PostgresPartitionStore implements AsyncPartitionStore {
     @Override
     public void trim(long belowSequence) {
         trimming.trim(belowSequence);
+    }
+
+    @Override
+    public Trimming trimming() {
+        return trimming;
     }
 
     @Override

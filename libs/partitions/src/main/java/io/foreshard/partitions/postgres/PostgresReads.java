@@ -12,6 +12,7 @@ import io.foreshard.core.store.PartitionStore.Located;
 import io.foreshard.core.store.ReadOutcome;
 import io.foreshard.core.store.Refusal;
 import io.foreshard.core.store.StoreClock;
+import io.foreshard.partitions.Trimming;
 import io.foreshard.partitions.codec.RuleText;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -139,7 +140,7 @@ final class PostgresReads {
     private static ChangeLogPage.Entry entry(ResultSet row) throws SQLException {
         return new ChangeLogPage.Entry(
                 row.getLong("sequence"),
-                ChangeLogPage.Kind.valueOf(row.getString("kind")),
+                Trimming.kindOfEntry(row.getString("kind")),
                 PostgresRows.item(row),
                 row.getLong("epoch"),
                 row.getLong("version"));

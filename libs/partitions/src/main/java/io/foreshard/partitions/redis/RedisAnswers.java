@@ -21,6 +21,7 @@ import io.foreshard.core.store.StoreException;
 import io.foreshard.core.store.StoreException.Code;
 import io.foreshard.core.store.WriteOutcome;
 import io.foreshard.partitions.PartitionOptions;
+import io.foreshard.partitions.Trimming;
 import io.foreshard.partitions.codec.FlatReply;
 import io.foreshard.partitions.codec.RuleText;
 import java.util.ArrayList;
@@ -222,7 +223,7 @@ record RedisAnswers(PartitionOptions options) {
         RedisRows fields = streamed.list(1);
         return new ChangeLogPage.Entry(
                 Long.parseLong(sequence.substring(0, sequence.indexOf('-'))),
-                ChangeLogPage.Kind.valueOf(fields.text(1)),
+                Trimming.kindOfEntry(fields.text(1)),
                 new ItemId(fields.text(3), fields.text(5)),
                 fields.number(7),
                 fields.number(9));

@@ -22,6 +22,7 @@ import io.foreshard.partitions.PartitionOptions;
 import io.foreshard.partitions.Stamps;
 import io.foreshard.partitions.Standbys;
 import io.foreshard.partitions.StorePing;
+import io.foreshard.partitions.Trimming;
 import io.foreshard.partitions.calls.BatchQueue;
 import io.foreshard.partitions.calls.KnownRule;
 import io.foreshard.partitions.calls.WriteSender;
@@ -354,6 +355,11 @@ public final class RedisPartitionStore implements AsyncPartitionStore {
     @Override
     public void trim(long belowSequence) {
         trimming.trim(belowSequence);
+    }
+
+    @Override
+    public Trimming trimming() {
+        return trimming;
     }
 
     @Override

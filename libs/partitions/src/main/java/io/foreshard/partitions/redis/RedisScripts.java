@@ -36,6 +36,10 @@ enum RedisScripts {
     READ_RECORDS("read_records"),
     REPLACE_RECORD("replace_record"),
     PING("ping"),
+    TAKE_TURN("take_turn"),
+    BACKLOG("backlog"),
+    CAP_LOG("cap_log"),
+    CLOSE_GAP("close_gap"),
     TRIM("trim");
 
     private final String source;

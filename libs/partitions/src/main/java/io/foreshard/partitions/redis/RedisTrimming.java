@@ -1,12 +1,17 @@
 package io.foreshard.partitions.redis;
 
 import io.foreshard.partitions.PartitionOptions;
+import io.foreshard.partitions.Trimming;
+import java.time.Duration;
 
 /** Removes the records that every write leaves: its entry in the change log, and its operation. Thread-safe. */
-final class RedisTrimming {
+final class RedisTrimming implements Trimming {
 
     /** Operations forgotten by one script of a trim. */
     private static final int TRIM_BATCH = 2_000;
+
+    /** A capped log may keep one entry per this many bytes of free memory. An entry takes about a quarter of that. */
+    private static final int FREE_BYTES_PER_ENTRY = 256;
 
     private final PartitionOptions options;
     private final RedisConnections connections;
@@ -25,5 +30,28 @@ final class RedisTrimming {
         do {
             forgotten = (Long) connections.write(RedisScripts.TRIM, arguments);
         } while (forgotten == TRIM_BATCH);
+    }
+
+    @Override
+    public boolean takeTurn(String holder, Duration length) {
+        ScriptArguments arguments = new ScriptArguments().text(holder).number(length.toMillis());
+        return (Long) connections.write(RedisScripts.TAKE_TURN, arguments) == 1;
+    }
+
+    @Override
+    public Backlog backlog() {
+        RedisRows answer = connections.read(RedisScripts.BACKLOG, new ScriptArguments());
+        return new Backlog(answer.number(0), answer.number(1) > 0, answer.optionalLong(2));
+    }
+
+    @Override
+    public long capLog(long maxEntries) {
+        ScriptArguments arguments = new ScriptArguments().number(maxEntries).number(FREE_BYTES_PER_ENTRY);
+        return (Long) connections.write(RedisScripts.CAP_LOG, arguments);
+    }
+
+    @Override
+    public void closeGap(long sequence) {
+        var unused = connections.write(RedisScripts.CLOSE_GAP, new ScriptArguments().number(sequence));
     }
 }

@@ -156,6 +156,7 @@ end
 
 -- From here on nothing may fail: a script is not rolled back. Every call costs about as much as a whole SET, so none is made that cannot change anything.
 -- Redis refuses a script when memory is used up only at its first write, and only if that one needs memory. So only a deletion begins by freeing some.
+if #removed > 0 then continue_when_full() end
 local version = add(held.version, '1')
 if action == 'delete' then
     kind, size, expires = nil, 0, ''

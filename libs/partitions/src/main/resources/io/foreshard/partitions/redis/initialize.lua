@@ -6,6 +6,7 @@ if not meta[1] then
     redis.call('HSET', META, 'partition', partition, 'schema', schema, 'rule_epoch', rule_epoch,
         'rule_partitions', rule_partitions, 'lists_complete', '1')
 elseif meta[1] == partition and meta[2] == schema and compare(rule_epoch, meta[3]) > 0 then
+    continue_when_full() -- a sidecar trims only a store that it has initialized
     meta[3], meta[4] = rule_epoch, rule_partitions
     redis.call('HSET', META, 'rule_epoch', rule_epoch, 'rule_partitions', rule_partitions)
 end

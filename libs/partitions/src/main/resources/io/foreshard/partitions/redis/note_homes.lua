@@ -2,6 +2,7 @@
 -- nothing if the store holds a rule of another epoch.
 local rows = {}
 if redis.call('HGET', META, 'rule_epoch') ~= ARGV[1] then return rows end
+continue_when_full() -- so that a full partition can leave the default rule
 for i = 2, #ARGV, 3 do
     local known = redis.call('HMGET', customer_key(ARGV[i]), 'home', 'epoch')
     if not known[1] then

@@ -7,6 +7,9 @@ local function operations_key(customer, item) return 'fs:o:' .. customer .. ':' 
 local function list_key(customer) return 'fs:l:' .. customer end
 local function customer_key(customer) return 'fs:c:' .. customer end
 
+-- Lets the rest of the script run on a full Redis, which refuses only a script whose first write needs memory. This key never exists.
+local function continue_when_full() redis.call('DEL', 'fs:never') end
+
 -- -1, 0, 1 for non-negative decimals
 local function compare(a, b)
     if a == b then return 0 end

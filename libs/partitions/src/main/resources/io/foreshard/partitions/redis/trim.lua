@@ -1,5 +1,6 @@
 -- Forgets log entries below a sequence and a batch of old operations. Returns how many operations that were.
 local below, window, batch = ARGV[1], tonumber(ARGV[2]), ARGV[3]
+continue_when_full()
 local ending = add(redis.call('GET', SEQUENCE) or '0', '1')
 if compare(below, ending) > 0 then below = ending end
 if compare(below, redis.call('HGET', META, 'floor') or '0') > 0 then redis.call('HSET', META, 'floor', below) end

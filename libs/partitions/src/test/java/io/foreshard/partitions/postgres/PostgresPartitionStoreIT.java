@@ -20,6 +20,7 @@ import io.foreshard.partitions.PartitionOptions;
 import io.foreshard.partitions.PartitionStores;
 import io.foreshard.partitions.ServerWriteContract;
 import io.foreshard.partitions.SnapshotContract;
+import io.foreshard.partitions.TrimmingContract;
 import io.foreshard.servers.Await;
 import io.foreshard.servers.PostgresOptions;
 import io.foreshard.servers.PostgresServer;
@@ -47,7 +48,8 @@ import org.postgresql.PGConnection;
 
 /** The contract, on two real databases, with the roles and grants of the manual. */
 @Tag("essential")
-class PostgresPartitionStoreIT extends PartitionStoreContractTest implements SnapshotContract, ServerWriteContract {
+class PostgresPartitionStoreIT extends PartitionStoreContractTest
+        implements SnapshotContract, ServerWriteContract, TrimmingContract {
 
     private static final String OWNER = "foreshard";
     private static final String DATABASE = "foreshard";

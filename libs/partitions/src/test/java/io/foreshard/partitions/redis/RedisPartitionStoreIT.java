@@ -28,6 +28,7 @@ import io.foreshard.partitions.PartitionStores;
 import io.foreshard.partitions.ServerWriteContract;
 import io.foreshard.partitions.SnapshotContract;
 import io.foreshard.partitions.Standbys;
+import io.foreshard.partitions.TrimmingContract;
 import io.foreshard.servers.PortLease;
 import io.foreshard.servers.RedisOptions;
 import io.foreshard.servers.RedisServer;
@@ -54,7 +55,8 @@ import redis.clients.jedis.RedisClient;
 
 /** The contract, on two real servers, with the user of the manual on one of them. */
 @Tag("essential")
-class RedisPartitionStoreIT extends PartitionStoreContractTest implements SnapshotContract, ServerWriteContract {
+class RedisPartitionStoreIT extends PartitionStoreContractTest
+        implements SnapshotContract, ServerWriteContract, TrimmingContract {
 
     private static final PartitionOptions.Timeouts LONG_TIMEOUTS =
             new PartitionOptions.Timeouts(Duration.ofMinutes(1), Duration.ofMinutes(1), Duration.ofMinutes(2));
