@@ -14,7 +14,7 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Erases the expired values of one partition of this region, while this process is elected for it. It passes through all records at a bounded rate, so it also
+ * Erases the expired values of one partition of this region, while that is this process's job (see {@link StoreUpkeep}). It passes through all records at a bounded rate, so it also
  * finds what earlier releases have written. It starts another pass only when the store has changed or a value that it has seen is due. Runs on one thread.
  */
 final class ExpirySweep {
@@ -37,7 +37,7 @@ final class ExpirySweep {
     private static final Duration MAX_IDLE_PAUSE = Duration.ofSeconds(2);
 
     private final AsyncPartitionStore store;
-    private final BooleanSupplier elected;
+    private final BooleanSupplier isResponsible;
     private final int recordsPerSecond;
     private final Counter erased;
     private String cursor = PartitionStore.ItemPage.START;
@@ -50,9 +50,10 @@ final class ExpirySweep {
     private @Nullable String markOfPass;
 
     /** @param recordsPerSecond 0 turns it off */
-    ExpirySweep(AsyncPartitionStore store, BooleanSupplier elected, int recordsPerSecond, MeterRegistry registry) {
+    ExpirySweep(
+            AsyncPartitionStore store, BooleanSupplier isResponsible, int recordsPerSecond, MeterRegistry registry) {
         this.store = store;
-        this.elected = elected;
+        this.isResponsible = isResponsible;
         this.recordsPerSecond = recordsPerSecond;
         this.erased = Counter.builder("foreshard.sidecar.expired.erased")
                 .description("Expired values that this sidecar has erased from a partition")
@@ -68,7 +69,7 @@ final class ExpirySweep {
             supervisor.start(Task.every("expiry-" + store.id(), pause, () -> sweep(supervisor.ticker()))
                     .after(pause)
                     .idlingUpTo(MAX_IDLE_PAUSE)
-                    .when(elected)
+                    .when(isResponsible)
                     .backingOff(Backoff.constant(PAUSE_BETWEEN_PASSES))
                     .failureMeans("expired values of partition '" + store.id() + "' are not erased"));
         }

@@ -53,6 +53,10 @@ final class PartitionWork {
         }
     }
 
+    boolean isInitialized() {
+        return initialized;
+    }
+
     /** Returns the name of the publishing task and of its election. */
     String publisherName() {
         return "change-publisher-" + store.id();

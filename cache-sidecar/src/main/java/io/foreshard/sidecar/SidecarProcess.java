@@ -43,6 +43,7 @@ import io.foreshard.schemas.MigrationEvent;
 import io.foreshard.schemas.PartitionStatus;
 import io.foreshard.schemas.codec.Topic;
 import io.foreshard.sidecar.changes.ChangeFollower;
+import io.foreshard.sidecar.changes.FallbackTrimmer;
 import io.foreshard.sidecar.changes.PublisherWakeUps;
 import io.foreshard.sidecar.changes.PublishingPace;
 import io.foreshard.sidecar.changes.StreamWatch;
@@ -81,7 +82,6 @@ import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import org.apache.kafka.common.KafkaException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -154,6 +154,16 @@ final class SidecarProcess implements Service {
     /** @param leaseTime for how long this process keeps its elected roles without an answer from etcd */
     SidecarProcess(ForeshardConfiguration configuration, Region region, InstantSource clock, Duration leaseTime)
             throws InterruptedException {
+        this(configuration, region, clock, leaseTime, FallbackTrimmer.Limits.DEFAULT);
+    }
+
+    SidecarProcess(
+            ForeshardConfiguration configuration,
+            Region region,
+            InstantSource clock,
+            Duration leaseTime,
+            FallbackTrimmer.Limits trimming)
+            throws InterruptedException {
         this.clock = clock;
         this.configuration = configuration;
         this.region = region;
@@ -207,6 +217,9 @@ final class SidecarProcess implements Service {
         ChangeFollower changes = messaging.followChanges(
                 new ChangeFollower.Targets(watermarks, plane.local(), regional, prefetching::written, lease::isHeld));
         policies.listen(plane::purge);
+        if (regional instanceof RedisRegionalCache cache) {
+            supervisor.start(cache.watchingRestarts(policies::purge).when(policies::forbidsCopies));
+        }
         messaging.follow(Topic.MIGRATION_EVENTS, MigrationEvent.class, SHADOWS_LOOKBACK, shadows);
         prefetching.start(messaging, resources, supervisor);
         if (regional instanceof RedisRegionalCache cache
@@ -221,7 +234,10 @@ final class SidecarProcess implements Service {
         listeners = resources.add(
                 new Listeners(configuration.sidecar(), own, plane, directory, this::info, metrics, loops, clock));
         PolicyFollower follower = followPolicies(policies, lease, snapshots);
-        publishChanges(map.rule().orElseThrow(), reached, lease);
+        int sweepRate = configuration.sidecar().expirySweepPerSecond();
+        var upkeep = new StoreUpkeep(
+                supervisor, messaging, watermarks, lease::isHeld, trimming, sweepRate, metrics.registry(), clock);
+        publishChanges(map.rule().orElseThrow(), reached, lease, upkeep);
         // No cache is used until the policies are known, so the first clients would wait for every item.
         // The sidecar therefore waits up to three seconds for them before it is ready.
         snapshots.awaitPolicies(
@@ -399,7 +415,7 @@ final class SidecarProcess implements Service {
     }
 
     /** Initializes every partition, and publishes the change logs of this region's partitions while this process is elected. */
-    private void publishChanges(DefaultRule rule, Set<PartitionId> reached, SessionLease lease) {
+    private void publishChanges(DefaultRule rule, Set<PartitionId> reached, SessionLease lease, StoreUpkeep upkeep) {
         PublishingPace pace = PublishingPace.of(configuration.sidecar().stalenessBound());
         stores.forEach((id, store) -> {
             PartitionWork work = new PartitionWork(partitions.guard(id), rule, reached);
@@ -407,9 +423,7 @@ final class SidecarProcess implements Service {
             if (partitions.local().containsKey(id)) {
                 Election election = new Election(etcd, lease, work.publisherName(), name());
                 publishers.add(id, supervisor.start(work.publishing(election, messaging.changePublisher(store), pace)));
-                BooleanSupplier elected = () -> election.term().isPresent();
-                new ExpirySweep(store, elected, configuration.sidecar().expirySweepPerSecond(), metrics.registry())
-                        .start(supervisor);
+                upkeep.start(store, work::isInitialized, election);
             }
         });
     }

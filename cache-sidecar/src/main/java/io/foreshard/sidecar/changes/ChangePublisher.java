@@ -2,6 +2,7 @@ package io.foreshard.sidecar.changes;
 
 import io.foreshard.core.store.ChangeLogPage;
 import io.foreshard.core.store.PartitionStore;
+import io.foreshard.partitions.Trimming;
 import io.foreshard.runtime.CurrentTask;
 import io.foreshard.runtime.LimitedLog;
 import io.foreshard.schemas.ChangeKind;
@@ -15,6 +16,7 @@ import java.time.InstantSource;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
@@ -29,7 +31,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Publishes one partition's change log to Kafka. A heartbeat is sent only after Kafka has every change before it, so a publisher that
  * dies, stalls or runs twice causes cache misses, never stale answers. A new leader begins with what the log still holds: everything that
- * was trimmed had been published, and a repeated change does no harm. Belongs to one thread.
+ * was trimmed had been published or {@linkplain #announceGap announced as a gap}, and a repeated change does no harm. Belongs to one thread.
  */
 public final class ChangePublisher {
 
@@ -50,6 +52,9 @@ public final class ChangePublisher {
 
     /** After which a page counts as not sent. */
     private static final Duration SEND_TIMEOUT = Duration.ofSeconds(5);
+
+    /** Two names are needed, because a follower that has not seen a name of the store yet takes the first one for granted. */
+    private static final List<String> SERVERS_OF_A_GAP = List.of("gap-begin", "gap-end");
 
     /** @param changes how many were published up to there */
     private record Position(long sequence, long changes, long atMillis) {}
@@ -106,6 +111,27 @@ public final class ChangePublisher {
         } catch (KafkaException | ExecutionException | TimeoutException e) {
             throw new CompletionException(e);
         }
+    }
+
+    /**
+     * Warns the followers of the log's open gap, if it has one, and then lets publishers pass it. This needs no election. The heartbeats name other servers,
+     * since followers of every release then distrust their earlier copies of this partition, and of no other.
+     */
+    public void announceGap(Trimming trimming) throws InterruptedException {
+        OptionalLong gap = trimming.backlog().gap();
+        if (gap.isEmpty()) {
+            return;
+        }
+        try {
+            streams = new ChangePartitioner(producer.partitions(topic));
+            for (String name : SERVERS_OF_A_GAP) {
+                sendHeartbeat(0, 0, name);
+            }
+        } catch (KafkaException | ExecutionException | TimeoutException e) {
+            throw new CompletionException(e);
+        }
+        trimming.closeGap(gap.getAsLong());
+        LOG.info("announced the gap in the change log of partition '{}'", store.id());
     }
 
     private void publishPages(PublishingPace pace) throws InterruptedException, ExecutionException, TimeoutException {
@@ -187,23 +213,28 @@ public final class ChangePublisher {
         if (now - heartbeatAtMillis < interval.toMillis()) {
             return;
         }
+        sendHeartbeat(position, asOfMillis, server);
+        watermark = asOfMillis;
+        heartbeatAtMillis = now;
+        published.add(new Position(position, publishedChanges, now));
+    }
+
+    private void sendHeartbeat(long sequence, long asOfMillis, String serverName)
+            throws InterruptedException, ExecutionException, TimeoutException {
         ItemChange heartbeat = ItemChange.newBuilder()
                 .setPartition(store.id().name())
                 .setKind(ChangeKind.HEARTBEAT)
                 .setEpoch(0)
                 .setVersion(0)
-                .setSequence(position)
+                .setSequence(sequence)
                 .setWatermark(asOfMillis)
                 .setStreams(streams.count())
-                .setServer(server)
+                .setServer(serverName)
                 .build();
         byte[] value = codec.encode(heartbeat);
         send(IntStream.range(0, streams.count())
                 .mapToObj(stream -> new ProducerRecord<>(topic, stream, RecordKeys.of(heartbeat), value))
                 .toList());
-        watermark = asOfMillis;
-        heartbeatAtMillis = now;
-        published.add(new Position(position, publishedChanges, now));
     }
 
     /** Sends all of them, and then waits until Kafka has them. */

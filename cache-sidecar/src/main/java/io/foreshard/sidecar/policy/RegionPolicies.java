@@ -36,6 +36,7 @@ public final class RegionPolicies {
     private final PoliciesInForce policies = new PoliciesInForce();
     private final CountDownLatch known = new CountDownLatch(1);
     private volatile Consumer<List<String>> onChange = globs -> {};
+    private volatile List<String> forbiddenGlobs = List.of();
     private volatile BooleanSupplier areCurrent = () -> true;
 
     /** The policies are known and forbid nothing here: true for most regions, and saves looking at each key. */
@@ -118,8 +119,19 @@ public final class RegionPolicies {
                 .allMatch(policy -> policy.allowedRegions().isEmpty()
                         && policy.pinnedPartition().isEmpty());
         everythingMayBeHere = forbidden.isEmpty(); // before the purge, which removes what was added until now
-        onChange.accept(forbidden.size() > MAX_PURGE_GLOBS ? List.of(ALL_KEYS) : forbidden);
+        forbiddenGlobs = forbidden.size() > MAX_PURGE_GLOBS ? List.of(ALL_KEYS) : forbidden;
+        purge();
         known.countDown();
+    }
+
+    /** Returns whether a policy keeps some copies out of this region. */
+    public boolean forbidsCopies() {
+        return !forbiddenGlobs.isEmpty();
+    }
+
+    /** Has the listener remove the copies that are forbidden now. */
+    public void purge() {
+        onChange.accept(forbiddenGlobs);
     }
 
     private static String glob(OperatorPolicy policy) {

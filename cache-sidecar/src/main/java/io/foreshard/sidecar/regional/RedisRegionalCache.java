@@ -10,6 +10,7 @@ import io.foreshard.core.prefetch.StandingRule;
 import io.foreshard.core.store.Bytes;
 import io.foreshard.partitions.redis.StaleReadCounts;
 import io.foreshard.runtime.Callbacks;
+import io.foreshard.runtime.Task;
 import io.foreshard.sidecar.items.BatchWorkerPool;
 import io.foreshard.sidecar.items.ChangeLogWatermarks;
 import io.foreshard.sidecar.items.ItemCopy;
@@ -439,6 +440,11 @@ public final class RedisRegionalCache implements RegionalCache {
     @Override
     public void purge(List<String> globs, Predicate<Key> forbidden) {
         purges.purge(globs, forbidden);
+    }
+
+    /** Returns a task that calls back whenever this Redis is another server than before. */
+    public Task watchingRestarts(Runnable onRestart) {
+        return new RestartWatch(redis, onRestart).task();
     }
 
     @Override

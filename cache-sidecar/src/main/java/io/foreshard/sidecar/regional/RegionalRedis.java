@@ -31,6 +31,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicLong;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
@@ -54,6 +55,7 @@ final class RegionalRedis implements AutoCloseable {
     private final EventLoops loops;
     private final EventLoop loop;
     private @Nullable PipelinedRedisConnection shared; // belongs to the loop
+    private final AtomicLong connectionsOpened = new AtomicLong();
 
     RegionalRedis(CacheConfiguration cache, EventLoops loops) {
         this.cache = cache;
@@ -109,8 +111,16 @@ final class RegionalRedis implements AutoCloseable {
     }
 
     private PipelinedRedisConnection sharedConnection() {
+        if (shared == null || shared.isClosed()) {
+            connectionsOpened.incrementAndGet();
+        }
         shared = usable(shared, loop);
         return shared;
+    }
+
+    /** Returns how many connections {@link #call} has used so far. */
+    long connectionsOpened() {
+        return connectionsOpened.get();
     }
 
     /** The current connection while it is open; else a new one, which takes commands before it is there. */
