@@ -126,6 +126,10 @@ record StackConfiguration(StackPlan plan, ConfigurationDocument document) {
             document.set("timeScale.eventOrigin", timeScale.eventOrigin().toString());
             document.set("timeScale.factor", timeScale.factor());
         }
+        if (plan.options.skipsTime) {
+            document.set(
+                    "timeScale.skipFile", plan.runFolder.resolve("time-skip").toString());
+        }
     }
 
     private static Endpoint endpoint(int port) {

@@ -34,6 +34,10 @@ public final class StackOptions {
     public StoreKind store = StoreKind.POSTGRES;
     public FlinkMode flink = FlinkMode.EMBEDDED;
     public TimeScale timeScale = TimeScale.REAL;
+
+    /** Whether the run folder may get a {@code timeScale.skipFile} while the stack runs. */
+    public boolean skipsTime;
+
     public int executors = 2;
     public int etcdMembers = 1;
 

@@ -3,10 +3,12 @@ package io.foreshard.core;
 import java.io.Serializable;
 import java.time.Duration;
 import java.time.Instant;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Maps the clock to event time, so that a replay can be compressed: {@code event = eventOrigin + factor × (clock −
- * clockOrigin)}. Stamps events, hints and deadlines; protocol timers never go through it. Immutable.
+ * Maps the clock to event time, so that a replay can be compressed: {@code event = eventOrigin + skip + factor × (clock −
+ * clockOrigin)}. Stamps events, hints and deadlines; protocol timers never go through it. Immutable, except that a {@link TimeSkip}
+ * gets its length later.
  */
 public record TimeScale(
         @Setting(value = "1970-01-01T00:00:00Z", text = "Clock time at which a replay starts")
@@ -25,7 +27,14 @@ public record TimeScale(
                 value = "false",
                 text =
                         "Whether a replay sends and fetches accesses, and advances event time, only as often as production does; for measuring CPU time")
-        boolean realTimeIntervals)
+        boolean realTimeIntervals,
+
+        @Setting(
+                key = "skipFile",
+                text =
+                        "Absolute path of a file that a replay may create while the processes run; event time then skips the duration in it, such as 36h")
+        @Nullable
+        TimeSkip skipOrNull)
         implements Serializable {
 
     /** Event time is clock time. */
@@ -38,11 +47,11 @@ public record TimeScale(
     }
 
     public TimeScale(Instant clockOrigin, Instant eventOrigin, double factor) {
-        this(clockOrigin, eventOrigin, factor, /* realTimeIntervals= */ false);
+        this(clockOrigin, eventOrigin, factor, /* realTimeIntervals= */ false, /* skipOrNull= */ null);
     }
 
     public Instant toEventTime(Instant clock) {
-        return eventOrigin.plus(scale(Duration.between(clockOrigin, clock), factor));
+        return originAfterSkip().plus(scale(Duration.between(clockOrigin, clock), factor));
     }
 
     /**
@@ -52,13 +61,13 @@ public record TimeScale(
      * @return ms since 1970, rounded down
      */
     public long toEventMillis(long clockMillis) {
-        return factor == 1 && clockOrigin.equals(eventOrigin)
+        return factor == 1 && skipOrNull == null && clockOrigin.equals(eventOrigin)
                 ? clockMillis
                 : toEventTime(Instant.ofEpochMilli(clockMillis)).toEpochMilli();
     }
 
     public Instant toClockTime(Instant event) {
-        return clockOrigin.plus(scale(Duration.between(eventOrigin, event), 1 / factor));
+        return clockOrigin.plus(scale(Duration.between(originAfterSkip(), event), 1 / factor));
     }
 
     public Duration toEventDuration(Duration clock) {
@@ -77,6 +86,10 @@ public record TimeScale(
     public Duration interval(Duration usual, Duration minimum) {
         Duration scaled = factor > 1 && !realTimeIntervals ? toClockDuration(usual) : usual;
         return scaled.compareTo(minimum) < 0 ? minimum : scaled;
+    }
+
+    private Instant originAfterSkip() {
+        return skipOrNull == null ? eventOrigin : eventOrigin.plus(skipOrNull.length());
     }
 
     private static Duration scale(Duration duration, double factor) {

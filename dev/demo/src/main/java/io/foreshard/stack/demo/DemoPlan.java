@@ -56,6 +56,7 @@ record DemoPlan(Workload workload, double factor, StackOptions stack) {
             stack.executors = options.tables ? 1 : 2;
 
             stack.timeScale = ReplayStart.timeScale(Instant.now(), factor);
+            stack.skipsTime = true;
             stack.settings.putAll(settings(options, policy, factor));
             stack.settings.putAll(options.tables ? Shop.SETTINGS : Map.of());
             stack.settings.putAll(options.settings);

@@ -17,6 +17,7 @@ import io.foreshard.stack.demo.DemoResult.Writes;
 import io.foreshard.stack.shop.Shop;
 import io.foreshard.stack.shop.ShopCustomer;
 import io.foreshard.whatif.Access;
+import java.io.IOException;
 import java.io.PrintStream;
 import java.net.http.HttpClient;
 import java.time.Duration;
@@ -69,14 +70,14 @@ final class DemoRun {
     }
 
     /** @param compared what other policies brought on the same workload */
-    DemoResult run(List<DemoResult.Compared> compared) throws InterruptedException {
+    DemoResult run(List<DemoResult.Compared> compared) throws IOException, InterruptedException {
         TimeScale timeScale = configuration.timeScale();
         try (EvidenceCollector collector = new EvidenceCollector(configuration);
                 PrefetchSampler prefetches = new PrefetchSampler(configuration);
                 Resources open = new Resources()) {
             Optional<ShopPages> shop = options.tables ? Optional.of(startShop(open)) : Optional.empty();
             Replayer replayer = open.add(new Replayer(clients(shop), timeScale));
-            Instant start = awaitPreparation();
+            Instant start = scheduleReplay();
             teach(open.add(new AccessHistory(configuration)), start);
             if (shop.isPresent()) {
                 out.println("Opening the customers' accounts");
@@ -147,23 +148,14 @@ final class DemoRun {
         return () -> new SidecarConnections(sidecars, failures);
     }
 
-    /** Waits until just the time is left to create the customers and learn the history, and returns when the replay begins. */
-    private Instant awaitPreparation() throws InterruptedException {
+    /** Returns the clock time at which the replay begins. It leaves just the time to create the customers and learn the history. */
+    private Instant scheduleReplay() throws IOException {
         int customers = plan.workload().firstRegions().size();
         Duration creating = options.tables
                 ? NEW_ACCOUNT.multipliedBy(customers)
                 : Duration.ofSeconds(customers / Replayer.WORKERS + 3);
-        Instant ready = Instant.now().plus(creating).plus(plan.workload().past().isEmpty() ? LOADING : LEARNING);
-        TimeScale timeScale = configuration.timeScale();
-        if (options.noWait) {
-            return ReplayStart.onTheHour(timeScale, ready);
-        }
-        Instant start = ReplayStart.onMonday(timeScale, ready);
-        Duration spare = Duration.between(ready, start);
-        out.printf(
-                "Waiting %d s, so that every run begins at the same time of its week; --no-wait skips this%n",
-                spare.toSeconds());
-        TimeUnit.MILLISECONDS.sleep(spare.toMillis());
+        Instant start = Instant.now().plus(creating).plus(plan.workload().past().isEmpty() ? LOADING : LEARNING);
+        ReplayStart.skipToMonday(configuration.timeScale(), start);
         return start;
     }
 

@@ -22,8 +22,7 @@ class ShopDemoIT {
     @Test
     void customers_move_while_they_buy_and_every_purchase_is_found() throws IOException {
         Path json = folder.resolve("demo.json");
-        int code = Demo.commandLine()
-                .execute("--tables", "--no-wait", "--run-folder=" + folder.resolve("run"), "--json=" + json);
+        int code = Demo.commandLine().execute("--tables", "--run-folder=" + folder.resolve("run"), "--json=" + json);
         assertEquals(0, code);
         JsonNode result = new ObjectMapper().readTree(json.toFile());
         JsonNode activity = result.required("activity");

@@ -6,8 +6,10 @@ import io.foreshard.configuration.GroupedTable;
 import io.foreshard.configuration.KeyRuleEntry;
 import io.foreshard.configuration.LogField;
 import io.foreshard.configuration.Secret;
+import io.foreshard.configuration.TimeSkipFile;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.Region;
+import io.foreshard.core.TimeSkip;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
 import java.time.Duration;
@@ -57,6 +59,7 @@ public record OptionType(String name, String expected, boolean list, Function<St
                     Duration.class,
                     scalar("duration", "a duration such as 500ms, 30s, 5m, 1h or 7d", DurationText::parse)),
             Map.entry(Instant.class, scalar("instant", "an instant such as 2026-01-05T00:00:00Z", Instant::parse)),
+            Map.entry(TimeSkip.class, scalar("file", "the absolute path of a file", TimeSkipFile::new)),
             Map.entry(ZoneId.class, scalar("time zone", "a time zone such as Europe/Dublin or UTC", ZoneId::of)),
             Map.entry(
                     Region.class,
