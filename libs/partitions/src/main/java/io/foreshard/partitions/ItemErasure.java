@@ -8,7 +8,7 @@ import java.util.OptionalLong;
 public interface ItemErasure {
 
     /**
-     * What a store has erased. Immutable.
+     * What a store has erased. The counts lack what an attempt without an answer has erased. Immutable.
      *
      * @param values the values that it held, as their home, former home or shadow
      * @param replies the remembered replies of writes

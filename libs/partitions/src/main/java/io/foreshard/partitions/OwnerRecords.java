@@ -40,9 +40,9 @@ public interface OwnerRecords {
     Map<String, StoreRecords> read(Map<String, Set<ItemId>> customers);
 
     /**
-     * Waits for the item's writes in flight, and replaces its record if that is still as it was seen.
+     * Waits for the item's writes in flight, and replaces its record if that is still as it was seen. An attempt that arrives late has no effect.
      *
-     * @return whether it was
+     * @return whether it was; false also if an attempt without an answer has replaced it, so the caller has to read it again
      */
     boolean replace(ItemId item, ItemRecord seen, OwnerRecord next, Data data);
 

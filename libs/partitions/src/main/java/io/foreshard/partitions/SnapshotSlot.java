@@ -13,10 +13,15 @@ public interface SnapshotSlot {
     /** Returns the encoded policies, or empty if the store no longer has this head. */
     Optional<Bytes> body(SnapshotHead head);
 
-    /** Writes a snapshot if the store still has the head that was seen and is the server that the next one names, and returns whether it did. */
+    /**
+     * Writes a snapshot if the store still has the head that was seen and is the server that the next one names. The serial of a head only grows, so a late
+     * attempt has no effect.
+     *
+     * @return false also if an attempt without an answer has written it, so the caller has to read the head again
+     */
     boolean replace(Optional<SnapshotHead> seen, SnapshotHead next, Bytes body);
 
-    /** Records that a sidecar may go by what it reads next for this long, by the store's clock. */
+    /** Records that a sidecar may go by what it reads next for this long, by the store's clock. A late attempt can only lengthen the loan. */
     void lend(Duration period);
 
     /** Returns how long sidecars may still go by what they have read until now. */

@@ -10,7 +10,8 @@ public interface Stamps {
     StoreProof prove();
 
     /**
-     * Writes a stamp, unless the store has been replaced or has gone back since the proof, or has a later stamp.
+     * Writes a stamp, unless the store has been replaced or has gone back since the proof, or has a later stamp. A late attempt therefore never
+     * lowers the epoch. It can only set the time back, which makes a restored store look older than it is.
      *
      * @return whether it has this stamp now
      */

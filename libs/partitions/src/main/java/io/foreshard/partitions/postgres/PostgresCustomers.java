@@ -16,6 +16,8 @@ import java.util.Optional;
  * The statements that change the home of a customer, by the rules of {@link io.foreshard.core.store.OwnerRules}. They need no new stored function, so they
  * work in the stores of all releases. Each is one round trip and one transaction. Where that has two statements, the first takes the locks, and the second sees
  * what their last holders have committed.
+ *
+ * <p>The pool may repeat each of them. Their comparisons of epochs stop a late attempt, and a home that is there already counts as success.
  */
 final class PostgresCustomers {
 

@@ -31,11 +31,12 @@ record PostgresErasure(PartitionOptions options, PostgresPool pool) implements I
     private static final String ERASE_OTHER_REPLIES =
             "DELETE FROM foreshard.operation WHERE customer = ? AND version = 0 AND (" + HAS_HOME + ")";
 
+    /** It logs every item that was named, so that a repetition after a lost answer, which finds none of them, still returns the end of the erasure's entries. */
     private static final String ERASE = """
-            WITH a AS MATERIALIZED (SELECT ?::bytea AS customer, ?::bigint AS epoch),
+            WITH a AS MATERIALIZED (SELECT ?::bytea AS customer, ?::bigint AS epoch, ?::bytea[] AS items),
             held AS MATERIALIZED (
                 SELECT i.customer, i.item, i.kind, i.fence_epoch > 0 AS has_fence
-                FROM a, unnest(?::bytea[]) AS k(item),
+                FROM a, unnest(a.items) AS k(item),
                     LATERAL (SELECT * FROM foreshard.item i WHERE i.customer = a.customer AND i.item = k.item OFFSET 0) i),
             replies AS (
                 DELETE FROM foreshard.operation o WHERE o.customer = (SELECT customer FROM a) AND o.item = ANY (ARRAY(SELECT item FROM held)) RETURNING 1),
@@ -49,9 +50,9 @@ record PostgresErasure(PartitionOptions options, PostgresPool pool) implements I
                 FROM a WHERE i.customer = (SELECT customer FROM a) AND i.item = ANY (ARRAY(SELECT item FROM held WHERE has_fence))),
             logged AS (
                 INSERT INTO foreshard.change_log
-                SELECT (pg_current_xact_id()::text::bigint << 20) + row_number() OVER (), 'FREEZE', h.customer, h.item, a.epoch, 0,
+                SELECT (pg_current_xact_id()::text::bigint << 20) + row_number() OVER (), 'FREEZE', a.customer, k.item, a.epoch, 0,
                     foreshard.now_millis()
-                FROM a, held h RETURNING sequence)
+                FROM a, unnest(a.items) AS k(item) RETURNING sequence)
             SELECT count(kind), (SELECT count(*) FROM replies), count(*) FILTER (WHERE NOT has_fence), count(*) FILTER (WHERE has_fence),
                 (SELECT max(sequence) FROM logged)
             FROM held""";

@@ -8,6 +8,7 @@ import io.foreshard.core.recovery.ItemRecord;
 import io.foreshard.core.recovery.StoreRecords;
 import io.foreshard.core.store.OwnerRecord;
 import io.foreshard.core.store.PartitionStore;
+import io.foreshard.core.store.Role;
 import io.foreshard.core.store.StoreException;
 import io.foreshard.partitions.AsyncPartitionStore;
 import io.foreshard.partitions.OwnerRecords;
@@ -122,6 +123,16 @@ record RedisOwnerRecords(RedisConnections connections) implements OwnerRecords {
                     .flag(record.inherited())
                     .text(record.successor().map(PartitionId::name).orElse(""));
         }
+        // Without a role, an item has the same record when this store has become its customer's home.
+        boolean staysWithoutRole = data != Data.KEEP && next.role() == Role.INHERIT && next.equals(seen.own());
+        arguments.text(staysWithoutRole ? inheritedEpoch(item.customerId()) : "");
         return (Long) connections.write(RedisScripts.REPLACE_RECORD, arguments) == 1;
+    }
+
+    /** Returns the epoch by which the store judges those items of a customer that have no role. It grows with each change of their home. */
+    private String inheritedEpoch(String customerId) {
+        return connections.ask(client -> Optional.ofNullable(client.hget("fs:c:" + customerId, "epoch"))
+                .or(() -> Optional.ofNullable(client.hget("fs:meta", "rule_epoch")))
+                .orElse(""));
     }
 }

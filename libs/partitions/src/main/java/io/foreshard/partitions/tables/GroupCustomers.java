@@ -89,6 +89,7 @@ final class GroupCustomers implements TableCustomers {
         this.pool = pool;
     }
 
+    /** Only the first attempt to arrive records its wish, and every attempt returns that one. */
     @Override
     public Optional<PartitionId> signUp(ItemId item, PartitionId wanted) {
         try {
@@ -121,7 +122,7 @@ final class GroupCustomers implements TableCustomers {
             String[] patterns =
                     effective.stream().map(rule -> rule.customers().toLike()).toArray(String[]::new);
             Boolean[] forbids = effective.stream().map(Rule::forbidden).toArray(Boolean[]::new);
-            pool.write(connection -> Statements.call(connection, RESTRICT, patterns, forbids, group));
+            writeNeverLate(connection -> Statements.call(connection, RESTRICT, patterns, forbids, group));
         } else if (!effective.isEmpty()) {
             throw outdated(group);
         }
@@ -132,7 +133,7 @@ final class GroupCustomers implements TableCustomers {
         if (!hasFunctions()) {
             throw outdated(group);
         }
-        pool.write(connection -> Statements.call(connection, ADD_RECORDS, customers.toArray(String[]::new), group));
+        writeNeverLate(connection -> Statements.call(connection, ADD_RECORDS, customers.toArray(String[]::new), group));
     }
 
     @Override
@@ -149,7 +150,7 @@ final class GroupCustomers implements TableCustomers {
         List<Map.Entry<String, OptionalLong>> page = List.of();
         do {
             String after = page.isEmpty() ? null : page.get(page.size() - 1).getKey();
-            page = pool.write(connection -> Statements.list(
+            page = writeNeverLate(connection -> Statements.list(
                     connection,
                     "SELECT * FROM foreshard_tables.pin_customers(?, ?::text, ?, ?)",
                     GroupCustomers::pinned,
@@ -168,9 +169,17 @@ final class GroupCustomers implements TableCustomers {
                 row.getString("customer"), owns ? OptionalLong.of(row.getLong("epoch")) : OptionalLong.empty());
     }
 
+    /**
+     * Runs a statement that no comparison protects in a transaction. An attempt that arrives after the pool has repeated it then gets no commit. If only its
+     * commit is late, it holds the locks of all that it has changed, and the repetition waits for those.
+     */
+    private <T> T writeNeverLate(PostgresPool.Work<T> work) {
+        return pool.write(connection -> PostgresPool.transaction(connection, work));
+    }
+
     @Override
     public void disown(String group, Collection<String> customers, Home home) {
-        pool.write(connection -> Statements.call(
+        writeNeverLate(connection -> Statements.call(
                 connection,
                 "SELECT foreshard_tables.place(?, ?::text[], ?, ?)",
                 group,
@@ -179,6 +188,7 @@ final class GroupCustomers implements TableCustomers {
                 home.partition().name()));
     }
 
+    /** A late attempt finds the heir as the group's home, and does nothing. A transaction would hold up all writers for one more round trip. */
     @Override
     public void close(String group, PartitionId heir) {
         pool.write(connection ->
@@ -194,6 +204,7 @@ final class GroupCustomers implements TableCustomers {
                 : Optional.empty();
     }
 
+    /** A late attempt no longer finds the former partition, and does nothing. */
     @Override
     public void redirect(String group, PartitionId former, PartitionId next) {
         if (isInstalled()) {

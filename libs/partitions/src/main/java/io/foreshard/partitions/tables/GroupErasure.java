@@ -59,7 +59,7 @@ record GroupErasure(PartitionOptions options, PostgresPool pool) implements RowE
             SELECT true FROM foreshard_tables.owner
             WHERE table_group = ? AND customer = ? AND role = 'RELEASED' AND epoch = ? AND fence_epoch = epoch FOR NO KEY UPDATE""";
 
-    /** The version makes a customer without rows exist, so that it can be moved. */
+    /** The version makes a customer without rows exist, so that it can be moved. Each later move or erasure raises the fence, which stops a late attempt. */
     private static final String OPEN = """
             UPDATE foreshard_tables.owner o
             SET role = CASE WHEN a.is_here THEN 'OWNER' ELSE 'RELEASED' END, epoch = a.epoch, version = a.is_here::integer,

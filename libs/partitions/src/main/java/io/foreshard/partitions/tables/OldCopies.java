@@ -53,6 +53,7 @@ final class OldCopies {
         refusal.throwAndClear();
     }
 
+    /** A claim whose answer is lost only delays its copies until they are due again. */
     private List<ItemId> claim() {
         if (!isInstalled && !pool.read(Scripts::keepsMeaning)) {
             return List.of();

@@ -184,6 +184,7 @@ final class OpenShadow implements Runnable {
         return true;
     }
 
+    /** The call names this log, so a late attempt cannot end that of a later copy. */
     private void endLog() {
         try {
             source.pool().write(connection -> {

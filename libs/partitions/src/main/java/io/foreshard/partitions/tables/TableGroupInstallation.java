@@ -305,6 +305,7 @@ public final class TableGroupInstallation implements AutoCloseable {
                 successor);
     }
 
+    /** The pool may repeat the statements, so they must be idempotent. The transaction keeps a late attempt from being committed. */
     void write(String sql, @Nullable Object... arguments) {
         pool.write(connection -> PostgresPool.transaction(connection, unused -> {
             Statements.run(connection, LOCK_TIMEOUT);
