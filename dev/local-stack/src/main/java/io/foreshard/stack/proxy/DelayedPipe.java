@@ -58,7 +58,7 @@ final class DelayedPipe {
 
     /** Delivers what is due; called again when the target can take more and when the link opens. */
     void flow() {
-        if (link.state() != LinkState.OPEN) {
+        if (!link.state().delivers()) {
             return;
         }
         boolean written = false;

@@ -56,7 +56,7 @@ final class Link {
     void setState(LinkState changed) {
         state = changed;
         switch (changed) {
-            case OPEN -> connections.forEach(ProxiedConnection::flow);
+            case OPEN, LATE -> connections.forEach(ProxiedConnection::flow);
             case RESET -> connections.forEach(ProxiedConnection::abort);
             case CUT -> {
                 // Nothing to do: pipes look at the state before they deliver.

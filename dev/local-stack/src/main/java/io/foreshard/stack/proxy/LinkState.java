@@ -9,7 +9,16 @@ public enum LinkState {
     /** Holds it, as a network that loses every packet: clients notice only by their timeouts; it flows again when opened. */
     CUT,
     /** Ends every connection and refuses new ones, as a network that is known to be down. */
-    RESET;
+    RESET,
+    /**
+     * Resets each connection for its client in the middle of a request, and delivers that request afterwards, as a proxy with buffers can. A new connection
+     * works for a moment, so that a repetition overtakes the request.
+     */
+    LATE;
+
+    boolean delivers() {
+        return this == OPEN || this == LATE;
+    }
 
     /** @throws IllegalArgumentException naming what is allowed */
     public static LinkState parse(String text) {
@@ -18,6 +27,6 @@ public enum LinkState {
                 return state;
             }
         }
-        throw new IllegalArgumentException("link state '" + text + "': expected open, cut or reset");
+        throw new IllegalArgumentException("link state '" + text + "': expected open, cut, reset or late");
     }
 }

@@ -6,6 +6,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.socket.ChannelInputShutdownReadComplete;
 import io.netty.channel.socket.SocketChannel;
+import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -16,11 +17,21 @@ import java.util.concurrent.TimeUnit;
 @SuppressWarnings("FutureReturnValueIgnored")
 final class ProxiedConnection {
 
+    /** On a link that delivers late, a connection works for this long, which is enough to log in and to repeat a request. */
+    static final Duration UNDISTURBED = Duration.ofMillis(300);
+
+    /** By then, the client has repeated its request and sent further ones. */
+    static final Duration LATENESS = Duration.ofMillis(500);
+
+    /** The server has this long to read a late request. */
+    private static final Duration MAX_LINGER = Duration.ofSeconds(5);
+
     private final Link link;
     private final SocketChannel client;
     private final SocketChannel server;
     private final DelayedPipe toServer;
     private final DelayedPipe toClient;
+    private final long madeNanos;
     private int streamsEnded;
     private boolean aborted;
 
@@ -28,7 +39,7 @@ final class ProxiedConnection {
         this.link = link;
         this.client = client;
         this.server = server;
-        long madeNanos = acceptedNanos + 2 * link.oneWayNanos();
+        this.madeNanos = acceptedNanos + 2 * link.oneWayNanos();
         this.toServer = new DelayedPipe(link, client, server, madeNanos, this::streamEnded);
         this.toClient = new DelayedPipe(link, server, client, acceptedNanos + link.oneWayNanos(), this::streamEnded);
     }
@@ -82,6 +93,31 @@ final class ProxiedConnection {
         server.close();
     }
 
+    private boolean isDueForLateDelivery() {
+        return link.state() == LinkState.LATE && System.nanoTime() - madeNanos >= UNDISTURBED.toNanos();
+    }
+
+    /** Ends the connection for the client now, and for the server after these bytes. Takes over the buffer. */
+    private void deliverLate(ByteBuf request) {
+        aborted = true;
+        link.remove(this);
+        toClient.release();
+        client.config().setSoLinger(0);
+        client.close();
+        after(LATENESS, () -> {
+            toServer.offer(request);
+            toServer.end();
+        });
+        after(LATENESS.plus(MAX_LINGER), () -> {
+            toServer.release();
+            server.close();
+        });
+    }
+
+    private void after(Duration delay, Runnable task) {
+        server.eventLoop().schedule(task, delay.toNanos(), TimeUnit.NANOSECONDS);
+    }
+
     /** Reads one side into its pipe. */
     private final class End extends ChannelInboundHandlerAdapter {
 
@@ -99,6 +135,8 @@ final class ProxiedConnection {
             ByteBuf bytes = (ByteBuf) message;
             if (aborted) {
                 bytes.release();
+            } else if (context.channel().equals(client) && isDueForLateDelivery()) {
+                deliverLate(bytes);
             } else {
                 outgoing.offer(bytes);
             }

@@ -138,6 +138,31 @@ class LatencyProxyIT {
     }
 
     @Test
+    void aLateLinkResetsTheClientAndDeliversItsRequestAfterwards() throws IOException {
+        try (ServerSocket server = new ServerSocket(0, 1, loopback())) {
+            proxy.select(link -> true).forEach(link -> link.setTargetPort(server.getLocalPort()));
+            try (Socket client = connect();
+                    Socket accepted = server.accept()) {
+                accepted.setSoTimeout(20_000);
+                client.getOutputStream().write(1);
+                assertEquals(1, accepted.getInputStream().read());
+                long connected = System.nanoTime();
+                Await.atMost(Duration.ofSeconds(30))
+                        .until(
+                                "the connection is old enough",
+                                () -> System.nanoTime() - connected > ProxiedConnection.UNDISTURBED.toNanos());
+                setState(link -> true, LinkState.LATE);
+                assertTookAtLeast((double) ProxiedConnection.LATENESS.toMillis(), () -> {
+                    client.getOutputStream().write(42);
+                    assertEnds(client);
+                    assertArrayEquals(new byte[] {42}, accepted.getInputStream().readAllBytes());
+                });
+            }
+        }
+        awaitConnections(0);
+    }
+
+    @Test
     void aServerThatIsDownIsAnEndAfterARoundTrip() throws IOException {
         echo.close();
         try (Socket refused = connect()) {
@@ -175,7 +200,7 @@ class LatencyProxyIT {
                     0, Integer.parseInt(post(control, "from=b&state=cut").body().replaceAll("\\D", "")));
             HttpResponse<String> refused = post(control, "state=broken");
             assertEquals(400, refused.statusCode());
-            assertTrue(refused.body().contains("expected open, cut or reset"), refused.body());
+            assertTrue(refused.body().contains("expected open, cut, reset or late"), refused.body());
             assertEquals(400, post(control, "speed=3").statusCode());
         }
     }
