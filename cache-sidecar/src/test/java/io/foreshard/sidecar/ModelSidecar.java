@@ -40,7 +40,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** A sidecar in this JVM on model stores: two regions, a partition each, the map a rule with exceptions set by the test. */
+/** A sidecar in this JVM on model stores, unless it is given others: two regions, a partition each, the map a rule with exceptions set by the test. */
 final class ModelSidecar implements AutoCloseable {
 
     static final Region EU = new Region("eu-west");
@@ -106,6 +106,25 @@ final class ModelSidecar implements AutoCloseable {
             Map<String, Object> options,
             InstantSource clock,
             int distanceMillis) {
+        this(rule, stores, options, clock, distanceMillis, StoreWrites::direct);
+    }
+
+    /** @param stores of {@link #EU_1} and {@link #US_1}, which are closed together with the sidecar */
+    static ModelSidecar on(
+            DefaultRule rule,
+            Map<PartitionId, PartitionStore> stores,
+            Map<String, Object> options,
+            StoreWrites writes) {
+        return new ModelSidecar(rule, stores, options, CLOCK, 0, writes);
+    }
+
+    private ModelSidecar(
+            DefaultRule rule,
+            Map<PartitionId, PartitionStore> stores,
+            Map<String, Object> options,
+            InstantSource clock,
+            int distanceMillis,
+            StoreWrites writes) {
         ForeshardConfiguration configuration = Configured.with(options);
         this.clock = clock;
         this.rule = rule;
@@ -122,7 +141,7 @@ final class ModelSidecar implements AutoCloseable {
             }
         };
         SidecarSettings settings = configuration.sidecar();
-        var asking = HomeRouter.Settings.of(settings, Set.of(EU_1), 8, StoreWrites::direct, HomeAssigner.BY_RULE);
+        var asking = HomeRouter.Settings.of(settings, Set.of(EU_1), 8, writes, HomeAssigner.BY_RULE);
         HomeRouter homes =
                 new HomeRouter(distant(distanceMillis), map, asking, ChangeLogWatermarks.none(), timer, clock);
         LocalShadows shadows = new LocalShadows(Map.of(), map, key -> true, new SimpleMeterRegistry());
