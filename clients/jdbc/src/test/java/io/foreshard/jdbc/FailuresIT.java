@@ -8,6 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.foreshard.servers.Await;
+import io.foreshard.servers.BreakingRelay;
+import io.foreshard.servers.BreakingRelay.HeldRequest;
 import io.foreshard.servers.PostgresOptions;
 import io.foreshard.servers.PostgresServer;
 import io.foreshard.servers.SelfSigned;
@@ -21,11 +23,15 @@ import java.sql.SQLTimeoutException;
 import java.sql.SQLTransientConnectionException;
 import java.sql.Statement;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.dao.TransientDataAccessException;
 import org.springframework.jdbc.core.JdbcTemplate;
 
@@ -123,6 +129,71 @@ class FailuresIT {
             assertThrows(SQLException.class, connection::commit);
             assertEquals("0", Movers.text(connection, "SELECT count(*) FROM notes WHERE customer_id = " + customer));
         }
+    }
+
+    /** With autocommit the data source sends a COMMIT of its own, so both kinds of write end with the same request. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void a_write_whose_commit_is_not_answered_fails_and_is_not_repeated(boolean autoCommit) throws Exception {
+        try (BreakingRelay relay = BreakingRelay.to(partitions.eu.port());
+                ForeshardDataSource source = behind(relay);
+                Connection connection = source.forCustomer(customer).getConnection()) {
+            assertEquals(customer, Movers.text(connection, ownId)); // the set-up of a session commits too
+            connection.setAutoCommit(autoCommit);
+            CompletableFuture<HeldRequest> commit = relay.holdNext("COMMIT\0");
+            FutureTask<Boolean> write = writeNote(connection);
+            try (HeldRequest unanswered = commit.get(HANGS.toSeconds(), TimeUnit.SECONDS)) {
+                unanswered.deliver();
+                unanswered.reset();
+            }
+            assertConnectionFailure(write);
+        }
+        assertEquals("1", partitions.notes(customer, "count(*)"));
+    }
+
+    @Test
+    void a_write_with_autocommit_that_arrives_after_its_failure_is_not_applied() throws Exception {
+        try (BreakingRelay relay = BreakingRelay.to(partitions.eu.port());
+                ForeshardDataSource source = behind(relay);
+                Connection connection = source.forCustomer(customer).getConnection()) {
+            CompletableFuture<HeldRequest> insert = relay.holdNext("INSERT INTO notes");
+            FutureTask<Boolean> write = writeNote(connection);
+            try (HeldRequest late = insert.get(HANGS.toSeconds(), TimeUnit.SECONDS)) {
+                late.reset();
+                assertConnectionFailure(write);
+                late.deliver();
+            }
+        }
+        assertEquals("0", partitions.notes(customer, "count(*)"));
+    }
+
+    private ForeshardDataSource behind(BreakingRelay relay) {
+        return partitions
+                .builder()
+                .maximumWait(HANGS)
+                .pool((home, config) -> {
+                    config.setJdbcUrl(config.getJdbcUrl().replace(":" + home.port(), ":" + relay.port()));
+                    config.addDataSourceProperty("prepareThreshold", "0"); // so that each request has its text
+                })
+                .build();
+    }
+
+    private FutureTask<Boolean> writeNote(Connection connection) {
+        FutureTask<Boolean> write = new FutureTask<>(() -> {
+            Movers.execute(connection, "INSERT INTO notes VALUES (" + customer + ", 1)");
+            if (!connection.getAutoCommit()) {
+                connection.commit();
+            }
+            return true;
+        });
+        new Thread(write).start();
+        return write;
+    }
+
+    private static void assertConnectionFailure(FutureTask<Boolean> write) {
+        Throwable failure = assertThrows(ExecutionException.class, () -> write.get(HANGS.toSeconds(), TimeUnit.SECONDS))
+                .getCause();
+        assertEquals("08006", assertInstanceOf(SQLException.class, failure).getSQLState());
     }
 
     @Test
