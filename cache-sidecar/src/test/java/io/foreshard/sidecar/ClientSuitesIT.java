@@ -6,11 +6,14 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.foreshard.core.ItemId;
+import io.foreshard.servers.Programs;
 import io.lettuce.core.ClientOptions;
 import io.lettuce.core.KeyScanCursor;
 import io.lettuce.core.KeyValue;
 import io.lettuce.core.RedisClient;
 import io.lettuce.core.RedisCommandExecutionException;
+import io.lettuce.core.RedisFuture;
 import io.lettuce.core.ScanArgs;
 import io.lettuce.core.SetArgs;
 import io.lettuce.core.api.StatefulRedisConnection;
@@ -23,22 +26,39 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.ExecutionException;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import redis.clients.jedis.Jedis;
+import redis.clients.jedis.Pipeline;
+import redis.clients.jedis.Response;
+import redis.clients.jedis.exceptions.JedisDataException;
 
-/** Client libraries that bring their own ideas of a connection: Lettuce, and node-redis, which npm fetches once. */
+/** Client libraries that bring their own ideas of a connection: Lettuce, Jedis, redis-py, and node-redis and ioredis, which npm fetches once. */
 @Tag("release")
 class ClientSuitesIT {
 
     private static final Path NODE = Path.of("target", "node-suite");
 
+    private static final String FROZEN = "frozen:n";
+    private static final int PIPELINES = 10;
+
     private static ModelSidecar sidecar;
 
     @BeforeAll
-    static void start() {
-        sidecar = new ModelSidecar(List.of(ModelSidecar.EU_1, ModelSidecar.US_1));
+    static void start() throws Exception {
+        sidecar = new ModelSidecar(
+                List.of(ModelSidecar.EU_1, ModelSidecar.US_1),
+                Map.of("sidecar.requestTimeout", "30s", "sidecar.freezeWaitBound", "100ms"));
+        try (RawConnection client = new RawConnection(sidecar.port())) {
+            assertEquals(":1\r\n", client.call("INCR", FROZEN));
+        }
+        sidecar.freeze(new ItemId("frozen", "n"));
+        installNodeClients();
     }
 
     @AfterAll
@@ -90,19 +110,72 @@ class ClientSuitesIT {
         assertEquals(List.of(1L, true), redis.exec().stream().toList());
     }
 
-    @Test
-    void node_redis_speaks_both_protocols() throws Exception {
+    private static void installNodeClients() throws IOException, InterruptedException {
         Files.createDirectories(NODE);
-        for (String file : List.of("package.json", "package-lock.json", "suite.mjs")) {
+        for (String file : List.of("package.json", "package-lock.json", "suite.mjs", "refusals.mjs")) {
             try (InputStream source = ClientSuitesIT.class.getResourceAsStream("/node/" + file)) {
                 Files.write(
                         NODE.resolve(file), Objects.requireNonNull(source, file).readAllBytes());
             }
         }
-        if (!Files.isDirectory(NODE.resolve("node_modules/@redis/client"))) {
+        if (!Files.isDirectory(NODE.resolve("node_modules/ioredis"))) {
             run("npm", "ci", "--no-audit", "--no-fund", "--ignore-scripts");
         }
+    }
+
+    @Test
+    void node_redis_speaks_both_protocols() throws Exception {
         assertEquals("ok", run("node", "suite.mjs", Integer.toString(sidecar.port())));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"node-redis", "ioredis"})
+    void a_node_client_repeats_no_write_behind_a_refusal(String client) throws Exception {
+        String times = Integer.toString(PIPELINES);
+        assertEquals(
+                times,
+                run("node", "refusals.mjs", Integer.toString(sidecar.port()), client, FROZEN, client + ":n", times));
+    }
+
+    @Test
+    void redis_py_repeats_no_write_behind_a_refusal() throws Exception {
+        String program = """
+            import redis
+            client = redis.Redis('127.0.0.1', %d)
+            for _ in range(%d):
+                refusal, count = client.pipeline(transaction=False).incr('%s').incr('py:n').execute(raise_on_error=False)
+                assert 'is changing' in str(refusal), refusal
+            print(count)
+            """.formatted(sidecar.port(), PIPELINES, FROZEN);
+        String python = Programs.require("/usr/bin/python3", "python3").toString();
+        assertEquals(Integer.toString(PIPELINES), run(python, "-c", program));
+    }
+
+    @Test
+    void lettuce_repeats_no_write_behind_a_refusal() throws Exception {
+        try (RedisClient client = RedisClient.create("redis://127.0.0.1:" + sidecar.port());
+                StatefulRedisConnection<String, String> connection = client.connect()) {
+            for (long count = 1; count <= PIPELINES; count++) {
+                RedisFuture<Long> refused = connection.async().incr(FROZEN);
+                assertEquals(count, connection.async().incr("lettuce:n").get());
+                assertThrows(ExecutionException.class, refused::get);
+            }
+        }
+    }
+
+    @Test
+    void jedis_repeats_no_write_behind_a_refusal() {
+        try (Jedis client = new Jedis("127.0.0.1", sidecar.port(), 60_000)) {
+            for (long count = 1; count <= PIPELINES; count++) {
+                try (Pipeline pipeline = client.pipelined()) {
+                    Response<Long> refused = pipeline.incr(FROZEN);
+                    Response<Long> counted = pipeline.incr("jedis:n");
+                    pipeline.sync();
+                    assertEquals(count, counted.get());
+                    assertThrows(JedisDataException.class, refused::get);
+                }
+            }
+        }
     }
 
     private static String run(String... command) throws IOException, InterruptedException {

@@ -9,7 +9,10 @@ import io.foreshard.core.PartitionId;
 import io.foreshard.core.Region;
 import io.foreshard.core.Topology;
 import io.foreshard.core.keys.KeyRules;
+import io.foreshard.core.store.Fence;
+import io.foreshard.core.store.ItemSnapshot;
 import io.foreshard.core.store.PartitionStore;
+import io.foreshard.core.store.StoreCommand;
 import io.foreshard.sidecar.command.HomeCommands;
 import io.foreshard.sidecar.command.KeySpace;
 import io.foreshard.sidecar.items.ChangeLogWatermarks;
@@ -29,6 +32,7 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -210,6 +214,32 @@ final class ModelSidecar implements AutoCloseable {
                     }
                 })));
         return distant;
+    }
+
+    /** Moves an item that exists to the other partition. */
+    void move(ItemId item, long epoch) {
+        boolean isInEurope = map.locate(item).join().partition().equals(EU_1);
+        PartitionStore from = Objects.requireNonNull(stores.get(isInEurope ? EU_1 : US_1));
+        PartitionStore to = Objects.requireNonNull(stores.get(isInEurope ? US_1 : EU_1));
+        Fence fence = new Fence(epoch, 1);
+        ItemSnapshot copy = from.inspect(item).snapshot().orElse(null);
+        if (copy == null) {
+            return;
+        }
+        to.execute(item, new StoreCommand.InstallShadow(fence, copy, 0));
+        ItemSnapshot last =
+                from.execute(item, new StoreCommand.Freeze(fence)).finalCopy().orElseThrow();
+        to.execute(item, new StoreCommand.Prepare(fence, last));
+        exceptions.put(item, new Home(to.id(), epoch));
+        to.execute(item, new StoreCommand.Activate(fence));
+        from.execute(item, new StoreCommand.Release(fence, to.id()));
+    }
+
+    /** Begins the first move of an item and never ends it, so that its writes and strict reads are refused. */
+    void freeze(ItemId item) {
+        PartitionStore home =
+                Objects.requireNonNull(stores.get(map.locate(item).join().partition()));
+        home.execute(item, new StoreCommand.Freeze(new Fence(2, 1)));
     }
 
     int port() {

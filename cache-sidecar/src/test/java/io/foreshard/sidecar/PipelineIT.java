@@ -3,20 +3,14 @@ package io.foreshard.sidecar;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
-import io.foreshard.core.store.Fence;
-import io.foreshard.core.store.ItemSnapshot;
-import io.foreshard.core.store.PartitionStore;
-import io.foreshard.core.store.StoreCommand;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Random;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -42,20 +36,6 @@ class PipelineIT {
         return IntStream.range(0, count).mapToObj(one).toArray(String[]::new);
     }
 
-    /** Sends all commands in one go, and returns their replies. */
-    private static List<String> pipeline(RawConnection client, List<List<String>> commands) throws IOException {
-        ByteArrayOutputStream all = new ByteArrayOutputStream();
-        for (List<String> command : commands) {
-            all.writeBytes(RawConnection.encode(command));
-        }
-        client.send(all.toByteArray());
-        List<String> replies = new ArrayList<>();
-        for (int i = 0; i < commands.size(); i++) {
-            replies.add(client.reply());
-        }
-        return replies;
-    }
-
     /** The home answers after half a second, so that calls which can overlap do so on a busy machine too. */
     private static void fiveHundred(int roundTrips, IntFunction<List<String>> command, IntFunction<String> reply)
             throws IOException {
@@ -63,7 +43,7 @@ class PipelineIT {
         try (ModelSidecar sidecar = new ModelSidecar(List.of(HOME), Map.of(), (int) distanceMillis);
                 RawConnection client = new RawConnection(sidecar.port())) {
             List<String> replies =
-                    pipeline(client, IntStream.range(0, 500).mapToObj(command).toList());
+                    client.pipeline(IntStream.range(0, 500).mapToObj(command).toList());
             assertEquals(List.of(strings(reply, 500)), replies);
             assertTrue(sidecar.roundTrips.get() < roundTrips, sidecar.roundTrips + " round trips");
         }
@@ -114,7 +94,7 @@ class PipelineIT {
                 RawConnection client = new RawConnection(sidecar.port())) {
             client.send(RawConnection.encode(commands.get(0)));
             Thread.sleep(50);
-            List<String> replies = new ArrayList<>(pipeline(client, commands.subList(1, 30)));
+            List<String> replies = new ArrayList<>(client.pipeline(commands.subList(1, 30)));
             replies.add(client.reply());
 
             assertTrue(replies.stream().noneMatch(reply -> reply.startsWith("-")), replies.toString());
@@ -131,7 +111,7 @@ class PipelineIT {
             List<List<String>> commands = IntStream.range(0, 10)
                     .mapToObj(i -> i % 2 == 0 ? List.of("INCRBY", "c:k", "1000000") : List.of("EXPIRE", "c:k", "100"))
                     .toList();
-            FutureTask<List<String>> replies = new FutureTask<>(() -> pipeline(client, commands));
+            FutureTask<List<String>> replies = new FutureTask<>(() -> client.pipeline(commands));
             new Thread(replies).start();
             int increments = 0;
             for (; !replies.isDone(); increments++) {
@@ -153,7 +133,7 @@ class PipelineIT {
                 RawConnection rival = new RawConnection(near.port())) {
             List<List<String>> commands = List.of(
                     List.of("INCR", "c:k"), List.of("EVAL", "return redis.call('exists', KEYS[1])", "1", "c:k"));
-            FutureTask<List<String>> replies = new FutureTask<>(() -> pipeline(client, commands));
+            FutureTask<List<String>> replies = new FutureTask<>(() -> client.pipeline(commands));
             new Thread(replies).start();
             while (!replies.isDone()) {
                 rival.call("INCR", "c:k");
@@ -169,11 +149,9 @@ class PipelineIT {
     void the_text_of_a_scripts_own_error_cancels_no_write() throws IOException {
         try (ModelSidecar sidecar = new ModelSidecar(List.of(OTHER), Map.of(), 50);
                 RawConnection client = new RawConnection(sidecar.port())) {
-            List<String> replies = pipeline(
-                    client,
-                    List.of(
-                            List.of("EVAL", "return {err = 'UNKNOWN user'}", "1", "c:k"),
-                            List.of("MSET", "c:k", "1", "c:other", "2")));
+            List<String> replies = client.pipeline(List.of(
+                    List.of("EVAL", "return {err = 'UNKNOWN user'}", "1", "c:k"),
+                    List.of("MSET", "c:k", "1", "c:other", "2")));
 
             assertEquals(List.of("-UNKNOWN user\r\n", "+OK\r\n"), replies);
         }
@@ -183,13 +161,11 @@ class PipelineIT {
     void a_key_may_be_named_twice_in_one_command() throws IOException {
         try (ModelSidecar sidecar = new ModelSidecar(List.of(HOME));
                 RawConnection client = new RawConnection(sidecar.port())) {
-            List<String> replies = pipeline(
-                    client,
-                    List.of(
-                            List.of("MSET", "c:k", "1", "c:k", "2"),
-                            List.of("MGET", "c:k", "c:k"),
-                            List.of("DEL", "c:k", "c:k"),
-                            List.of("EXISTS", "c:k", "c:k")));
+            List<String> replies = client.pipeline(List.of(
+                    List.of("MSET", "c:k", "1", "c:k", "2"),
+                    List.of("MGET", "c:k", "c:k"),
+                    List.of("DEL", "c:k", "c:k"),
+                    List.of("EXISTS", "c:k", "c:k")));
             assertEquals(List.of("+OK\r\n", "*2\r\n$1\r\n2\r\n$1\r\n2\r\n", ":1\r\n", ":0\r\n"), replies);
         }
     }
@@ -250,27 +226,6 @@ class PipelineIT {
         }
     }
 
-    private static void move(ModelSidecar sidecar, ItemId item, long epoch) {
-        boolean away = sidecar.exceptions
-                .getOrDefault(item, new Home(HOME, 1))
-                .partition()
-                .equals(OTHER);
-        PartitionStore from = Objects.requireNonNull(sidecar.stores.get(away ? OTHER : HOME));
-        PartitionStore to = Objects.requireNonNull(sidecar.stores.get(away ? HOME : OTHER));
-        Fence fence = new Fence(epoch, 1);
-        ItemSnapshot copy = from.inspect(item).snapshot().orElse(null);
-        if (copy == null) {
-            return;
-        }
-        to.execute(item, new StoreCommand.InstallShadow(fence, copy, 0));
-        ItemSnapshot last =
-                from.execute(item, new StoreCommand.Freeze(fence)).finalCopy().orElseThrow();
-        to.execute(item, new StoreCommand.Prepare(fence, last));
-        sidecar.exceptions.put(item, new Home(to.id(), epoch));
-        to.execute(item, new StoreCommand.Activate(fence));
-        from.execute(item, new StoreCommand.Release(fence, to.id()));
-    }
-
     /** What APPEND leaves shows losses, doubles and a wrong order. */
     @Test
     void random_pipelines_over_items_that_move_answer_as_one_command_at_a_time() throws Exception {
@@ -285,7 +240,7 @@ class PipelineIT {
             Thread mover = new Thread(() -> {
                 Random random = new Random(1);
                 for (long epoch = 2; running.get(); epoch++) {
-                    move(sidecar, new ItemId("c" + random.nextInt(500), "i"), epoch);
+                    sidecar.move(new ItemId("c" + random.nextInt(500), "i"), epoch);
                 }
             });
             mover.start();

@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.Socket;
+import java.util.ArrayList;
 import java.util.List;
 
 /** A client that knows nothing of the protocol but where a reply ends: replies are compared byte for byte. */
@@ -28,6 +29,18 @@ final class RawConnection implements AutoCloseable {
     String call(String... arguments) throws IOException {
         send(encode(List.of(arguments)));
         return reply();
+    }
+
+    /** Sends all commands in one go, and returns their replies. */
+    List<String> pipeline(List<List<String>> commands) throws IOException {
+        ByteArrayOutputStream all = new ByteArrayOutputStream();
+        commands.forEach(command -> all.writeBytes(encode(command)));
+        send(all.toByteArray());
+        List<String> replies = new ArrayList<>();
+        for (int i = 0; i < commands.size(); i++) {
+            replies.add(reply());
+        }
+        return replies;
     }
 
     static byte[] encode(List<String> arguments) {

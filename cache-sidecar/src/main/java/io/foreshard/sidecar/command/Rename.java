@@ -18,7 +18,7 @@ record Rename(Key from, Key to, Plan.Items items) {
 
     private static final int MAX_COPIES = 5;
     private static final Reply NO_SUCH_KEY = new Reply.Failure("ERR no such key");
-    private static final Reply UNFINISHED = new Reply.Failure(
+    private static final Reply.Failure UNFINISHED = new Reply.Failure(
             "UNKNOWN whether RENAME was completed; the new key was written, and the old one may still exist");
 
     static Plan plan(Arguments arguments) throws CommandException {
@@ -33,8 +33,13 @@ record Rename(Key from, Key to, Plan.Items items) {
                 return CompletableFuture.completedFuture(source.value() == null ? NO_SUCH_KEY : Reply.OK);
             }
             return items.write(to, copyOf(source))
-                    .thenCompose(copy -> delete(source, copy, 1).exceptionally(failure -> UNFINISHED));
+                    .thenCompose(copy -> delete(source, copy, 1).exceptionally(Rename::unfinished));
         });
+    }
+
+    /** Later writes of the keys must not overtake a step that may still take effect. */
+    private static Reply unfinished(Throwable failure) {
+        return new Reply.Failure(UNFINISHED.text(), Replies.failedWrite(failure).isInDoubt());
     }
 
     private CompletableFuture<Reply> delete(ItemCopy source, WriteResult copy, int copies) {

@@ -19,8 +19,12 @@ public final class Replies {
 
     private static final Logger LOG = LoggerFactory.getLogger(Replies.class);
 
-    static final Reply WRONG_TYPE =
+    static final Reply.Failure WRONG_TYPE =
             new Reply.Failure("WRONGTYPE Operation against a key holding the wrong kind of value");
+
+    private static final Reply.Failure INTERNAL_ERROR = new Reply.Failure("ERR internal error; see the sidecar's log");
+    private static final Reply.Failure INTERNAL_ERROR_OF_WRITE = new Reply.Failure(
+            "UNKNOWN whether the command was done, because of an internal error; see the sidecar's log", true);
 
     private Replies() {}
 
@@ -55,7 +59,7 @@ public final class Replies {
                 + parts.stream().mapToLong(Replies::sizeOf).sum();
     }
 
-    static Reply failure(Mutation.Failure failure) {
+    static Reply.Failure failure(Mutation.Failure failure) {
         return switch (failure) {
             case WRONG_TYPE -> WRONG_TYPE;
             case NOT_AN_INTEGER -> new Reply.Failure(Arguments.NOT_AN_INTEGER);
@@ -65,15 +69,34 @@ public final class Replies {
     }
 
     /** The error for an operation that has failed. */
-    public static Reply failed(Throwable failure) {
+    public static Reply.Failure failed(Throwable failure) {
+        return failed(failure, INTERNAL_ERROR);
+    }
+
+    /** The error for an operation that may write. A defect can strike after the write as well as before it. */
+    public static Reply.Failure failedWrite(Throwable failure) {
+        return failed(failure, INTERNAL_ERROR_OF_WRITE);
+    }
+
+    private static Reply.Failure failed(Throwable failure, Reply.Failure ofDefect) {
         Throwable cause =
                 failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
         if (cause instanceof HomeException failed) {
-            Reply.Failure.Kind kind = failed.foundNoRoom() ? Reply.Failure.Kind.NO_ROOM : Reply.Failure.Kind.ORDINARY;
-            return new Reply.Failure(String.valueOf(cause.getMessage()), failed.blocksLaterWrites(), kind);
+            return new Reply.Failure(String.valueOf(cause.getMessage()), failed.blocksLaterWrites(), kindOf(failed));
         }
         LOG.error("a command failed", cause);
-        return new Reply.Failure("ERR internal error; see the sidecar's log");
+        return ofDefect;
+    }
+
+    private static Reply.Failure.Kind kindOf(HomeException failed) {
+        if (failed.foundNoRoom()) {
+            return Reply.Failure.Kind.NO_ROOM;
+        }
+        return switch (failed.reason()) {
+            case MOVING -> failed.foundHomeChanging() ? Reply.Failure.Kind.MOVING : Reply.Failure.Kind.NOT_DONE;
+            case UNREACHABLE, OVERLOADED -> Reply.Failure.Kind.NOT_DONE;
+            case UNKNOWN, BROKEN -> Reply.Failure.Kind.ORDINARY;
+        };
     }
 
     /** Any answer of a home, with the command's own words for "done" and "not performed". */

@@ -21,6 +21,7 @@ public final class HomeException extends RuntimeException {
     private enum Detail {
         NONE,
         SILENCE,
+        CHANGING_HOME,
         IN_DOUBT,
         BEHIND_UNKNOWN,
         NO_CACHE,
@@ -39,8 +40,12 @@ public final class HomeException extends RuntimeException {
 
     /** @param why in words that clients may read; empty for nothing to add */
     public static HomeException of(Key key, Routing.Reason reason, String why) {
-        boolean isSilence = reason == Routing.Reason.UNREACHABLE && why.isEmpty();
-        return new HomeException(reason, message(key, reason, why), isSilence ? Detail.SILENCE : Detail.NONE);
+        Detail detail = switch (reason) {
+            case UNREACHABLE -> why.isEmpty() ? Detail.SILENCE : Detail.NONE;
+            case MOVING -> Detail.CHANGING_HOME;
+            case UNKNOWN, OVERLOADED, BROKEN -> Detail.NONE;
+        };
+        return new HomeException(reason, message(key, reason, why), detail);
     }
 
     private static String message(Key key, Routing.Reason reason, String why) {
@@ -66,6 +71,11 @@ public final class HomeException extends RuntimeException {
     /** Returns whether its write, or one before it, may still take effect. */
     public boolean blocksLaterWrites() {
         return reason == Routing.Reason.UNKNOWN || detail == Detail.BEHIND_UNKNOWN;
+    }
+
+    /** Returns whether the key's home kept changing, which refuses its writes and its strict reads alike. */
+    public boolean foundHomeChanging() {
+        return detail == Detail.CHANGING_HOME;
     }
 
     /** For a read whose value this process had no memory for. */

@@ -43,6 +43,10 @@ public sealed interface Reply {
             UNKNOWN_COMMAND,
             UNKNOWN_SUBCOMMAND,
             NO_SCRIPTS,
+            /** The sidecar could not reach a home that would do it, so nothing was done. */
+            NOT_DONE,
+            /** The key's home kept changing for as long as a command waits, so nothing was done. */
+            MOVING,
             /** A budget of memory had no room, so nothing was done. */
             NO_ROOM
         }
@@ -77,6 +81,16 @@ public sealed interface Reply {
         public String code() {
             int space = text.indexOf(' ');
             return space < 0 ? text : text.substring(0, space);
+        }
+
+        /** Returns whether the sidecar promises that the command had no effect. A script's own error promises nothing, whatever its code. */
+        public boolean isNotDone() {
+            return kind == Kind.NOT_DONE || kind == Kind.MOVING || kind == Kind.NO_ROOM;
+        }
+
+        /** Returns the same error under another code. */
+        public Failure withCode(String code) {
+            return new Failure(code + text.substring(code().length()), isInDoubt, kind);
         }
 
         /** Whether the sidecar refuses what Redis would do, in its own words. */

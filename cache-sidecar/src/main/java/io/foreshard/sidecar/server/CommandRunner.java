@@ -4,6 +4,7 @@ import io.foreshard.core.store.Mutation;
 import io.foreshard.runtime.Callbacks;
 import io.foreshard.sidecar.command.Plan;
 import io.foreshard.sidecar.command.Replies;
+import io.foreshard.sidecar.command.WriteOutcome;
 import io.foreshard.sidecar.items.CrowdedCustomers;
 import io.foreshard.sidecar.items.Draft;
 import io.foreshard.sidecar.items.HomeException;
@@ -67,25 +68,27 @@ public final class CommandRunner {
     void run(PendingCommand slot, WriteSequence sequence, Receiver receiver) {
         if (slot.abandoned) {
             receiver.reply(Replies.failed(HomeException.behindUnknown(slot.keys.get(0))), null);
+        } else if (slot.inheritedRefusal != null) {
+            receiver.reply(slot.inheritedRefusal, null);
         } else if (slot.plan instanceof Plan.Read read) {
             read(read, slot, receiver);
         } else if (slot.plan instanceof Plan.Write write) {
             write(write, sequence, slot, receiver);
         } else if (slot.plan instanceof Plan.Update update) {
-            answer(new LoggedItems(sequence, slot).update(update.key(), update.work()), receiver);
+            answer(new LoggedItems(sequence, slot).update(update.key(), update.work()), slot, receiver);
         } else if (slot.plan instanceof Plan.Steps steps) {
-            answer(steps.run().apply(new LoggedItems(sequence, slot)), receiver);
+            answer(steps.run().apply(new LoggedItems(sequence, slot)), slot, receiver);
         } else if (slot.plan instanceof Plan.Computation computation) {
-            answer(updates.compute(computation.work()), receiver);
+            answer(updates.compute(computation.work()), slot, receiver);
         } else if (slot.plan instanceof Plan.Inquiry inquiry) {
-            answer(inquiry.answer().get(), receiver);
+            answer(inquiry.answer().get(), slot, receiver);
         }
     }
 
     /** Carries out a {@link KeyRun}. The result never fails. It has a reply for each command, or none if nothing was done and they have to run one by one. */
     CompletableFuture<List<Reply>> run(List<PendingCommand> run) {
         return (run.get(0).plan instanceof Plan.Read ? readOnce(run) : updateOnce(run))
-                .exceptionally(failure -> Collections.nCopies(run.size(), Replies.failed(failure)));
+                .exceptionally(failure -> Collections.nCopies(run.size(), failed(run.get(0), failure)));
     }
 
     private CompletableFuture<List<Reply>> readOnce(List<PendingCommand> run) {
@@ -112,7 +115,7 @@ public final class CommandRunner {
                     List<CompletableFuture<Reply>> replies = IntStream.range(0, results.size())
                             .mapToObj(i -> results.get(i)
                                     .thenApply(done -> logged(done, run.get(i)))
-                                    .exceptionally(Replies::failed))
+                                    .exceptionally(failure -> failed(run.get(i), failure)))
                             .toList();
                     return all(replies)
                             .thenApply(ended -> replies.stream()
@@ -121,9 +124,13 @@ public final class CommandRunner {
                 });
     }
 
-    private static void answer(CompletableFuture<Reply> result, Receiver receiver) {
+    private static void answer(CompletableFuture<Reply> result, PendingCommand slot, Receiver receiver) {
         Callbacks.whenDone(
-                result, (reply, failure) -> receiver.reply(failure == null ? reply : Replies.failed(failure), null));
+                result, (reply, failure) -> receiver.reply(failure == null ? reply : failed(slot, failure), null));
+    }
+
+    private static Reply failed(PendingCommand slot, Throwable failure) {
+        return slot.isWrite() ? Replies.failedWrite(failure) : Replies.failed(failure);
     }
 
     /** The operations of one command. */
@@ -213,15 +220,15 @@ public final class CommandRunner {
     private void write(Plan.Write plan, WriteSequence sequence, PendingCommand slot, Receiver receiver) {
         List<CompletableFuture<WriteResult>> results = writes.write(plan.changes(), sequence);
         Callbacks.whenDone(all(results), (done, failure) -> {
-            List<Mutation.Reply> replies = new ArrayList<>(results.size());
+            List<CompletableFuture<Mutation.Reply>> answers = new ArrayList<>(results.size());
             for (int i = 0; i < results.size(); i++) {
-                if (!results.get(i).isCompletedExceptionally()) {
-                    WriteResult written = results.get(i).join();
-                    log(sizeOf(plan.changes().get(i).mutation()), written, slot);
-                    replies.add(written.reply());
-                }
+                long bytes = sizeOf(plan.changes().get(i).mutation());
+                answers.add(results.get(i).thenApply(written -> {
+                    log(bytes, written, slot);
+                    return written.reply();
+                }));
             }
-            receiver.reply(failure == null ? plan.answer().of(replies) : Replies.failed(failure), null);
+            receiver.reply(WriteOutcome.of(plan, answers), null);
         });
     }
 

@@ -19,7 +19,9 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelConfig;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.handler.codec.ByteToMessageDecoder;
+import io.netty.handler.ssl.SslCloseCompletionEvent;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -88,7 +90,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
     @Override
     public void channelRead(ChannelHandlerContext context, Object message) {
         ByteBuf arrived = (ByteBuf) message;
-        if (finishing && ending) {
+        if (ending) {
             arrived.release();
             return;
         }
@@ -108,6 +110,18 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
             drain();
             replyBuffer.flush();
         }
+    }
+
+    /** A client that has closed its sending side still gets everything done and answered that it has sent. */
+    @Override
+    public void userEventTriggered(ChannelHandlerContext context, Object event) {
+        if (event instanceof ChannelInputShutdownEvent) {
+            replyBuffer.inputClosed();
+            finish();
+        } else if (event instanceof SslCloseCompletionEvent closure && closure.isSuccess()) {
+            finish();
+        }
+        context.fireUserEventTriggered(event);
     }
 
     /** Starts as many commands as possible. The clock is read once for all that have arrived together. */
@@ -148,7 +162,9 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
         if (!pause.isZero()) {
             startAfter(pause, new PendingCommand(command, request, plan, session, nowNanos + pause.toNanos()));
         } else if (!answerFromCache(command, plan, hits, nowMillis, nowNanos)) {
-            start(new PendingCommand(command, request, plan, session, nowNanos));
+            PendingCommand slot = new PendingCommand(command, request, plan, session, nowNanos);
+            slot.opensPipeline = pipeline.isEmpty() && replyBuffer.isFlushed();
+            start(slot);
         }
         return true;
     }
@@ -200,7 +216,8 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
         } else if (slot.plan instanceof Plan.Answer answer) {
             ending |= answer.last();
             slot.reply = answer.reply();
-            if (pipeline.isEmpty()) {
+            holdIfRetried(slot);
+            if (pipeline.isEmpty() && !slot.isHeld) {
                 replyBuffer.write(slot, System.nanoTime());
             } else {
                 pipeline.add(slot);
@@ -270,8 +287,21 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
         slot.reply = reply;
         slot.hit = hit;
         pipeline.completed(slot);
+        holdIfRetried(slot);
         startReady();
         settle();
+    }
+
+    /** Gives the rest of a pipeline time to arrive, because {@link PipelineRetryRule} has to see it. */
+    private void holdIfRetried(PendingCommand slot) {
+        if (PipelineRetryRule.invitesRetry(slot)) {
+            slot.isHeld = true;
+            Runnable release = () -> {
+                slot.isHeld = false;
+                settle();
+            };
+            EventLoops.schedule(channel.eventLoop(), release, PipelineRetryRule.GRACE.toNanos(), TimeUnit.NANOSECONDS);
+        }
     }
 
     /** Replies that come in the same turn of the event loop are written together. */
@@ -290,7 +320,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
 
     /** Writes the replies that are due, and starts what waited for them. */
     private void drain() {
-        replyBuffer.writeDue(pipeline);
+        replyBuffer.writeDue(pipeline, in != null || parser.isWithinRequest() || waiting != null);
         startReady();
         PendingCommand next = waiting;
         if (next != null && !paused && channel.isWritable()) {
@@ -311,6 +341,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
 
     /** Sends a last reply after those that are still due, and then closes the connection. */
     private void end(Reply reply) {
+        waiting = null; // The client takes the reply for that command's, so the command must not run.
         start(new PendingCommand(
                 CommandPlanner.UNKNOWN, new byte[0][], Plan.Answer.thenClose(reply), session, System.nanoTime()));
     }
@@ -320,6 +351,9 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
     }
 
     private void readOn() {
+        if (replyBuffer.hasEnded()) {
+            return;
+        }
         ChannelConfig config = channel.config();
         boolean ready = mayContinue();
         if (finishing && ready && pipeline.isEmpty()) {

@@ -32,7 +32,11 @@ final class KeyRun {
 
     /** Returns the commands that start together with one whose turn has come, itself first. */
     static List<PendingCommand> from(PendingCommand first) {
-        if (first.next == null || first.overlaps || first.abandoned || first.startsAlone) {
+        if (first.next == null
+                || first.overlaps
+                || first.abandoned
+                || first.inheritedRefusal != null
+                || first.startsAlone) {
             return List.of(first);
         }
         List<PendingCommand> chain = new ArrayList<>();

@@ -51,6 +51,19 @@ final class PendingCommand {
     /** Whether it is a write that must not be done, because the write before it may still take effect. */
     boolean abandoned;
 
+    /** When it, or the command whose refusal it inherits, was sent to its home. */
+    long sentNanos;
+
+    /** The refusal of the command before it, if it has waited through that one's attempts and so makes none of its own. */
+    @Nullable
+    Reply inheritedRefusal;
+
+    /** Whether the client may have had all earlier replies when it sent this command, as it has when it begins a pipeline. */
+    boolean opensPipeline;
+
+    /** Whether its reply is kept back for a moment, so that the rest of its pipeline can arrive. */
+    boolean isHeld;
+
     /** The bytes that it has taken from a budget: for its request until it is done, and then for its reply. */
     long chargedBytes;
 
@@ -98,6 +111,29 @@ final class PendingCommand {
 
     /** Returns whether this command or one before it may still take effect, although it has been answered. */
     boolean isInDoubt() {
+        return (reply instanceof Reply.Array batch && plan instanceof Plan.Steps)
+                ? batch.elements().stream().anyMatch(PendingCommand::isInDoubt)
+                : isInDoubt(reply);
+    }
+
+    private static boolean isInDoubt(@Nullable Reply reply) {
         return reply instanceof Reply.Failure failure && failure.isInDoubt();
+    }
+
+    /** Returns whether its plan can change an item. */
+    boolean isWrite() {
+        return plan instanceof Plan.Write || plan instanceof Plan.Update || plan instanceof Plan.Steps;
+    }
+
+    /** Returns whether it has been refused without any effect. */
+    boolean isNotDone() {
+        return reply instanceof Reply.Failure failure && (failure.isNotDone() || plan instanceof Plan.Answer);
+    }
+
+    /** Returns whether it was refused because the home of its only key kept changing. */
+    boolean foundHomeChanging() {
+        return keys.size() == 1
+                && reply instanceof Reply.Failure failure
+                && failure.kind() == Reply.Failure.Kind.MOVING;
     }
 }

@@ -151,7 +151,11 @@ final class Pipeline {
             return List.of();
         }
         List<PendingCommand> run = KeyRun.from(first);
+        if (first.inheritedRefusal == null) {
+            first.sentNanos = System.nanoTime();
+        }
         for (PendingCommand slot : run) {
+            slot.sentNanos = first.sentNanos;
             slot.started = true;
             slot.shared = run.size() > 1;
         }
@@ -159,6 +163,7 @@ final class Pipeline {
             for (PendingCommand write : first.afterStart) {
                 write.overlaps = true;
                 write.abandoned |= first.abandoned;
+                passOn(first.inheritedRefusal, first, write);
             }
             release(first.afterStart);
         }
@@ -202,10 +207,28 @@ final class Pipeline {
                     .filter(later -> later.plan instanceof Plan.Write && !later.started)
                     .forEach(write -> write.abandoned = true);
         }
+        if (slot.foundHomeChanging()) {
+            slot.afterEnd.forEach(later -> passOn(slot.reply, slot, later));
+        }
         if (slot.shared) {
             release(slot.afterStart);
         }
         release(slot.afterEnd);
+    }
+
+    /**
+     * Refuses a command that has waited through all attempts of the one before it. If each waited for the moving key in turn, the client would time out and
+     * might send the whole pipeline again. A bounded read still tries, since a copy may answer it.
+     */
+    private static void passOn(@Nullable Reply refusal, PendingCommand refused, PendingCommand later) {
+        if (refusal != null
+                && !later.started
+                && later.keys.size() == 1
+                && (later.isWrite() || later.strict)
+                && later.startedNanos - refused.sentNanos <= 0) {
+            later.inheritedRefusal = refusal;
+            later.sentNanos = refused.sentNanos;
+        }
     }
 
     /** The pipeline's own replies may have taken the room. A read can be repeated later, unless a command behind it would change what it sees. */
@@ -255,9 +278,13 @@ final class Pipeline {
         slots.clear();
     }
 
-    /** The next slot whose reply is due, or null. A postponed read may be ready afterwards. */
+    /**
+     * Returns the next slot whose reply is due, or null. A postponed read may be ready afterwards.
+     *
+     * @param hasUnadded whether the client has sent more than has been added here
+     */
     @Nullable
-    PendingCommand pollDone() {
+    PendingCommand pollDone(boolean hasUnadded) {
         PendingCommand head = slots.peek();
         if (head == null) {
             return null;
@@ -265,6 +292,13 @@ final class Pipeline {
         if (head.reply == null) {
             repeatIfAlone(head);
             return null;
+        }
+        if (PipelineRetryRule.invitesRetry(head)) {
+            // A full pipeline reads nothing, so more may wait in the socket.
+            boolean hasUnseen = hasUnadded || (slots.size() > 1 && isFull());
+            if (head.isHeld || !PipelineRetryRule.decide(head, slots, hasUnseen)) {
+                return null;
+            }
         }
         replies.giveBack(head.chargedBytes);
         if (head == refused) {

@@ -9,7 +9,6 @@ import io.foreshard.sidecar.transport.EventLoops;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.socket.DuplexChannel;
 import io.netty.handler.ssl.SslHandler;
 import java.time.InstantSource;
@@ -31,6 +30,9 @@ final class ReplyBuffer {
     private final InstantSource clock;
     private @Nullable ByteBuf collected;
     private boolean unflushed;
+    private boolean ended;
+    private boolean lingering;
+    private boolean inputClosed;
 
     ReplyBuffer(Channel channel, ClientSession session, RequestLog log, SlowLog slowLog, InstantSource clock) {
         this.channel = channel;
@@ -54,12 +56,21 @@ final class ReplyBuffer {
         return collected;
     }
 
-    /** Writes the replies that are due, as long as the client takes them. */
-    void writeDue(Pipeline pipeline) {
+    /** Returns whether all replies so far have been sent. */
+    boolean isFlushed() {
+        return !unflushed;
+    }
+
+    /**
+     * Writes the replies that are due, as long as the client takes them.
+     *
+     * @param hasUnadded whether the client has sent more than the pipeline holds
+     */
+    void writeDue(Pipeline pipeline, boolean hasUnadded) {
         CacheHits hits = CacheHits.begin(log, clock.millis());
         long nowNanos = System.nanoTime();
         while (channel.isWritable()) {
-            PendingCommand due = pipeline.pollDone();
+            PendingCommand due = pipeline.pollDone(hasUnadded);
             if (due == null) {
                 break;
             }
@@ -96,8 +107,7 @@ final class ReplyBuffer {
             slowLog.note(slot.command, slot.request, nanos, session);
         }
         if (slot.plan instanceof Plan.Answer answer && answer.last()) {
-            collected = null;
-            var unused = channel.writeAndFlush(buffer).addListener(ChannelFutureListener.CLOSE);
+            end();
         } else {
             writeIfAtLeast(WRITE_BYTES);
         }
@@ -124,19 +134,33 @@ final class ReplyBuffer {
      * and lose replies that are on their way.
      */
     void end() {
+        ended = true;
         flush();
         channel.config().setAutoRead(true);
         var unused = channel.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(written -> leave());
     }
 
-    private void leave() {
-        boolean plain = channel.pipeline().get(SslHandler.class) == null;
-        if (plain && channel instanceof DuplexChannel duplex) {
-            var unused = duplex.shutdownOutput();
-            EventLoops.schedule(channel.eventLoop(), this::close, LINGER_MILLIS, TimeUnit.MILLISECONDS);
-        } else {
+    boolean hasEnded() {
+        return ended;
+    }
+
+    /** Notes that the socket has delivered its last byte, so closing it can no longer reset the connection. */
+    void inputClosed() {
+        inputClosed = true;
+        if (lingering) {
             close();
         }
+    }
+
+    private void leave() {
+        if (inputClosed || !channel.isActive() || !(channel instanceof DuplexChannel duplex)) {
+            close();
+            return;
+        }
+        lingering = true;
+        SslHandler tls = channel.pipeline().get(SslHandler.class);
+        var unused = tls == null ? duplex.shutdownOutput() : tls.closeOutbound();
+        EventLoops.schedule(channel.eventLoop(), this::close, LINGER_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     private void close() {

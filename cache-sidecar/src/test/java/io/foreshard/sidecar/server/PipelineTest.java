@@ -49,23 +49,23 @@ class PipelineTest {
     void aReadThatFoundNoRoomAtItsHomeIsRepeatedOnce() {
         pipeline.add(read);
         answer(Replies.failed(HomeException.noRoom()));
-        assertNull(pipeline.pollDone());
+        assertNull(pipeline.pollDone(false));
 
         answer(Replies.failed(HomeException.noRoom()));
-        assertSame(read, pipeline.pollDone());
+        assertSame(read, pipeline.pollDone(false));
     }
 
     @Test
     void theLackOfRoomIsRecognizedInAnyWords() {
         pipeline.add(read);
         answer(new Reply.Failure("OVERLOADED in other words", false, Reply.Failure.Kind.NO_ROOM));
-        assertNull(pipeline.pollDone());
+        assertNull(pipeline.pollDone(false));
     }
 
     @Test
     void anotherErrorInTheSameWordsIsAnswered() {
         pipeline.add(read);
         answer(new Reply.Failure("OVERLOADED " + ByteBudget.ADVICE));
-        assertSame(read, pipeline.pollDone());
+        assertSame(read, pipeline.pollDone(false));
     }
 }
