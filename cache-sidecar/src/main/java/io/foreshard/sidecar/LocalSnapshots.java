@@ -2,6 +2,7 @@ package io.foreshard.sidecar;
 
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.keys.KeyRules;
+import io.foreshard.core.policy.PolicyKnowledge.SnapshotUse;
 import io.foreshard.core.recovery.SnapshotHead;
 import io.foreshard.core.recovery.SnapshotReceipt;
 import io.foreshard.core.store.StoreException;
@@ -21,6 +22,7 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -101,23 +103,25 @@ final class LocalSnapshots {
     void awaitPolicies(PolicyFollower follower, RegionPolicies policies, KeyRuleAgreement keyRules, Duration timeout)
             throws InterruptedException {
         policies.awaitKnown(timeout);
-        if (policies.areKnown() && follower.hasReadEtcd()) {
+        SnapshotUse use = follower.neededSnapshotUse();
+        if (use == SnapshotUse.NONE) {
             return;
         }
-        Consumer<SnapshotLoan.Content> obey = snapshot -> {
-            policies.trustOnlyWhile(() -> !follower.lacksPolicies() && (follower.hasServersWord() || hasValidLoan()));
-            keyRules.compareWithSnapshot(snapshot.head());
-            follower.assume(snapshot.policies());
-        };
-        if (follower.hasReadEtcd()) {
-            // The sidecar signs a receipt, so it needs no loan. The snapshot only stands in for the topic.
-            policies.trustOnlyWhile(() -> !follower.lacksPolicies());
+        BooleanSupplier hasValidLoan = this::hasValidLoan;
+        policies.trustOnlyWhile(() -> follower.knowledge().isTrusted(hasValidLoan));
+        if (use == SnapshotUse.STAND_IN) {
+            follower.relyOn(use);
             forEachLoan(loan -> follower.assume(loan.read().policies()));
             return;
         }
+        Consumer<SnapshotLoan.Content> obey = snapshot -> {
+            follower.relyOn(use);
+            keyRules.compareWithSnapshot(snapshot.head());
+            follower.assume(snapshot.policies());
+        };
         forEachLoan(loan -> loan.renew(obey));
         loans.forEach((partition, loan) -> supervisor.start(renewing(partition, () -> loan.renew(obey))
-                .when(() -> !follower.hasEverSigned() || !follower.hasServersWord())));
+                .when(() -> follower.knowledge().needsLoan())));
         policies.awaitKnown(SERVERS_TIMEOUT.minus(timeout));
     }
 

@@ -1,5 +1,6 @@
 package io.foreshard.partitions;
 
+import io.foreshard.core.recovery.GateState;
 import io.foreshard.core.recovery.StoreProof;
 import io.foreshard.core.store.StoreException;
 import java.util.List;
@@ -10,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Keeps a process from using a store that it has reason to doubt. Every new connection shows its proof here, and every call passes here after it has got its
  * connection, which costs it one read of a field. The gate closes by itself, and only {@link #admit} opens it. It travels in the {@link PartitionOptions},
- * so all pools of a process for one partition share it. Thread-safe.
+ * so all pools of a process for one partition share it. {@link GateState} has its rules. Thread-safe.
  */
 public final class StoreGate {
 
@@ -22,9 +23,7 @@ public final class StoreGate {
     private final List<Runnable> pools = new CopyOnWriteArrayList<>();
     private volatile @Nullable Closed closed;
     private volatile @Nullable Thread examiner;
-    private volatile @Nullable StoreProof admitted;
-    private String lastServer = "";
-    private long changes;
+    private volatile GateState state;
 
     /** The cause of the failure of a call that the gate has stopped. Nothing was sent. */
     public static final class Closed extends Exception {
@@ -50,6 +49,7 @@ public final class StoreGate {
         this.options = options;
         this.onDoubt = onDoubt;
         this.beforeUse = beforeUse;
+        this.state = GateState.initial(options.id());
     }
 
     /**
@@ -90,15 +90,11 @@ public final class StoreGate {
     }
 
     private synchronized boolean closeIfInDoubt(StoreProof proof) {
-        if (proof.server().equals(lastServer)) {
+        long changesBefore = state.changes();
+        state = state.observing(proof);
+        if (state.changes() == changesBefore) {
             return false;
         }
-        lastServer = proof.server();
-        if (closed == null && isPlausible(proof) && !proof.hasChangedServer()) {
-            admitted = proof;
-            return false;
-        }
-        changes++;
         delay(IN_AUDIT);
         onDoubt.run();
         return true;
@@ -106,8 +102,7 @@ public final class StoreGate {
 
     /** Returns whether this process alone knows nothing against the store. */
     public boolean isPlausible(StoreProof proof) {
-        return !proof.belongsToOtherThan(options.id())
-                && proof.epoch() >= admitted().map(StoreProof::epoch).orElse(0L);
+        return state.isPlausible(proof);
     }
 
     /** @throws StoreException if the gate is closed, and this is not the thread that examines the store */
@@ -153,30 +148,35 @@ public final class StoreGate {
      */
     public synchronized void delay(String why) {
         closed = new Closed(why, false);
+        state = state.closedForAudit();
     }
 
     /** @param why continues a sentence that begins with the partition */
     public synchronized void refuse(String why) {
         closed = new Closed(why, true);
+        state = state.refusing();
     }
 
     /** Returns a number that grows whenever a connection reaches another server that is in doubt. */
     public synchronized long changes() {
-        return changes;
+        return state.changes();
     }
 
     /** Opens the gate, unless a connection has reached yet another server since {@link #changes} returned this number. */
     public synchronized void admit(StoreProof proof, long changesBefore) {
-        if (changes == changesBefore || proof.server().equals(lastServer)) {
-            admitted = proof;
-            lastServer = proof.server();
+        state = state.admitting(proof, changesBefore);
+        if (state.isOpen()) {
             closed = null;
         }
     }
 
     /** Returns the latest proof that has passed. */
     public Optional<StoreProof> admitted() {
-        return Optional.ofNullable(admitted);
+        return state.admitted();
+    }
+
+    public GateState state() {
+        return state;
     }
 
     public Optional<Closed> closed() {

@@ -58,6 +58,14 @@ public enum StoreVerdict {
         return isBehind ? Optional.of(BEHIND) : Optional.empty();
     }
 
+    /** Returns whether no process uses the store until an operator has acted. */
+    public boolean isRefusal() {
+        return switch (this) {
+            case OTHER_PARTITION, OTHER_DEPLOYMENT, COPY, EMPTY, GIVEN_UP -> true;
+            case CURRENT, RESTARTED, BEHIND, AHEAD_OF_ETCD -> false;
+        };
+    }
+
     public boolean needsAudit() {
         return this == RESTARTED || this == BEHIND;
     }

@@ -11,8 +11,11 @@ import io.foreshard.controlplane.controls.PolicyReceipts.Signer;
 import io.foreshard.controlplane.controls.PolicyRegister;
 import io.foreshard.controlplane.controls.PolicyRegister.Stored;
 import io.foreshard.core.policy.OperatorPolicy;
+import io.foreshard.core.policy.PolicyKnowledge;
+import io.foreshard.core.policy.PolicyKnowledge.SnapshotUse;
 import io.foreshard.core.policy.PolicyVersion;
 import io.foreshard.core.policy.PolicyVersions;
+import io.foreshard.core.policy.StoredPolicies;
 import io.foreshard.runtime.CurrentTask;
 import io.foreshard.runtime.LimitedLog;
 import io.foreshard.runtime.RunningTask;
@@ -20,8 +23,10 @@ import io.foreshard.runtime.Supervisor;
 import io.foreshard.runtime.Task;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.KafkaException;
 import org.jspecify.annotations.Nullable;
@@ -31,6 +36,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Keeps an executor or a sidecar on the newest policies that etcd or the topic has shown it, and records that in etcd. It gives etcd the versions that are
  * missing there, and an executor does the same for the topic. That needs no election, because a repeated or late version changes nothing.
+ * {@link PolicyKnowledge} decides what follows from the answers.
  *
  * <p>{@link #followEtcd} and {@link #followTopic} each do one round. They run as two tasks, so that a silent server does not hold up the other one.
  */
@@ -58,20 +64,10 @@ public final class PolicyFollower implements AutoCloseable {
     private final Listener listener;
     private final LimitedLog losses = LimitedLog.oncePerOutage(LOG);
 
-    private volatile PolicyVersions known = PolicyVersions.NONE;
+    private volatile PolicyKnowledge knowledge;
     private volatile Stored stored = Stored.NOTHING;
-    private volatile Contact withEtcd = Contact.UNTRIED;
-    private volatile Contact withTopic = Contact.UNTRIED;
     private volatile @Nullable Set<OperatorPolicy> applied;
     private volatile @Nullable Receipt signed;
-    private volatile boolean hasServersWord;
-    private volatile boolean lacksPolicies;
-
-    /** Whether the process has once known every policy that etcd names. A later name may precede its record in the topic. */
-    private boolean hasMatchedEtcd;
-
-    /** These count until the servers have shown them too. They are not passed on, because their store may not have been compared with etcd. */
-    private @Nullable PolicyVersions fromSnapshots;
 
     private PolicyVersions comparedWithTopic = PolicyVersions.NONE;
     private List<String> unreadable = List.of();
@@ -93,13 +89,6 @@ public final class PolicyFollower implements AutoCloseable {
         }
     }
 
-    /** The best result that a server has given since the start. */
-    private enum Contact {
-        UNTRIED,
-        FAILED,
-        READ
-    }
-
     /** @param topic is closed with this */
     public PolicyFollower(EtcdClient etcd, SessionLease lease, PolicyTopic topic, Signer signer, Listener listener) {
         this.register = new PolicyRegister(etcd);
@@ -108,6 +97,7 @@ public final class PolicyFollower implements AutoCloseable {
         this.topic = topic;
         this.signer = signer;
         this.listener = listener;
+        this.knowledge = signer.isExecutor() ? PolicyKnowledge.ofExecutor() : PolicyKnowledge.ofSidecar();
     }
 
     public void start(Supervisor supervisor) {
@@ -122,31 +112,28 @@ public final class PolicyFollower implements AutoCloseable {
     }
 
     /** Obeys the policies of a store's snapshot, or newer ones, without waiting for a silent server. */
-    public synchronized void assume(PolicyVersions snapshot) {
-        if (fromSnapshots == null || !snapshot.newerThan(fromSnapshots).isEmpty()) {
-            fromSnapshots = fromSnapshots == null ? snapshot : fromSnapshots.with(snapshot);
-            apply();
-            noteLacking();
-        }
+    public void assume(PolicyVersions snapshot) {
+        learn(known -> known.afterSnapshotRead(snapshot));
     }
 
-    /** Returns whether the policies that were applied include all those of etcd or of the topic, so that they do not rest on a snapshot alone. */
-    public boolean hasServersWord() {
-        return hasServersWord;
+    /** Makes the trust in the policies depend on this use of snapshots. */
+    public void relyOn(SnapshotUse use) {
+        learn(known -> known.relyingOn(use));
+    }
+
+    /** Returns what a starting sidecar needs of the snapshots. It waits for policies that are being applied, since the listener may have woken the caller. */
+    public synchronized SnapshotUse neededSnapshotUse() {
+        return knowledge.neededSnapshotUse();
+    }
+
+    /** Returns what the process knows. It obeys these policies or newer ones. Does not block. */
+    public PolicyKnowledge knowledge() {
+        return knowledge;
     }
 
     /** Returns whether etcd names a policy that neither a server nor a snapshot has given since the start. */
     public boolean lacksPolicies() {
-        return lacksPolicies;
-    }
-
-    /** Returns whether changes wait for this process, which they do from its first receipt on. */
-    public boolean hasEverSigned() {
-        return signed != null;
-    }
-
-    public boolean hasReadEtcd() {
-        return withEtcd == Contact.READ;
+        return knowledge.lacksPolicies();
     }
 
     Stored stored() {
@@ -167,49 +154,50 @@ public final class PolicyFollower implements AutoCloseable {
                 afterEtcdHasChanged.run();
             }
         } catch (ControlPlaneException e) {
-            if (withEtcd == Contact.UNTRIED) {
-                withEtcd = Contact.FAILED;
-                learn(PolicyVersions.NONE);
-            }
+            learn(PolicyKnowledge::afterEtcdFailure);
             throw e;
         }
-        boolean complete = withTopic == Contact.READ;
-        take(register.store(stored, known, complete));
+        PolicyKnowledge known = knowledge;
+        take(register.store(stored, known.fromServers(), known.hasReadTopic()));
         sign();
     }
 
-    private synchronized void take(Stored read) {
+    private void take(Stored read) {
+        learn(known -> known.afterEtcdRead(valuesOf(read)));
         stored = read;
-        withEtcd = Contact.READ;
-        learn(read.versions());
+    }
+
+    static StoredPolicies valuesOf(Stored read) {
+        return new StoredPolicies(read.versions(), read.names(), read.revision(), read.complete());
     }
 
     private void sign() {
-        Set<OperatorPolicy> policies = applied;
+        OptionalLong revision = knowledge.revisionToSign();
         OptionalLong leaseId = lease.id();
-        if (policies == null || lacksPolicies || leaseId.isEmpty()) {
+        if (revision.isEmpty() || leaseId.isEmpty()) {
             return;
         }
-        Receipt receipt = new Receipt(signer, leaseId.getAsLong(), stored.revision(), listener.fencesWith(policies));
+        Set<String> fences = listener.fencesWith(Objects.requireNonNull(applied));
+        Receipt receipt = new Receipt(signer, leaseId.getAsLong(), revision.getAsLong(), fences);
         if (!receipt.equals(signed) && receipts.sign(receipt)) {
             signed = receipt;
+            learn(PolicyKnowledge::afterSigning);
         }
     }
 
     /** @throws KafkaException if the topic cannot be read; the known policies stay in force */
     public void followTopic() {
         try {
-            if (!known.equals(comparedWithTopic) || ++skippedReads > MAX_SKIPPED_READS || topic.hasChanged()) {
+            if (!knowledge.fromServers().equals(comparedWithTopic)
+                    || ++skippedReads > MAX_SKIPPED_READS
+                    || topic.hasChanged()) {
                 readTopic();
                 afterTopicWasRead.run();
             } else {
                 CurrentTask.reportIdle();
             }
         } catch (KafkaException e) {
-            if (withTopic == Contact.UNTRIED) {
-                withTopic = Contact.FAILED;
-                learn(PolicyVersions.NONE);
-            }
+            learn(PolicyKnowledge::afterTopicFailure);
             throw e;
         }
         if (mirrorHasFailed) {
@@ -218,24 +206,19 @@ public final class PolicyFollower implements AutoCloseable {
     }
 
     private void readTopic() {
-        boolean isFirst = withTopic != Contact.READ;
-        PolicyVersions before = known;
+        PolicyKnowledge before = knowledge;
         PolicyTopic.Content content = topic.read();
-        comparedWithTopic = before.importing(content.policies());
+        PolicyVersions imported = before.fromServers().importing(content.policies());
+        learn(known -> known.afterTopicRead(imported));
+        comparedWithTopic = imported;
         skippedReads = 0;
-        synchronized (this) {
-            learn(comparedWithTopic);
-            // Only now may the other round take the known versions for complete.
-            withTopic = Contact.READ;
-            learn(PolicyVersions.NONE);
-        }
         content.unreadable().stream()
                 .filter(line -> !unreadable.contains(line))
                 .forEach(line -> LOG.warn("in the topic of policies, {}", line));
         unreadable = content.unreadable();
         if (signer.isExecutor()) {
             mirror(content.policies().lacking(comparedWithTopic));
-            if (isFirst) {
+            if (!before.hasReadTopic()) {
                 topic.reportUnlessCompacted();
             }
         }
@@ -256,62 +239,32 @@ public final class PolicyFollower implements AutoCloseable {
         }
     }
 
-    private synchronized void learn(PolicyVersions versions) {
-        PolicyVersions before = known;
-        known = before.with(versions);
-        boolean outgrowsSnapshots = fromSnapshots != null
-                && withEtcd == Contact.READ
-                && fromSnapshots.newerThan(known).isEmpty();
-        if (outgrowsSnapshots) {
-            fromSnapshots = null;
+    /** Takes one event. The process obeys the policies of the next state before another thread can see that state. */
+    private synchronized void learn(UnaryOperator<PolicyKnowledge> event) {
+        PolicyKnowledge next = event.apply(knowledge);
+        if (next.equals(knowledge)) {
+            return;
         }
-        if (applied == null ? knowsAll() : !known.equals(before)) {
-            apply();
+        if (!next.policies().equals(knowledge.policies())) {
+            apply(next.policies().orElseThrow());
         }
-        hasServersWord = hasServersWord
-                || ((stored.complete() || withTopic == Contact.READ)
-                        && known.unknownOf(stored.names()).isEmpty());
-        noteLacking();
-    }
-
-    private void noteLacking() {
-        hasMatchedEtcd = hasMatchedEtcd
-                || (hasServersWord
-                        && hasReadEtcd()
-                        && known.unknownOf(stored.names()).isEmpty());
-        List<String> lost = hasMatchedEtcd ? List.of() : newest().unknownOf(stored.names());
-        lacksPolicies = !lost.isEmpty();
-        if (lacksPolicies && withTopic == Contact.READ) {
+        knowledge = next;
+        if (!next.lostPolicies().isEmpty()) {
             losses.warn(
                     "policies {} were set and are neither in etcd nor in the topic, so nothing is created or moved; run"
                             + " 'foreshard policy set' or 'policy remove' for each of them",
-                    lost);
+                    next.lostPolicies());
         }
     }
 
-    private PolicyVersions newest() {
-        return fromSnapshots == null ? known : known.with(fromSnapshots);
-    }
-
-    private void apply() {
-        Set<OperatorPolicy> policies = PolicyJson.parseAll(newest()).values().stream()
+    private void apply(PolicyVersions versions) {
+        Set<OperatorPolicy> policies = PolicyJson.parseAll(versions).values().stream()
                 .map(PoliciesInForce::toPolicy)
                 .collect(Collectors.toUnmodifiableSet());
         if (!policies.equals(applied)) {
             listener.apply(policies);
             applied = policies;
         }
-    }
-
-    /** Either server may have lost its data, so both are asked first. A sidecar starts with one answer; an executor needs both servers anyway. */
-    private boolean knowsAll() {
-        if (withEtcd == Contact.UNTRIED || withTopic == Contact.UNTRIED) {
-            return false;
-        }
-        boolean answered = signer.isExecutor()
-                ? withEtcd == Contact.READ && withTopic == Contact.READ
-                : stored.complete() || withTopic == Contact.READ;
-        return answered && known.unknownOf(stored.names()).isEmpty();
     }
 
     /** The process must have stopped taking requests, since later changes do not wait for it. */

@@ -1,27 +1,28 @@
 package io.foreshard.workflows.policies;
 
+import io.foreshard.core.policy.LoanProtocol;
 import io.foreshard.core.policy.PolicyVersions;
+import io.foreshard.core.policy.SnapshotEffect;
+import io.foreshard.core.policy.SnapshotSignal;
 import io.foreshard.core.recovery.SnapshotHead;
 import io.foreshard.core.store.Bytes;
 import io.foreshard.core.store.StoreException;
 import io.foreshard.partitions.AsyncPartitionStore;
-import io.foreshard.partitions.SnapshotSlot;
 import io.foreshard.runtime.Ticker;
-import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets a sidecar that has not reached etcd go by the snapshot in a store of its region. No receipt names such a sidecar, so it may use what it has read only
- * for a period that it records in the store, and a change waits for the end of that period. One thread at a time reads the store; any may ask.
+ * Lets a sidecar that has not reached etcd go by the snapshot in a store of its region, by performing the effects of the {@link LoanProtocol}. One thread at a
+ * time reads the store; any may ask.
  */
 public final class SnapshotLoan {
-    static final Duration PERIOD = Duration.ofSeconds(10);
-
     private final AsyncPartitionStore store;
     private final Ticker ticker;
     private volatile long validUntilNanos;
+    private volatile long requestedAtNanos;
     private volatile @Nullable Content content;
 
     /** A snapshot for which its store vouches. */
@@ -39,28 +40,45 @@ public final class SnapshotLoan {
      * @throws StoreException if the store fails or cannot vouch for a snapshot
      */
     public Content read() {
-        SnapshotSlot slot = store.stamps().snapshot();
-        SnapshotHead head = slot.head().orElseThrow(() -> unusable("has no snapshot of the policies and key rules"));
-        Optional<String> objection = head.objection(store.id(), store.stamps().prove());
-        if (objection.isPresent()) {
-            throw unusable(objection.get());
-        }
-        Content known = content;
-        if (known == null || !known.head().equals(head)) {
-            Bytes body = slot.body(head).orElseThrow(() -> unusable("is getting a new snapshot"));
-            known = new Content(head, SnapshotBody.versionsIn(body));
-            content = known;
-        }
-        return known;
+        return run(LoanProtocol.read(store.id()));
     }
 
     /** Begins a new period once the borrower obeys the present snapshot. It fails like {@link #read}, and then holds no change back. */
     public void renew(Consumer<Content> borrower) {
-        Content unused = read();
-        long startNanos = ticker.nanos();
-        store.stamps().snapshot().lend(PERIOD);
-        borrower.accept(read());
-        validUntilNanos = startNanos + PERIOD.toNanos();
+        borrower.accept(run(LoanProtocol.borrow(store.id())));
+        validUntilNanos = requestedAtNanos + LoanProtocol.PERIOD.toNanos();
+    }
+
+    private Content run(LoanProtocol.Reading begun) {
+        LoanProtocol.Reading reading = begun;
+        for (var effect = reading.effect(); effect.isPresent(); effect = reading.effect()) {
+            reading = LoanProtocol.step(reading, perform(effect.get()));
+        }
+        if (reading.objection().isPresent()) {
+            throw unusable(reading.objection().get());
+        }
+        return Objects.requireNonNull(content);
+    }
+
+    private SnapshotSignal perform(SnapshotEffect effect) {
+        if (effect instanceof SnapshotEffect.ReadBody read) {
+            return SnapshotSignal.doneIf(fetch(read.head()));
+        }
+        if (effect instanceof SnapshotEffect.Lend) {
+            requestedAtNanos = ticker.nanos();
+        }
+        return SnapshotCalls.perform(effect, store.stamps());
+    }
+
+    /** Returns false if the store no longer has this snapshot. */
+    private boolean fetch(SnapshotHead head) {
+        Content known = content;
+        if (known != null && known.head().equals(head)) {
+            return true;
+        }
+        Optional<Bytes> body = store.stamps().snapshot().body(head);
+        body.ifPresent(bytes -> content = new Content(head, SnapshotBody.versionsIn(bytes)));
+        return body.isPresent();
     }
 
     public boolean isValid() {

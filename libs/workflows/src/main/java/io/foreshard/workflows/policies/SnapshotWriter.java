@@ -10,29 +10,28 @@ import io.foreshard.controlplane.controls.SnapshotReceipts;
 import io.foreshard.controlplane.members.KeyRuleRegister;
 import io.foreshard.controlplane.recovery.StoreRegister;
 import io.foreshard.core.PartitionId;
-import io.foreshard.core.recovery.SnapshotHead;
+import io.foreshard.core.policy.SnapshotEffect;
+import io.foreshard.core.policy.SnapshotProtocol;
+import io.foreshard.core.policy.SnapshotSignal;
+import io.foreshard.core.policy.SnapshotUpdate;
+import io.foreshard.core.policy.SnapshotUpdate.Phase;
 import io.foreshard.core.recovery.SnapshotReceipt;
+import io.foreshard.core.store.Bytes;
 import io.foreshard.core.store.StoreException;
 import io.foreshard.partitions.AsyncPartitionStore;
-import io.foreshard.partitions.Stamps;
 import io.foreshard.workflows.recovery.Examination;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Copies the policies and key rules from etcd into the stores. It reads a store before etcd, and replaces only what it has read, so any number of processes may
- * do this at once without putting an older snapshot back. Thread-safe; calls block.
- *
- * <p>etcd gets the receipt for a store before the store gets its first snapshot, so no change overlooks a snapshot. etcd knows nothing of a sidecar that has
- * started without it, so that sidecar records a {@link SnapshotLoan} in the store with each reading, and a change waits for its end. A store that has restarted
- * may have forgotten a loan, so this class assumes one.
+ * Copies the policies and key rules from etcd into the stores, by performing the effects of the {@link SnapshotProtocol}. Any number of processes may do this at
+ * once. Thread-safe; calls block.
  */
 public final class SnapshotWriter {
 
@@ -51,22 +50,6 @@ public final class SnapshotWriter {
     private record Encoded(Stored stored, Supplier<SnapshotBody> body) {
         static Encoded of(Stored stored) {
             return new Encoded(stored, Suppliers.memoize(() -> SnapshotBody.of(stored.versions())));
-        }
-    }
-
-    /** Holds what a store had before etcd was read. */
-    private record Seen(PartitionId partition, String server, Optional<SnapshotHead> head) {
-        /** A backup or a standby lacks the latest loan, on which a sidecar may still rely. */
-        boolean mayHaveForgottenLoan(Optional<SnapshotReceipt> recorded) {
-            return head.map(held -> !held.server().equals(server)).orElse(recorded.isPresent());
-        }
-
-        /** An etcd that has lost the key rules does not lift them. */
-        SnapshotHead nextHead(SnapshotBody body, KeyRuleRegister.Registered rules) {
-            String keyRules = head.filter(held -> rules.revision() == 0)
-                    .map(SnapshotHead::keyRules)
-                    .orElse(rules.rules().fingerprint());
-            return new SnapshotHead(head.map(SnapshotHead::serial).orElse(0L) + 1, server, body.digest(), keyRules);
         }
     }
 
@@ -105,33 +88,21 @@ public final class SnapshotWriter {
      * @throws StoreException if the store fails, or is not the one of its partition
      */
     public boolean update(AsyncPartitionStore store, IfAbsent ifAbsent) throws InterruptedException {
-        Examination examination = Examination.of(etcd, Objects.requireNonNull(partitions.get(store.id())), store);
-        if (!SnapshotHead.canBeKeptBy(examination.proof())) {
-            requireNoReceipt(store.id());
-            return true;
+        Pass pass = new Pass(store);
+        SnapshotUpdate update = SnapshotProtocol.begin(store.id(), ifAbsent == IfAbsent.CREATE);
+        for (var effect = update.effect(); effect.isPresent(); effect = update.effect()) {
+            update = SnapshotProtocol.step(update, pass.perform(effect.get()));
         }
-        Optional<SnapshotHead> head = store.stamps().snapshot().head();
-        if (head.isEmpty()
-                && ifAbsent == IfAbsent.SKIP
-                && receipts.of(store.id()).isEmpty()) {
-            return true;
+        if (update.phase() == Phase.REFUSED) {
+            Objects.requireNonNull(pass.examination).requireUsable();
         }
-        examination.requireUsable();
-        Encoded policies = readPolicies();
-        return hasAllPolicies(policies.stored())
-                && copy(
-                        policies,
-                        store.stamps(),
-                        new Seen(store.id(), examination.proof().server(), head));
-    }
-
-    private void requireNoReceipt(PartitionId partition) {
-        if (receipts.of(partition).isPresent()) {
+        if (update.phase() == Phase.UNABLE_TO_KEEP) {
             throw new StoreException(
                     StoreException.Code.BROKEN,
-                    "partition " + partition + " has had a snapshot, and is now empty or hides INFO",
+                    "partition " + store.id() + " has had a snapshot, and is now empty or hides INFO",
                     null);
         }
+        return update.phase() == Phase.DONE;
     }
 
     private Encoded readPolicies() {
@@ -143,48 +114,46 @@ public final class SnapshotWriter {
         return policies;
     }
 
-    private static boolean hasAllPolicies(Stored stored) {
-        return stored.complete() && stored.versions().unknownOf(stored.names()).isEmpty();
-    }
+    /** Performs the effects of one update, and keeps the parts of the answers that the protocol does not need. Belongs to one thread. */
+    private final class Pass {
+        private final AsyncPartitionStore store;
+        private @Nullable Examination examination;
+        private @Nullable SnapshotBody body;
 
-    /** The receipt is read last, so that it shows every writer of earlier policies or key rules. */
-    private boolean copy(Encoded policies, Stamps store, Seen seen) throws InterruptedException {
-        KeyRuleRegister.Registered rules = new KeyRuleRegister(etcd).read();
-        Optional<SnapshotReceipt> recorded = receipts.of(seen.partition());
-        long revision = policies.stored().revision();
-        SnapshotHead next = seen.nextHead(policies.body().get(), rules);
-        SnapshotReceipt earned = new SnapshotReceipt(seen.partition(), revision, Optional.of(next.keyRules()));
-        SnapshotReceipt meanwhile = earned.beforeWrite(recorded, seen.head());
-        // Key rules can change back, so a write of the others may still be on its way. A new serial makes it fail.
-        boolean isCurrent = seen.head().filter(next::saysTheSameAs).isPresent()
-                && meanwhile.keyRules().isPresent();
-        boolean isRecorded = isCurrent && recorded.equals(Optional.of(meanwhile));
-        if (recorded.isEmpty()) {
-            store.snapshot()
-                    .lend(Duration.ZERO); // A read-only store fails here, and gets no receipt that it cannot earn.
+        Pass(AsyncPartitionStore store) {
+            this.store = store;
         }
-        if (!isRecorded && !receipts.sign(meanwhile, revision, rules.revision())) {
-            return false;
-        }
-        if (seen.mayHaveForgottenLoan(recorded)) {
-            store.snapshot().lend(SnapshotLoan.PERIOD);
-        }
-        if (!isCurrent
-                && !store.snapshot()
-                        .replace(seen.head(), next, policies.body().get().bytes())) {
-            return false;
-        }
-        return meanwhile.equals(earned)
-                || (awaitLoan(store, seen) && receipts.sign(earned, revision, rules.revision()));
-    }
 
-    /** Returns false if another server has answered, which need not know the loan. */
-    private static boolean awaitLoan(Stamps store, Seen seen) throws InterruptedException {
-        Duration remaining = store.snapshot().remainingLoan();
-        if (!store.prove().server().equals(seen.server())) {
-            return false;
+        SnapshotSignal perform(SnapshotEffect effect) throws InterruptedException {
+            if (effect instanceof SnapshotEffect.Examine) {
+                examination = Examination.of(etcd, Objects.requireNonNull(partitions.get(store.id())), store);
+                return new SnapshotSignal.Examined(examination.proof(), examination.trust());
+            }
+            if (effect instanceof SnapshotEffect.ReadPolicies) {
+                Encoded policies = readPolicies();
+                body = policies.body().get();
+                return new SnapshotSignal.PoliciesRead(PolicyFollower.valuesOf(policies.stored()), body.digest());
+            }
+            if (effect instanceof SnapshotEffect.ReadKeyRules) {
+                KeyRuleRegister.Registered rules = new KeyRuleRegister(etcd).read();
+                return new SnapshotSignal.KeyRulesRead(rules.rules().fingerprint(), rules.revision());
+            }
+            if (effect instanceof SnapshotEffect.ReadReceipt) {
+                return new SnapshotSignal.ReceiptRead(receipts.of(store.id()));
+            }
+            if (effect instanceof SnapshotEffect.Sign sign) {
+                return SnapshotSignal.doneIf(
+                        receipts.sign(sign.receipt(), sign.policyRevision(), sign.keyRuleRevision()));
+            }
+            if (effect instanceof SnapshotEffect.Replace replace) {
+                Bytes bytes = Objects.requireNonNull(body).bytes();
+                return SnapshotSignal.doneIf(store.stamps().snapshot().replace(replace.seen(), replace.next(), bytes));
+            }
+            if (effect instanceof SnapshotEffect.Wait wait) {
+                TimeUnit.MILLISECONDS.sleep(wait.period().toMillis());
+                return new SnapshotSignal.Done();
+            }
+            return SnapshotCalls.perform(effect, store.stamps());
         }
-        TimeUnit.MILLISECONDS.sleep(Math.min(remaining.toMillis(), SnapshotLoan.PERIOD.toMillis()));
-        return true;
     }
 }

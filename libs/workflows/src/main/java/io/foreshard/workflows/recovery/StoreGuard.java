@@ -7,7 +7,11 @@ import io.foreshard.controlplane.client.EtcdClient;
 import io.foreshard.core.DefaultRule;
 import io.foreshard.core.Region;
 import io.foreshard.core.access.HomeClaim;
-import io.foreshard.core.recovery.RunningAudit;
+import io.foreshard.core.recovery.GuardSignal;
+import io.foreshard.core.recovery.GuardState;
+import io.foreshard.core.recovery.GuardState.Phase;
+import io.foreshard.core.recovery.StoreAdmission;
+import io.foreshard.core.recovery.StoreAdmission.GateChange;
 import io.foreshard.core.recovery.StoreProof;
 import io.foreshard.core.recovery.StoreVerdict;
 import io.foreshard.core.store.StoreException;
@@ -28,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A service's connection to one store, and the task that decides whether the service may use it. Thread-safe. */
+/** A service's connection to one store, and the task that performs the steps by which {@link StoreAdmission} decides whether the service may use it. Thread-safe. */
 public final class StoreGuard implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(StoreGuard.class);
@@ -37,9 +41,6 @@ public final class StoreGuard implements AutoCloseable {
     static final Duration LOOK_EVERY = Duration.ofSeconds(3);
 
     private static final Backoff RETRIES = Backoff.doubling(Duration.ofMillis(100), Duration.ofSeconds(1));
-
-    /** After this many failed readings in a row, the process goes by what it has seen itself. */
-    private static final int MAX_FAILED_READINGS = 2;
 
     private static final String READ_ONLY =
             "has restarted and is read-only; even reads have to wait until it can take a new stamp, so make it writable";
@@ -50,12 +51,8 @@ public final class StoreGuard implements AutoCloseable {
     private final StoreExaminer examiner;
     private final InstantSource clock;
     private volatile @Nullable RunningTask task;
-    private volatile @Nullable StoreVerdict verdict;
-    private volatile int etcdFailures;
-    private volatile boolean servesDuringAudit;
-
-    /** This outlasts an audit that fails, so that losing etcd again does not open the store. */
-    private volatile boolean hasGoneBack;
+    private volatile StoreAdmission admission = new StoreAdmission(false);
+    private volatile GuardState state = GuardState.INITIAL;
 
     /** Asks nothing yet. */
     public StoreGuard(PartitionConfiguration partition, PartitionOptions options, EtcdClient etcd) {
@@ -95,12 +92,9 @@ public final class StoreGuard implements AutoCloseable {
                 etcd);
     }
 
-    /**
-     * Keeps a store open during its audit if it was admitted without etcd, or has all moves since its stamp, until it is shown to have gone back. This is for a process that serves clients. One
-     * that moves or deletes data on the word of a store has to wait for the audit.
-     */
+    /** Turns {@link StoreAdmission#servesDuringAudit} on, for a process that serves clients. */
     public void serveDuringAudit() {
-        servesDuringAudit = true;
+        admission = new StoreAdmission(true);
     }
 
     /** Further pools that are opened with these share the gate of the {@link #store}. */
@@ -135,7 +129,7 @@ public final class StoreGuard implements AutoCloseable {
 
     /** Initializes the store. It is examined first unless etcd is away, because the store of another deployment must not get this one's rule. */
     public void initialize(DefaultRule rule) {
-        if (verdict == null && etcdFailures == 0) {
+        if (!hasExamined() && state.etcdFailures() == 0) {
             try {
                 look();
             } catch (ControlPlaneException e) {
@@ -147,88 +141,117 @@ public final class StoreGuard implements AutoCloseable {
 
     private synchronized void look() {
         gate.examine(() -> {
-            long changes = gate.changes();
-            Examination examination;
-            try {
-                examination = examiner.examine();
-            } catch (ControlPlaneException e) {
-                goWithoutEtcd(changes);
-                throw e;
+            report(new GuardSignal.Begin());
+            Examination examination = examineFirst();
+            while (state.phase() != Phase.IDLE) {
+                switch (state.phase()) {
+                    case AUDITING -> explainingReadOnly(() -> audit(examination));
+                    case STAMPING -> explainingReadOnly(() -> stamp(examination));
+                    case REEXAMINING -> report(examiner.examine());
+                    default -> throw new IllegalStateException("a look cannot continue in " + state);
+                }
             }
-            etcdFailures = 0;
-            decide(examination.trust().needsAudit() ? audited(examination, changes) : examination, changes);
         });
     }
 
-    private Examination audited(Examination before, long changes) {
-        verdict = before.trust();
-        Audit audit = new Audit(new RunningAudit(before.proof(), before.trust()), changes);
-        closeUnlessAllowed(audit.running);
+    private Examination examineFirst() {
+        Examination examination;
         try {
-            fence(before, audit);
-            if (!audit.isSuperseded) {
-                examiner.stamp(before, clock.instant());
+            examination = examiner.examine();
+        } catch (ControlPlaneException e) {
+            report(new GuardSignal.EtcdFailed());
+            if (state.phase() == Phase.PROVING_WITHOUT_ETCD) {
+                goWithoutEtcd();
             }
+            throw e;
+        }
+        report(examination);
+        return examination;
+    }
+
+    private void goWithoutEtcd() {
+        if (step(new GuardSignal.Proved(examiner.prove())) instanceof GateChange.Admit admit) {
+            LOG.warn("partition {} has restarted, and is used unchecked while etcd does not answer", partition.id());
+            apply(admit);
+        }
+    }
+
+    private void audit(Examination examination) {
+        fence(examination, new Audit());
+        report(new GuardSignal.AuditEnded());
+    }
+
+    private void stamp(Examination examination) {
+        examiner.stamp(examination, clock.instant());
+        report(new GuardSignal.Stamped());
+    }
+
+    private void explainingReadOnly(Runnable writes) {
+        try {
+            writes.run();
         } catch (StoreException e) {
             if (PostgresFailures.isReadOnly(e) && gate.closed().isPresent()) {
                 gate.delay(READ_ONLY);
             }
             throw e;
         }
-        // Another process may have been faster, which this examination shows.
-        return examiner.examine();
     }
 
-    private void closeUnlessAllowed(RunningAudit audit) {
-        if (audit.trust() == StoreVerdict.BEHIND) {
-            hasGoneBack = true;
+    private void report(Examination examination) {
+        GateChange change = step(new GuardSignal.Examined(examination.proof(), examination.trust()));
+        if (change instanceof GateChange.Refuse) {
+            gate.refuse(examination.refusal().orElseThrow());
+        } else {
+            apply(change);
         }
-        boolean staysOpen = servesDuringAudit
-                && gate.closed().isEmpty()
-                && gate.admitted().filter(audit::allowsServing).isPresent();
-        if (!staysOpen) {
+    }
+
+    private void report(GuardSignal signal) {
+        apply(step(signal));
+    }
+
+    private GateChange step(GuardSignal signal) {
+        StoreAdmission.Step step = admission.step(state, signal, gate.state());
+        state = step.next();
+        return step.change();
+    }
+
+    private void apply(GateChange change) {
+        if (change instanceof GateChange.Admit admit) {
+            gate.admit(admit.proof(), admit.changesBefore());
+        } else if (change instanceof GateChange.CloseForAudit) {
             gate.closeForAudit();
         }
     }
 
-    /** Watches what other processes find while this one audits. Belongs to the auditing thread. */
+    /** Reports what this audit and other processes find. Belongs to the auditing thread. */
     private final class Audit implements AuditControl {
-        private final RunningAudit running;
-        private final long changesBefore;
-        private boolean isSuperseded;
-
-        Audit(RunningAudit running, long changesBefore) {
-            this.running = running;
-            this.changesBefore = changesBefore;
-        }
 
         @Override
         public boolean shouldContinue() {
-            isSuperseded = isSuperseded || running.isSupersededBy(examiner.prove());
-            if (!isSuperseded && gate.closed().isEmpty() && examiner.isSetbackNoted()) {
+            if (state.phase() == Phase.AUDITING) {
+                report(new GuardSignal.Proved(examiner.prove()));
+            }
+            if (admission.watchesForSetback(state, gate.state()) && examiner.isSetbackNoted()) {
                 onSetback();
             }
-            return !isSuperseded;
+            return state.phase() == Phase.AUDITING;
         }
 
         @Override
         public void onSetback() {
-            closeUnlessAllowed(running.afterSetback());
+            report(new GuardSignal.SetbackFound());
         }
 
         @Override
         public boolean mayOpenEarly() {
-            return servesDuringAudit
-                    && !hasGoneBack
-                    && !isSuperseded
-                    && gate.closed().isPresent()
-                    && gate.isPlausible(running.proof());
+            return admission.mayOpenEarly(state, gate.state());
         }
 
         @Override
         public void onAuditedSinceStamp() {
-            if (mayOpenEarly() && !examiner.isSetbackNoted()) {
-                gate.admit(running.proof(), changesBefore);
+            if (mayOpenEarly()) {
+                report(new GuardSignal.AuditedSinceStamp(examiner.isSetbackNoted()));
             }
         }
     }
@@ -244,45 +267,21 @@ public final class StoreGuard implements AutoCloseable {
         }
     }
 
-    private void decide(Examination examination, long changes) {
-        verdict = examination.trust();
-        if (examination.trust().needsAudit()) {
-            closeUnlessAllowed(new RunningAudit(examination.proof(), examination.trust()));
-        } else {
-            hasGoneBack = false;
-            examination.refusal().ifPresentOrElse(gate::refuse, () -> gate.admit(examination.proof(), changes));
-        }
-    }
-
-    /** A store that has restarted is served without its audit, unless it is older than this process has seen it. The audit follows when etcd is back. */
-    private void goWithoutEtcd(long changes) {
-        int failures = Math.min(MAX_FAILED_READINGS, etcdFailures + 1);
-        etcdFailures = failures;
-        boolean awaitsAudit =
-                gate.closed().filter(closed -> !closed.needsOperator()).isPresent();
-        if (awaitsAudit && failures == MAX_FAILED_READINGS && !hasGoneBack) {
-            StoreProof proof = examiner.prove();
-            if (gate.isPlausible(proof)) {
-                LOG.warn(
-                        "partition {} has restarted, and is used unchecked while etcd does not answer", partition.id());
-                gate.admit(proof, changes);
-            }
-        }
-    }
-
     /** Returns whether the address in this process's configuration leads to somebody else's store. */
     public boolean isMisaddressed() {
-        return verdict == StoreVerdict.OTHER_PARTITION || verdict == StoreVerdict.OTHER_DEPLOYMENT;
+        return state.verdict()
+                .filter(verdict -> verdict == StoreVerdict.OTHER_PARTITION || verdict == StoreVerdict.OTHER_DEPLOYMENT)
+                .isPresent();
     }
 
     /** Returns whether the store has been compared with etcd since this process started. Until then, the lack of an objection means nothing. */
     public boolean hasExamined() {
-        return verdict != null;
+        return state.verdict().isPresent();
     }
 
     /** Returns whether the lack of an objection is a consent. While etcd does not answer, a stamp of the present incarnation is enough for that. */
     public boolean canJudge() {
-        return hasExamined() || (etcdFailures > 0 && credibleServer().isPresent());
+        return hasExamined() || (state.etcdFailures() > 0 && credibleServer().isPresent());
     }
 
     /** Returns the store's server while its owner records count without the shard map. Does not block. */
@@ -291,7 +290,7 @@ public final class StoreGuard implements AutoCloseable {
             return Optional.empty();
         }
         return gate.admitted()
-                .filter(proof -> HomeClaim.isCredible(proof, Optional.ofNullable(verdict)))
+                .filter(proof -> HomeClaim.isCredible(proof, state.verdict()))
                 .map(StoreProof::server);
     }
 

@@ -1,0 +1,124 @@
+package io.foreshard.core.policy;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.foreshard.core.policy.PolicyKnowledge.SnapshotUse;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+class PolicyKnowledgeTest {
+
+    private static final PolicyVersions OLD = setting(PolicyVersions.NONE, "eu", "old");
+    private static final PolicyVersions NEW = setting(OLD, "eu", "new");
+    private static final StoredPolicies COMPLETE = new StoredPolicies(NEW, Set.of("eu"), 7, true);
+    private static final StoredPolicies NAMING_LOST = new StoredPolicies(NEW, Set.of("eu", "gone"), 7, true);
+    private static final PolicyKnowledge SIDECAR = PolicyKnowledge.ofSidecar();
+    private static final PolicyKnowledge BORROWING =
+            SIDECAR.relyingOn(SnapshotUse.LOAN).afterSnapshotRead(OLD);
+
+    private static PolicyVersions setting(PolicyVersions before, String name, String content) {
+        return before.with(List.of(before.change(name, content, Instant.EPOCH)));
+    }
+
+    @Test
+    void aSidecarAsksBothServersAndStartsWithOneAnswer() {
+        PolicyKnowledge withEtcd = SIDECAR.afterEtcdRead(COMPLETE);
+        assertEquals(Optional.empty(), withEtcd.policies());
+        assertEquals(OptionalLong.empty(), withEtcd.revisionToSign());
+        assertEquals(Optional.of(NEW), withEtcd.afterTopicFailure().policies());
+        assertEquals(OptionalLong.of(7), withEtcd.afterTopicFailure().revisionToSign());
+
+        PolicyKnowledge withTopic = SIDECAR.afterTopicRead(NEW);
+        assertEquals(Optional.empty(), withTopic.policies());
+        assertEquals(Optional.of(NEW), withTopic.afterEtcdFailure().policies());
+        assertEquals(OptionalLong.empty(), withTopic.afterEtcdFailure().revisionToSign());
+    }
+
+    @Test
+    void anEtcdThatHasNotTakenOverTheTopicIsNoAnswer() {
+        PolicyKnowledge knowledge =
+                SIDECAR.afterEtcdRead(StoredPolicies.NOTHING).afterTopicFailure();
+
+        assertEquals(Optional.empty(), knowledge.policies());
+        assertEquals(SnapshotUse.STAND_IN, knowledge.neededSnapshotUse());
+    }
+
+    @Test
+    void anExecutorNeedsBothServers() {
+        PolicyKnowledge withEtcd =
+                PolicyKnowledge.ofExecutor().afterEtcdRead(COMPLETE).afterTopicFailure();
+
+        assertEquals(Optional.empty(), withEtcd.policies());
+        assertEquals(Optional.of(NEW), withEtcd.afterTopicRead(OLD).policies());
+    }
+
+    @Test
+    void onlyASidecarWithoutEtcdBorrows() {
+        assertEquals(
+                SnapshotUse.LOAN, SIDECAR.afterEtcdFailure().afterTopicRead(NEW).neededSnapshotUse());
+        assertEquals(
+                SnapshotUse.NONE,
+                SIDECAR.afterEtcdRead(COMPLETE).afterTopicFailure().neededSnapshotUse());
+    }
+
+    @Test
+    void aSnapshotAloneCountsOnlyDuringItsLoan() {
+        assertEquals(Optional.of(OLD), BORROWING.policies());
+        assertTrue(BORROWING.isTrusted(() -> true));
+        assertFalse(BORROWING.isTrusted(() -> false));
+        assertTrue(BORROWING.afterTopicRead(NEW).isTrusted(() -> false));
+    }
+
+    @Test
+    void theLoanIsRenewedUntilTheFirstReceipt() {
+        PolicyKnowledge withEtcd = BORROWING.afterEtcdRead(COMPLETE);
+
+        assertTrue(withEtcd.needsLoan());
+        assertFalse(withEtcd.afterSigning().needsLoan());
+        assertTrue(
+                BORROWING.afterEtcdRead(StoredPolicies.NOTHING).afterSigning().needsLoan());
+    }
+
+    @Test
+    void theNewestVersionAppliesAndOnlyThoseOfServersArePassedOn() {
+        PolicyKnowledge knowledge = BORROWING.afterSnapshotRead(NEW).afterTopicRead(OLD);
+
+        assertEquals(Optional.of(NEW), knowledge.afterSnapshotRead(OLD).policies());
+        assertEquals(OLD, knowledge.fromServers());
+    }
+
+    @Test
+    void aLostPolicyIsNoticedWhicheverServerAnswersFirst() {
+        for (PolicyKnowledge knowledge : List.of(
+                BORROWING.afterEtcdRead(NAMING_LOST).afterTopicRead(NEW),
+                BORROWING.afterTopicRead(NEW).afterEtcdRead(NAMING_LOST))) {
+            assertEquals(List.of("gone"), knowledge.lostPolicies());
+            assertFalse(knowledge.isTrusted(() -> true));
+            assertEquals(OptionalLong.empty(), knowledge.revisionToSign());
+            assertTrue(knowledge.afterTopicRead(setting(NEW, "gone", "again")).isTrusted(() -> false));
+        }
+    }
+
+    @Test
+    void aSnapshotStandsInForTheTopicOnlyIfItHasEveryName() {
+        PolicyKnowledge waiting = SIDECAR.afterEtcdRead(NAMING_LOST).relyingOn(SnapshotUse.STAND_IN);
+
+        assertEquals(List.of(), waiting.lostPolicies());
+        assertFalse(waiting.afterSnapshotRead(NEW).isTrusted(() -> true));
+        assertTrue(waiting.afterSnapshotRead(setting(NEW, "gone", "kept")).isTrusted(() -> false));
+    }
+
+    @Test
+    void aLaterNameMayPrecedeItsRecord() {
+        PolicyKnowledge knowledge = BORROWING.afterEtcdRead(COMPLETE).afterEtcdRead(NAMING_LOST);
+
+        assertFalse(knowledge.lacksPolicies());
+        assertTrue(knowledge.isTrusted(() -> false));
+    }
+}
