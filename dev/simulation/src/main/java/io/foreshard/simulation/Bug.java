@@ -136,6 +136,16 @@ enum Bug {
     LOAN_NEVER_ENDS,
     /** A writer believes a restored store that no loan is running. */
     RESTORE_FORGETS_LOAN,
+    /** A store gets its first receipt before it has shown that it takes writes. */
+    READ_ONLY_STORE_GETS_RECEIPT,
+    /** A store that has lost everything counts as up to date, although its receipt holds changes back. */
+    EMPTIED_STORE_PASSES,
+    /** A sidecar stops renewing its loan when it has read etcd, and not when etcd has its receipt. */
+    LOAN_ENDS_BEFORE_RECEIPT,
+    /** A sidecar that goes by a snapshot overlooks that etcd names a policy which it does not have. */
+    SNAPSHOT_HIDES_LOST_POLICY,
+    /** A process overlooks the same if the topic has answered before etcd. */
+    LOSS_UNNOTICED_IF_TOPIC_IS_FIRST,
     /** A repair does not see the old copies. */
     REPAIR_IGNORES_OLD_COPIES,
     /** The commit compares the map and not the record. */

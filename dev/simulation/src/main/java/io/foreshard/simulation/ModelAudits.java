@@ -2,8 +2,12 @@ package io.foreshard.simulation;
 
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
+import io.foreshard.core.recovery.GateState;
+import io.foreshard.core.recovery.GuardSignal;
+import io.foreshard.core.recovery.GuardState;
 import io.foreshard.core.recovery.KnownStores;
-import io.foreshard.core.recovery.RunningAudit;
+import io.foreshard.core.recovery.StoreAdmission;
+import io.foreshard.core.recovery.StoreAdmission.GateChange;
 import io.foreshard.core.recovery.StoreProof;
 import io.foreshard.core.recovery.StoreStamp;
 import io.foreshard.core.recovery.StoreVerdict;
@@ -14,12 +18,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Several processes audit one restored store, with their steps in any order. Some serve it already, some are of an earlier release, and the store may be
- * restored once more meanwhile. Mutable; belongs to one thread.
+ * Several processes run the shipped {@link StoreAdmission} for one restored store, with their steps in any order. Some serve it already, some lose etcd, some
+ * are of an earlier release, and the store may be restored once more meanwhile. Mutable; belongs to one thread.
  */
 final class ModelAudits {
 
@@ -71,20 +75,21 @@ final class ModelAudits {
         Dice pace = world.separateDice();
         List<ColdLookUp> lookUps = coldLookUps();
         lookUps.forEach(ColdLookUp::step);
+        List<Guard> auditing =
+                Stream.generate(Guard::new).limit(PROCESSES).collect(Collectors.toCollection(ArrayList::new));
         restore();
-        List<AuditingProcess> auditing = new ArrayList<>();
-        while (auditing.size() < PROCESSES) {
-            auditing.add(new AuditingProcess());
-        }
         for (int step = 0; !auditing.isEmpty(); step++) {
             if (step == MAX_STEPS) {
                 throw new Violation("audits and repairs end", proof().toString());
             }
-            if (incarnation == 1 && world.dice.chance(0.05)) {
+            if (incarnation == 1 && world.dice.chance(0.04)) {
                 restore();
             }
             world.dice.pick(auditing).step();
-            pace.pick(lookUps).step();
+            // A look-up has to be able to outlast the end of an audit, which takes several steps.
+            if (pace.chance(0.3)) {
+                pace.pick(lookUps).step();
+            }
             auditing.removeIf(process -> process.hasAccepted);
         }
     }
@@ -110,80 +115,166 @@ final class ModelAudits {
         return new StoreProof(Optional.of(partition), DATABASE, Integer.toString(incarnation), Optional.of(stamp));
     }
 
-    private final class AuditingProcess {
+    /** Does what the phases of the admission name, one call per step, and keeps the gate of one process. */
+    private final class Guard {
 
-        /** An earlier release closes the store, and always completes its audit. */
+        /** An earlier release closes the store, and never asks whether its audit has become pointless. */
         private final boolean isEarlierRelease = world.dice.chance(0.2);
 
-        private final StoreProof admitted = proof();
-        private boolean isServing = !isEarlierRelease && world.dice.chance(0.5);
+        private final StoreAdmission admission = new StoreAdmission(!isEarlierRelease && world.dice.chance(0.8));
+        private GuardState state = GuardState.INITIAL;
+        private GateState gate = GateState.initial(partition);
+        private long failingReadings = world.dice.chance(0.5) ? 2 : 0;
+        private StoreProof examined = proof();
+        private boolean hasAborted;
+        private boolean auditsSinceStamp;
+        private boolean wasSuperseded;
         private boolean hasAccepted;
-        private @Nullable RunningAudit audit;
+
+        /** Whether the process was shown that the store has gone back. The invariant goes by this, and not by the state that it checks. */
+        private boolean isWarned;
+
+        /** The process has either used the store before the restore, or starts afterwards. */
+        Guard() {
+            if (world.dice.chance(0.5)) {
+                gate = gate.observing(proof());
+            }
+        }
 
         void step() {
-            RunningAudit running = audit;
-            if (running == null) {
-                examine();
-            } else if (isEarlierRelease || !running.isSupersededBy(proof())) {
-                proceed(running);
-            } else if (world.has(Bug.SUPERSEDED_AUDIT_ACCEPTS_STORE)) {
-                accept();
-            } else {
-                examine();
+            // A connection may also outlast a restore, as it does behind a proxy.
+            if (gate.lastServer().isEmpty() || world.dice.chance(0.5)) {
+                gate = gate.observing(proof());
             }
-            boolean isSuspect = isSetbackNoted || stamp.epoch() < CONFIRMED_EPOCH || incarnation > 1;
-            if (isServing && !hasAccepted && audit != null && isSuspect) {
+            switch (state.phase()) {
+                case IDLE -> report(new GuardSignal.Begin());
+                case EXAMINING -> examineUnlessEtcdFails();
+                case PROVING_WITHOUT_ETCD -> report(new GuardSignal.Proved(proof()));
+                case AUDITING -> auditUnlessEtcdFails();
+                case SUPERSEDED -> {
+                    wasSuperseded = true;
+                    report(new GuardSignal.AuditEnded());
+                }
+                case STAMPING -> stamp();
+                case REEXAMINING -> examine();
+            }
+            if (isWarned && gate.isOpen() && !hasAccepted) {
                 throw new Violation("a store that is shown to have gone back is closed", proof().toString());
             }
         }
 
-        private void examine() {
-            StoreVerdict verdict = StoreVerdict.of(partition, ADDRESS, proof(), known);
-            if (!verdict.needsAudit()) {
-                accept();
-                return;
+        private void examineUnlessEtcdFails() {
+            if (failingReadings > 0) {
+                failingReadings--;
+                report(new GuardSignal.EtcdFailed());
+            } else {
+                examine();
             }
-            var begun = new RunningAudit(
-                    proof(), world.has(Bug.AUDIT_SERVES_OLDER_STAMP) ? StoreVerdict.RESTARTED : verdict);
-            follow(begun);
-            readNote(begun);
-            store.abortUndecided();
         }
 
-        private void proceed(RunningAudit running) {
-            readNote(running);
+        private void examine() {
+            examined = proof();
+            StoreVerdict verdict = shown(StoreVerdict.of(partition, ADDRESS, examined, known));
+            hasAborted = false;
+            wasSuperseded = false;
+            report(new GuardSignal.Examined(examined, verdict));
+            isWarned |= examined.epoch() < CONFIRMED_EPOCH;
+            hasAccepted = gate.isOpen() && !verdict.needsAudit();
+            if (hasAccepted) {
+                store.requireNoSecondHome();
+            } else if (gate.isOpen() && !gate.admitted().orElseThrow().server().equals(examined.server())) {
+                throw new Violation("only the server that was admitted is served during an audit", gate.toString());
+            }
+        }
+
+        private StoreVerdict shown(StoreVerdict verdict) {
+            if (wasSuperseded && world.has(Bug.SUPERSEDED_AUDIT_ACCEPTS_STORE)) {
+                return StoreVerdict.CURRENT;
+            }
+            return verdict == StoreVerdict.BEHIND && world.has(Bug.AUDIT_SERVES_OLDER_STAMP)
+                    ? StoreVerdict.RESTARTED
+                    : verdict;
+        }
+
+        private void auditUnlessEtcdFails() {
+            if (world.dice.chance(0.05)) {
+                failingReadings = world.dice.between(0, 3);
+                report(new GuardSignal.Begin());
+            } else if (!hasAborted) {
+                store.abortUndecided();
+                hasAborted = true;
+                auditsSinceStamp = admission.mayOpenEarly(state, gate);
+            } else if (shouldContinue() && !correctSome()) {
+                endPart();
+            }
+        }
+
+        private boolean shouldContinue() {
+            if (!isEarlierRelease) {
+                report(new GuardSignal.Proved(proof()));
+            }
+            boolean continues = state.phase() == GuardState.Phase.AUDITING;
+            isWarned |= continues && isSetbackNoted && gate.isOpen();
+            if (admission.watchesForSetback(state, gate) && readNote()) {
+                report(new GuardSignal.SetbackFound());
+            }
+            return continues;
+        }
+
+        private boolean readNote() {
+            return isSetbackNoted && !world.has(Bug.AUDIT_IGNORES_NOTED_SETBACK);
+        }
+
+        private boolean correctSome() {
             if (!store.correctSome()) {
-                complete(running);
-                return;
+                return false;
             }
             isSetbackNoted = true;
+            isWarned = true;
             if (!world.has(Bug.AUDIT_SERVES_AFTER_FINDING)) {
-                follow(running.afterSetback());
+                report(new GuardSignal.SetbackFound());
             }
+            return true;
         }
 
-        private void readNote(RunningAudit running) {
-            if (isSetbackNoted && !world.has(Bug.AUDIT_IGNORES_NOTED_SETBACK)) {
-                follow(running.afterSetback());
+        private void endPart() {
+            if (!auditsSinceStamp) {
+                isSetbackNoted |= examined.epoch() < CONFIRMED_EPOCH;
+                report(new GuardSignal.AuditEnded());
+                return;
             }
-        }
-
-        private void follow(RunningAudit next) {
-            audit = next;
-            isServing &= next.allowsServing(world.has(Bug.AUDIT_SERVES_OTHER_SERVER) ? next.proof() : admitted);
+            auditsSinceStamp = false;
+            report(new GuardSignal.AuditedSinceStamp(readNote()));
+            if (gate.isOpen()) {
+                isWarned |= isSetbackNoted;
+                store.requireNoSecondHome();
+            }
         }
 
         /** A store takes a stamp only for its own incarnation. */
-        private void complete(RunningAudit running) {
-            if (running.proof().server().equals(proof().server())) {
+        private void stamp() {
+            if (examined.server().equals(proof().server())) {
                 stamp = new StoreStamp(DEPLOYMENT, known.issued(), Instant.EPOCH, proof().server());
             }
-            audit = null;
+            report(new GuardSignal.Stamped());
         }
 
-        private void accept() {
-            hasAccepted = true;
-            store.requireNoSecondHome();
+        private void report(GuardSignal signal) {
+            StoreAdmission.Step step = admission.step(state, signal, shownGate());
+            state = step.next();
+            if (step.change() instanceof GateChange.Admit admit) {
+                gate = gate.admitting(admit.proof(), admit.changesBefore());
+            } else if (step.change() instanceof GateChange.CloseForAudit) {
+                gate = gate.closedForAudit();
+            } else if (step.change() instanceof GateChange.Refuse) {
+                gate = gate.refusing();
+            }
+        }
+
+        private GateState shownGate() {
+            return world.has(Bug.AUDIT_SERVES_OTHER_SERVER) && gate.isOpen()
+                    ? gate.admitting(examined, gate.changes())
+                    : gate;
         }
     }
 }

@@ -40,7 +40,7 @@ final class Seed {
     private static void run(World world, Cluster cluster) {
         world.log(() -> "faults: " + world.profile());
         if (world.hasPolicies) {
-            new ModelSnapshots(world, world.separateDice()).run();
+            ModelSnapshots.run(world, world.separateDice());
         }
         cluster.start();
         Rollback rollback = new Rollback(cluster);

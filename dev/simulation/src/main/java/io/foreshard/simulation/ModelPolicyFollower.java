@@ -1,0 +1,265 @@
+package io.foreshard.simulation;
+
+import static io.foreshard.simulation.ModelPolicyServers.LOAN_STEPS;
+import static io.foreshard.simulation.ModelSnapshotStore.PARTITION;
+
+import io.foreshard.core.policy.LoanProtocol;
+import io.foreshard.core.policy.PolicyKnowledge;
+import io.foreshard.core.policy.PolicyKnowledge.SnapshotUse;
+import io.foreshard.core.policy.PolicyVersions;
+import io.foreshard.core.policy.PublishedPolicies;
+import io.foreshard.core.policy.SnapshotEffect;
+import io.foreshard.core.policy.SnapshotSignal;
+import io.foreshard.core.policy.StoredPolicies;
+import io.foreshard.core.recovery.SnapshotHead;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/**
+ * One life of a sidecar or an executor. Its tasks report the answers of etcd, the topic and the store to the shipped {@link PolicyKnowledge}, and perform the
+ * shipped {@link LoanProtocol}. Each link to a server fails and returns by itself. Mutable; belongs to one thread.
+ */
+final class ModelPolicyFollower {
+
+    private final ModelPolicyServers servers;
+    private final ModelSnapshotStore store;
+    private final World world;
+    private final Dice dice;
+    private final boolean isExecutor;
+    private final List<Stepper> tasks;
+    private PolicyKnowledge knowledge;
+    private boolean reachesEtcd;
+    private boolean reachesTopic;
+    private long loanValidUntil;
+
+    // The invariants go by the following record of what has happened, so that they do not depend on the knowledge that
+    // they check.
+    private boolean hasHeardTopic;
+    private Optional<Set<String>> firstNamesOfEtcd = Optional.empty();
+    private Optional<SnapshotHead> obeyedSnapshot = Optional.empty();
+    private long loanRoundCoversUntil;
+
+    ModelPolicyFollower(ModelPolicyServers servers, ModelSnapshotStore store) {
+        this.servers = servers;
+        this.store = store;
+        this.world = servers.world;
+        this.dice = servers.dice;
+        this.isExecutor = dice.chance(0.1);
+        this.knowledge = isExecutor ? PolicyKnowledge.ofExecutor() : PolicyKnowledge.ofSidecar();
+        this.reachesEtcd = dice.chance(0.3);
+        this.reachesTopic = dice.chance(0.3);
+        this.tasks = isExecutor
+                ? List.of(new EtcdTask(), new TopicTask())
+                : List.of(new EtcdTask(), new TopicTask(), new SnapshotTask());
+        servers.log(() -> (isExecutor ? "an executor" : "a sidecar") + " starts");
+    }
+
+    void step() {
+        reachesEtcd ^= dice.chance(reachesEtcd ? 0.03 : 0.003);
+        reachesTopic ^= dice.chance(reachesTopic ? 0.01 : 0.002);
+        // The store is near, so it answers more often than the other servers.
+        (dice.chance(0.5) ? tasks.get(tasks.size() - 1) : dice.pick(tasks)).step();
+    }
+
+    /** Returns the policies by which the process places data at present. */
+    Optional<PolicyVersions> trustedPolicies() {
+        return knowledge.isTrusted(this::hasValidLoan) ? knowledge.policies() : Optional.empty();
+    }
+
+    /**
+     * Returns whether a change has to wait for this process. One that has heard a server and has no receipt is exempt, but only while its task for the loan fails
+     * or stalls.
+     */
+    boolean mustObeyChanges() {
+        boolean hasHeardServer = hasHeardTopic || firstNamesOfEtcd.isPresent();
+        return servers.processReceipt.isPresent() || !hasHeardServer || servers.now < loanRoundCoversUntil;
+    }
+
+    /** Returns the snapshot on which the process relies under a loan. */
+    Optional<SnapshotHead> borrowedSnapshot() {
+        return obeyedSnapshot.filter(head -> hasValidLoan());
+    }
+
+    /** A name that etcd gets later may precede its record in the topic, so only those of the first answer have to be known. */
+    void requireNoHiddenLoss() {
+        if (obeyedSnapshot.isPresent()) {
+            trustedPolicies().ifPresent(policies -> requireAllNames(policies, "a snapshot hides no lost policy"));
+        }
+    }
+
+    private void requireAllNames(PolicyVersions policies, String invariant) {
+        List<String> lacking = policies.unknownOf(firstNamesOfEtcd.orElse(Set.of()));
+        if (!lacking.isEmpty()) {
+            throw new Violation(invariant, "etcd has named " + lacking);
+        }
+    }
+
+    private boolean hasValidLoan() {
+        return servers.now < loanValidUntil;
+    }
+
+    private final class EtcdTask extends Stepper {
+
+        private boolean hidesLoss;
+
+        EtcdTask() {
+            super(ModelPolicyFollower.this.servers);
+        }
+
+        @Override
+        void begin() {
+            call(() -> {
+                take(servers.stored);
+                then(this::passOn);
+            });
+        }
+
+        private void passOn() {
+            call(() -> {
+                take(servers.store(knowledge.fromServers(), knowledge.hasReadTopic()));
+                knowledge.revisionToSign().ifPresent(revision -> then(() -> call(() -> sign(revision))));
+            });
+        }
+
+        private void sign(long revision) {
+            if (revision == servers.stored.revision() && !servers.processReceipt.equals(OptionalLong.of(revision))) {
+                servers.log(() -> "the process confirms revision " + revision);
+                requireAllNames(knowledge.policies().orElseThrow(), "a process that lacks a policy confirms nothing");
+                servers.processReceipt = OptionalLong.of(revision);
+                knowledge = knowledge.afterSigning();
+            }
+        }
+
+        private void call(Runnable request) {
+            if (reachesEtcd) {
+                request.run();
+            } else {
+                knowledge = knowledge.afterEtcdFailure();
+            }
+        }
+
+        private void take(StoredPolicies read) {
+            if (firstNamesOfEtcd.isEmpty()) {
+                servers.log(() -> "the process reaches etcd");
+                firstNamesOfEtcd = Optional.of(read.names());
+                hidesLoss = hasHeardTopic
+                        ? world.has(Bug.LOSS_UNNOTICED_IF_TOPIC_IS_FIRST)
+                        : obeyedSnapshot.isPresent() && world.has(Bug.SNAPSHOT_HIDES_LOST_POLICY);
+            }
+            knowledge = knowledge.afterEtcdRead(
+                    hidesLoss ? new StoredPolicies(read.versions(), Set.of(), read.revision(), read.complete()) : read);
+            if (world.has(Bug.LOAN_ENDS_BEFORE_RECEIPT)) {
+                knowledge = knowledge.afterSigning();
+            }
+        }
+    }
+
+    private final class TopicTask extends Stepper {
+
+        TopicTask() {
+            super(ModelPolicyFollower.this.servers);
+        }
+
+        @Override
+        void begin() {
+            if (!reachesTopic) {
+                knowledge = knowledge.afterTopicFailure();
+                return;
+            }
+            PublishedPolicies content = servers.readTopic();
+            PolicyVersions imported = knowledge.fromServers().importing(content);
+            then(() -> {
+                if (!hasHeardTopic) {
+                    servers.log(() -> "the process reaches the topic");
+                }
+                hasHeardTopic = true;
+                knowledge = knowledge.afterTopicRead(imported);
+                if (isExecutor) {
+                    servers.publish(content.lacking(imported));
+                }
+            });
+        }
+    }
+
+    private final class SnapshotTask extends Stepper {
+
+        private Optional<SnapshotUse> use = Optional.empty();
+        private Optional<SnapshotHead> head = Optional.empty();
+        private PolicyVersions body = PolicyVersions.NONE;
+        private long requestedAt;
+
+        SnapshotTask() {
+            super(ModelPolicyFollower.this.servers);
+            sleep(dice.between(0, LOAN_STEPS / 3));
+        }
+
+        @Override
+        void begin() {
+            if (use.isEmpty()) {
+                use = Optional.of(knowledge.neededSnapshotUse());
+                if (use.get() == SnapshotUse.STAND_IN) {
+                    knowledge = knowledge.relyingOn(SnapshotUse.STAND_IN);
+                    proceed(LoanProtocol.read(PARTITION), this::obey);
+                }
+            } else if (use.get() == SnapshotUse.LOAN) {
+                renewIfNeeded(servers.now + LOAN_STEPS);
+            }
+        }
+
+        private void renewIfNeeded(long roundCoversUntil) {
+            if (!knowledge.needsLoan()) {
+                loanRoundCoversUntil = roundCoversUntil;
+                return;
+            }
+            proceed(LoanProtocol.borrow(PARTITION), borrowed -> {
+                knowledge = knowledge.relyingOn(SnapshotUse.LOAN);
+                obey(borrowed);
+                loanValidUntil = world.has(Bug.LOAN_NEVER_ENDS) ? Long.MAX_VALUE : requestedAt + LOAN_STEPS;
+                loanRoundCoversUntil = roundCoversUntil;
+            });
+        }
+
+        private void obey(SnapshotHead snapshot) {
+            servers.log(() -> "the sidecar goes by " + snapshot + " as " + use.orElseThrow());
+            knowledge = knowledge.afterSnapshotRead(body);
+            obeyedSnapshot = Optional.of(snapshot);
+        }
+
+        private void proceed(LoanProtocol.Reading reading, Consumer<SnapshotHead> onSuccess) {
+            perform(reading.effect().orElseThrow())
+                    .map(signal -> LoanProtocol.step(reading, signal))
+                    .filter(next -> next.objection().isEmpty())
+                    .ifPresent(next -> then(
+                            next.effect().isPresent()
+                                    ? () -> proceed(next, onSuccess)
+                                    : () -> onSuccess.accept(head.orElseThrow())));
+        }
+
+        /** Returns empty if the call fails. */
+        private Optional<SnapshotSignal> perform(SnapshotEffect effect) {
+            if (effect instanceof SnapshotEffect.ReadHead) {
+                return Optional.of(new SnapshotSignal.HeadRead(shownHead()));
+            }
+            if (effect instanceof SnapshotEffect.ReadBody read) {
+                head = shownHead();
+                body = store.body();
+                return Optional.of(SnapshotSignal.doneIf(head.equals(Optional.of(read.head()))));
+            }
+            if (effect instanceof SnapshotEffect.Lend) {
+                requestedAt = servers.now;
+            }
+            return store.perform(effect);
+        }
+
+        private Optional<SnapshotHead> shownHead() {
+            return world.has(Bug.RESTORED_SNAPSHOT_USED)
+                    ? store.head()
+                            .map(held ->
+                                    new SnapshotHead(held.serial(), store.server(), held.policies(), held.keyRules()))
+                    : store.head();
+        }
+    }
+}
