@@ -19,8 +19,8 @@ import java.util.stream.Stream;
 /**
  * One run on a stack that runs: load, faults, convergence, check. For one thread.
  *
- * <p>The stack has two regions that are 12 ms apart. Sixteen clients write and read 40 items, take locks, and count in items that expire, while five
- * migrations per second move these items or whole customers. Every two seconds, a new customer appears in both regions at once and gets further items. With
+ * <p>The stack has two regions that are 12 ms apart. Sixteen clients write and read 40 items, take locks, count in items that expire, and set and
+ * delete registers under conditions, while five migrations per second move these items or whole customers. Every two seconds, a new customer appears in both regions at once and gets further items. With
  * tables, eight customers of a shop also buy through the data source while their rows move. A fault keeps one of {@link #FAULTS_AT_ONCE} places until its
  * target works again.
  *
@@ -98,6 +98,7 @@ record ChaosRun(ChaosPlan plan, LocalStack stack, Path historyFile, ProgressLog 
                 Operator operator = new Operator(stack, progress::log);
                 Interventions interventions = new Interventions(stack, operator, regions, load, shops)) {
             load.useScripts();
+            load.useRegisters();
             load.start(plan.clients(), plan.seed());
             interventions.start(plan.length().dividedBy(2));
             Map<FaultKind, Integer> done = play(faults, residency, load);

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -26,6 +27,7 @@ public final class CheckedLoad implements AutoCloseable {
     private static final double STRICT_WRITES = 0.6;
     private static final double BOUNDED_WRITES = 0.25;
     private static final double EXPIRING = 0.1;
+    private static final double REGISTERS = 0.25;
     private static final int THINK_MILLIS = 30;
     private static final int FAILED_MILLIS = 100;
     private static final int MAX_CLIENTS = 1_000;
@@ -46,6 +48,7 @@ public final class CheckedLoad implements AutoCloseable {
     private final MigrationPressure migrations;
     private volatile boolean stopped;
     private volatile boolean scripts;
+    private volatile boolean registers;
 
     /**
      * @param historyFile gets every operation
@@ -70,6 +73,11 @@ public final class CheckedLoad implements AutoCloseable {
         scripts = true;
     }
 
+    /** Makes the clients write under conditions and delete too. */
+    void useRegisters() {
+        registers = true;
+    }
+
     /** @param number of connections, each with one operation after the other; in each region half of them read strictly */
     public void start(int number, long seed) {
         IntStream.range(0, number).forEach(i -> clients.start(() -> work(i, new Random(seed * 31 + i))));
@@ -84,12 +92,37 @@ public final class CheckedLoad implements AutoCloseable {
                 connection.useScripts();
             }
             while (!stopped) {
-                boolean answered = random.nextDouble() < EXPIRING
-                        ? lockOrCount(connection, random)
-                        : writeOrRead(connection, random, strict ? STRICT_WRITES : BOUNDED_WRITES);
+                boolean answered = operate(connection, random, strict);
                 TimeUnit.MILLISECONDS.sleep(answered ? random.nextInt(2 * THINK_MILLIS) : FAILED_MILLIS);
             }
         }
+    }
+
+    private boolean operate(SidecarConnection connection, Random random, boolean strict) {
+        if (registers && random.nextDouble() < REGISTERS) {
+            return useRegister(connection, random, strict).isPresent();
+        }
+        return random.nextDouble() < EXPIRING
+                ? lockOrCount(connection, random)
+                : writeOrRead(connection, random, strict ? STRICT_WRITES : BOUNDED_WRITES);
+    }
+
+    /** About half of these writes have no effect, and a late attempt of such a write is the one that a store may not recognize. */
+    private Optional<Value> useRegister(SidecarConnection connection, Random random, boolean strict) {
+        ItemId register = items.pickRegister(random);
+        return switch (random.nextInt(strict ? 6 : 4)) {
+            case 0 -> connection.create(register, items.nextToken());
+            case 1 -> connection.replace(register, items.nextToken());
+            case 2 -> connection.delete(register);
+            case 3 -> lockAndRelease(connection, register);
+            default -> connection.read(register);
+        };
+    }
+
+    private Optional<Value> lockAndRelease(SidecarConnection connection, ItemId lock) {
+        return connection
+                .create(lock, items.nextToken())
+                .flatMap(set -> set.version() > 0 ? connection.delete(lock) : Optional.of(set));
     }
 
     private boolean writeOrRead(SidecarConnection connection, Random random, double writes) {
@@ -124,13 +157,7 @@ public final class CheckedLoad implements AutoCloseable {
         int port = stack.component(component).describe().port();
         try (SidecarConnection connection = new SidecarConnection("probe", port, true, history)) {
             for (ItemId item : items.probes()) {
-                long deadline = history.micros() + PROBE_MICROS;
-                boolean answered = connection.increment(item).isPresent();
-                while (!answered && history.micros() < deadline) {
-                    TimeUnit.MILLISECONDS.sleep(PROBE_MILLIS);
-                    answered = connection.increment(item).isPresent();
-                }
-                if (!answered) {
+                if (!isAnsweredBy(history.micros() + PROBE_MICROS, () -> connection.increment(item))) {
                     violations.add(new Violation(
                             Violation.Kind.STUCK, item.key(), component + " says it is ready and refuses a write"));
                 }
@@ -161,14 +188,38 @@ public final class CheckedLoad implements AutoCloseable {
         clients.awaitAll(END_TIMEOUT); // fails if a client has failed for a reason of ours
         progress.log("waiting for all migrations to end, then reading every item back");
         FinalState state;
+        List<Violation> unread;
         try (SidecarConnection connection = new SidecarConnection("audit", ports.get(0), true, history);
                 DirectStores stores = DirectStores.open(stack.configuration())) {
             state = new FinalAudit(stores, items, connection).look();
+            unread = readRegisters(connection);
         }
         history.close();
         progress.log("checking the history");
         List<Operation> operations = History.read(historyFile);
-        return new LoadResult(operations, migrations.counts(), HistoryCheck.of(operations, state, stalenessBound));
+        return new LoadResult(operations, migrations.counts(), HistoryCheck.of(operations, state, stalenessBound))
+                .with(unread);
+    }
+
+    /** Adds the last value of each register to the history, and returns a violation for each that cannot be read. */
+    private List<Violation> readRegisters(SidecarConnection connection) throws InterruptedException {
+        List<Violation> unread = new ArrayList<>();
+        long deadline = history.micros() + TimeUnit.MICROSECONDS.convert(END_TIMEOUT);
+        for (ItemId register : items.registers()) {
+            if (!isAnsweredBy(deadline, () -> connection.readWhole(register))) {
+                unread.add(new Violation(Violation.Kind.STUCK, register.key(), "it cannot be read at the end"));
+            }
+        }
+        return unread;
+    }
+
+    private boolean isAnsweredBy(long deadlineMicros, Supplier<Optional<?>> request) throws InterruptedException {
+        boolean answered = request.get().isPresent();
+        while (!answered && history.micros() < deadlineMicros) {
+            TimeUnit.MILLISECONDS.sleep(PROBE_MILLIS);
+            answered = request.get().isPresent();
+        }
+        return answered;
     }
 
     /** Requests one more migration, which a fault may prevent. Thread-safe. */

@@ -95,6 +95,7 @@ final class FaultActions {
             case CACHE -> stack.names("redis-cache");
             case KAFKA -> List.of("kafka");
             case LINK -> regionLinks.stream().map(LinkSpec::name).toList();
+            case STORE_LINKS -> List.of("all links to stores");
             case REGIONS -> List.of("all links");
             case SERVICES -> List.of("all services");
         };
@@ -104,8 +105,9 @@ final class FaultActions {
         switch (action) {
             case KILL -> kill(stack.component(target), duration);
             case PAUSE -> pause(stack.component(target), duration);
-            case CUT -> disturb(target, LinkState.CUT, duration);
-            case RESET -> disturb(target, LinkState.RESET, duration);
+            case CUT -> disturb(links(target), LinkState.CUT, duration);
+            case RESET -> disturb(links(target), LinkState.RESET, duration);
+            case DELIVER_LATE -> disturb(linksToStores(), LinkState.LATE, duration);
             case SLOW -> slow(target, duration);
             case FILL_ETCD -> fillEtcd(duration);
             case FILL_REDIS -> fillRedis(stack.component(target).describe(), duration);
@@ -144,8 +146,7 @@ final class FaultActions {
         undoAfter(duration, () -> component.server().resume());
     }
 
-    private void disturb(String target, LinkState state, Duration duration) throws InterruptedException {
-        List<LinkSpec> links = links(target);
+    private void disturb(List<LinkSpec> links, LinkState state, Duration duration) throws InterruptedException {
         links.forEach(link -> stack.proxy().setState(link.name(), state));
         undoAfter(duration, () -> links.forEach(link -> stack.proxy().setState(link.name(), LinkState.OPEN)));
     }
@@ -163,6 +164,17 @@ final class FaultActions {
         List<LinkSpec> named =
                 regionLinks.stream().filter(link -> link.name().equals(target)).toList();
         return named.isEmpty() ? regionLinks : named;
+    }
+
+    private List<LinkSpec> linksToStores() {
+        List<LinkSpec> links = regionLinks.stream()
+                .filter(link -> stack.configuration().partitions().keySet().stream()
+                        .anyMatch(partition -> link.name().endsWith(">" + partition)))
+                .toList();
+        if (links.isEmpty()) {
+            throw new StackException("no link leads to the store of another region: " + regionLinks);
+        }
+        return links;
     }
 
     private void fillEtcd(Duration duration) throws InterruptedException {

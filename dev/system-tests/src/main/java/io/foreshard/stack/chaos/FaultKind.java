@@ -24,6 +24,8 @@ enum FaultKind {
     LINK_CUT(Action.CUT, Target.LINK, 2_000, 6_000),
     /** Every connection of one way ends, and new ones are refused. */
     LINK_RESET(Action.RESET, Target.LINK, 1_000, 4_000),
+    /** Connections to the stores of other regions are reset again and again, and the last request of each arrives afterwards. */
+    LINK_LATE(Action.DELIVER_LATE, Target.STORE_LINKS, 4_000, 8_000),
     LINK_SLOW(Action.SLOW, Target.LINK, 3_000, 8_000),
     /** All links between the regions. */
     REGIONS_CUT(Action.CUT, Target.REGIONS, 2_000, 5_000),
@@ -61,6 +63,7 @@ enum FaultKind {
         PAUSE,
         CUT,
         RESET,
+        DELIVER_LATE,
         SLOW,
         /** Up to the quota; then compacted, defragmented and disarmed. */
         FILL_ETCD,
@@ -88,6 +91,8 @@ enum FaultKind {
         CACHE,
         KAFKA,
         LINK,
+        /** All ways from a region to the store of another. */
+        STORE_LINKS,
         REGIONS,
         /** All executors and sidecars. */
         SERVICES;

@@ -22,6 +22,10 @@ final class HistoryCheck {
                 violations.addAll(new ExpiryCheck(key, operations, Items.TIME_TO_LIVE, stalenessBound).run());
                 return;
             }
+            if (Items.isRegister(key)) {
+                violations.addAll(RegisterCheck.of(key, operations));
+                return;
+            }
             Optional<String> stored =
                     Optional.ofNullable(state.items().get(key)).flatMap(FinalState.Item::value);
             violations.addAll(new KeyCheck(key, operations, stored, stalenessBound).run());

@@ -16,6 +16,7 @@ import java.util.stream.IntStream;
 /**
  * What is written. Forever: counters, whose value is the number of writes, and logs of tokens, whose value lists them. A log that
  * has become long makes way for a new one, in an item of its own. For a while: locks, and windows, which count for some seconds.
+ * Registers are set under conditions and deleted, and make way for new ones after some seconds.
  * New customers appear all the time, in all regions at once, and each gets further counters for some seconds. Thread-safe.
  */
 final class Items {
@@ -31,6 +32,12 @@ final class Items {
     /** So that the residency policy applies to some of them. */
     private static final int FIRST_EXPIRING = 7;
 
+    /** With the first number of those that expire, the residency policy applies to one of them. */
+    private static final int REGISTERS = 4;
+
+    /** A write without an answer can take effect at any time, so the check of a register gets harder with each one. */
+    private static final Duration REGISTER_LIFE = Duration.ofSeconds(10);
+
     private static final int COUNTERS = 24;
     private static final int LOGS = 16;
     private static final int MAX_LOG = 250;
@@ -43,7 +50,10 @@ final class Items {
     private final AtomicLong tokens = new AtomicLong();
     private final long startNanos = System.nanoTime();
     private final Set<ItemId> used = ConcurrentHashMap.newKeySet();
-    private final Map<String, ItemId> expiring = new ConcurrentHashMap<>();
+    private final Set<ItemId> registers = ConcurrentHashMap.newKeySet();
+
+    /** The item that was picked last, for each customer of locks, windows and registers. */
+    private final Map<String, ItemId> latest = new ConcurrentHashMap<>();
 
     /** One of those in use. */
     ItemId pick(Random random) {
@@ -89,8 +99,21 @@ final class Items {
 
     private ItemId pickExpiring(String prefix, Random random, String itemId) {
         ItemId item = new ItemId(prefix + (FIRST_EXPIRING + random.nextInt(EXPIRING)), itemId);
-        expiring.put(item.customerId(), item);
+        latest.put(item.customerId(), item);
         return item;
+    }
+
+    ItemId pickRegister(Random random) {
+        long generation = (System.nanoTime() - startNanos) / REGISTER_LIFE.toNanos();
+        ItemId item = new ItemId("register-" + (FIRST_EXPIRING + random.nextInt(REGISTERS)), Long.toString(generation));
+        registers.add(item);
+        latest.put(item.customerId(), item);
+        return item;
+    }
+
+    /** Every register that has ever been picked. */
+    List<ItemId> registers() {
+        return List.copyOf(registers);
     }
 
     /** Every counter and log that has ever been picked. */
@@ -98,16 +121,16 @@ final class Items {
         return List.copyOf(used);
     }
 
-    /** With the latest of those that expire. */
+    /** With the latest of the registers and of those that expire. */
     List<ItemId> all() {
         List<ItemId> all = new ArrayList<>(used);
-        all.addAll(expiring.values());
+        all.addAll(latest.values());
         return all;
     }
 
     /** Those that are picked at present, as far as they have been. */
     List<ItemId> current() {
-        List<ItemId> current = new ArrayList<>(expiring.values());
+        List<ItemId> current = new ArrayList<>(latest.values());
         List<String> newcomers =
                 IntStream.range(0, NEWCOMERS_IN_USE).mapToObj(this::newcomer).toList();
         for (ItemId item : used) {
@@ -136,6 +159,10 @@ final class Items {
 
     static boolean isCounter(String key) {
         return key.startsWith("counter-");
+    }
+
+    static boolean isRegister(String key) {
+        return key.startsWith("register-");
     }
 
     static boolean isExpiring(String key) {

@@ -34,6 +34,15 @@ record Operation(
         /** {@code SET} with {@code NX} and a time to live; version 1 if it was set, 0 if something was there. */
         @JsonProperty("set-if-absent")
         SET_IF_ABSENT,
+        /** {@code SET} with {@code NX} of a register; version 1 if it was set. */
+        @JsonProperty("create")
+        CREATE,
+        /** {@code SET} with {@code XX} of a register; version 1 if it was set. */
+        @JsonProperty("replace")
+        REPLACE,
+        /** {@code DEL} of a register; version 1 if something was there. */
+        @JsonProperty("delete")
+        DELETE,
         /** On a READWRITE connection. */
         @JsonProperty("read-strict")
         READ_STRICT,
@@ -45,7 +54,7 @@ record Operation(
         FINAL;
 
         boolean isWrite() {
-            return this == INCR || this == APPEND;
+            return this == INCR || this == APPEND || this == CREATE || this == REPLACE || this == DELETE;
         }
 
         boolean isRead() {

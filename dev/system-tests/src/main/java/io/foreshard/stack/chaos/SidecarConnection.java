@@ -90,9 +90,30 @@ final class SidecarConnection implements AutoCloseable {
     /** Sets it with a time to live unless it is there; whether that was answered. */
     boolean setIfAbsent(ItemId item, String value) {
         SetParams parameters = new SetParams().nx().px(Items.TIME_TO_LIVE.toMillis());
-        Function<Jedis, Value> set =
-                jedis -> new Value(value, jedis.set(item.key(), value, parameters) == null ? 0 : 1);
-        return perform(Kind.SET_IF_ABSENT, item.key(), value, set).isPresent();
+        return setIf(Kind.SET_IF_ABSENT, item, value, parameters).isPresent();
+    }
+
+    /** Sets a register unless it has a value; empty if there was no answer. */
+    Optional<Value> create(ItemId register, String token) {
+        return setIf(Kind.CREATE, register, token, new SetParams().nx());
+    }
+
+    /** Sets a register if it has a value; empty if there was no answer. */
+    Optional<Value> replace(ItemId register, String token) {
+        return setIf(Kind.REPLACE, register, token, new SetParams().xx());
+    }
+
+    /** Deletes a register; empty if there was no answer. */
+    Optional<Value> delete(ItemId register) {
+        return perform(Kind.DELETE, register.key(), "", jedis -> new Value("", jedis.del(register.key())));
+    }
+
+    private Optional<Value> setIf(Kind kind, ItemId item, String value, SetParams parameters) {
+        return perform(
+                kind,
+                item.key(),
+                value,
+                jedis -> new Value(value, jedis.set(item.key(), value, parameters) == null ? 0 : 1));
     }
 
     /** Reads in the connection's mode; empty if there was no answer. */
