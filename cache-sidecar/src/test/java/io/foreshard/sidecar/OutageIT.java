@@ -5,6 +5,7 @@ import static io.foreshard.sidecar.SidecarWorld.EU_1;
 import static io.foreshard.sidecar.SidecarWorld.US;
 import static io.foreshard.sidecar.SidecarWorld.US_1;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.foreshard.core.DefaultRule;
@@ -14,6 +15,7 @@ import io.foreshard.core.Region;
 import io.foreshard.core.store.Mutation;
 import io.foreshard.core.store.OperationId;
 import io.foreshard.core.store.PartitionStore;
+import io.foreshard.core.store.WriteOutcome;
 import io.foreshard.runtime.Resources;
 import io.foreshard.servers.Await;
 import io.foreshard.servers.Server;
@@ -145,15 +147,19 @@ class OutageIT {
     private void fillWithRecords(RawConnection redis, ItemId item) throws IOException, SQLException {
         long used = Long.parseLong(redis.call("INFO", "memory").replaceAll("(?s).*\nused_memory:(\\d+).*", "$1"));
         try (PartitionStore store = world.store(US_1)) {
-            for (int batch = 0; batch < 60; batch++) {
-                store.apply(Stream.generate(() -> new PartitionStore.Write(item, 1, operation(), new Mutation.Add(1)))
+            long epoch = store.heldRule().orElseThrow().epoch();
+            for (int batch = 0; batch < 30; batch++) {
+                List<PartitionStore.Write> writes = Stream.generate(OutageIT::operation)
+                        .map(id -> new PartitionStore.Write(item, epoch, id, new Mutation.Add(1)))
                         .limit(PartitionStore.MAX_WRITES)
-                        .toList());
+                        .toList();
+                store.apply(writes).forEach(outcome -> assertInstanceOf(WriteOutcome.Accepted.class, outcome));
             }
         }
         ageOperations();
         assertEquals(OK, redis.call("CONFIG", "SET", "maxmemory", Long.toString(used + 1_000_000)));
-        assertTrue(redis.call("SET", "probe", "1").startsWith("-OOM"));
+        String refusal = redis.call("SET", "probe", "1");
+        assertTrue(refusal.startsWith("-OOM"), refusal);
     }
 
     private SidecarProcess start(Region region) throws InterruptedException {
