@@ -28,7 +28,7 @@ class FrozenSchemasTest {
     private static final ObjectMapper JSON = new ObjectMapper();
 
     /** The schemas that the latest release has published. A later release has all of them unchanged, so its file takes the place of this one. */
-    private static final Path RELEASED = Path.of("src/test/resources/released/0.4/schemas.jsonl");
+    private static final Path RELEASED = Path.of("src/test/resources/released/0.5/schemas.jsonl");
 
     private static final String EXAMPLE = """
             {"type": "record", "name": "Move", "doc": "A move.", "fields": [

@@ -43,7 +43,7 @@ class ReleasedConsumersIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"0.1", "0.2", "0.3", "0.4"})
+    @ValueSource(strings = {"0.1", "0.2", "0.3", "0.4", "0.5"})
     @SuppressWarnings("try")
     void everyRecordThatTheReleaseKnowsIsRead(String release) throws Exception {
         try (URLClassLoader jar =

@@ -36,7 +36,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * schema of their writer.
  */
 @ParameterizedClass(name = "release {0}")
-@CsvSource({"0.1, 12, 660", "0.2, 13, 117", "0.3, 15, 1891", "0.4, 15, 688"})
+@CsvSource({"0.1, 12, 660", "0.2, 13, 117", "0.3, 15, 1891", "0.4, 15, 688", "0.5, 16, 1044"})
 class ReleasedRecordsTest {
 
     private static final ObjectMapper JSON = new ObjectMapper();
