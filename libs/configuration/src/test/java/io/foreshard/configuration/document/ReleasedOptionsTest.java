@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A foreshard.yaml with every option of a release is still accepted. */
 @ParameterizedClass(name = "release {0}")
-@ValueSource(strings = {"0.1", "0.2", "0.3", "0.4"})
+@ValueSource(strings = {"0.1", "0.2", "0.3", "0.4", "0.5"})
 class ReleasedOptionsTest {
 
     private final String yaml;
