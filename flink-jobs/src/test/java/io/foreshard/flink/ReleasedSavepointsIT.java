@@ -36,6 +36,7 @@ import org.apache.flink.configuration.Configuration;
 import org.apache.flink.runtime.testutils.InMemoryReporter;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -56,6 +57,7 @@ class ReleasedSavepointsIT {
     private static Deployment release02;
     private static Deployment release03;
     private static Deployment release04;
+    private static Deployment release05;
     private static InMemoryReporter reporter;
 
     /** What a job needs to continue as it ran in one release. The savepoints name the topics with their prefix. */
@@ -78,6 +80,7 @@ class ReleasedSavepointsIT {
         release02 = Deployment.of("0.2", "rel2.", "us-east", "eu-west");
         release03 = Deployment.of("0.3", "rel3.", "us-east", "eu-west");
         release04 = Deployment.of("0.4", "rel4.", "us-east", "eu-west");
+        release05 = Deployment.of("0.5", "rel5.", "us-east", "eu-west");
     }
 
     @AfterAll
@@ -86,6 +89,7 @@ class ReleasedSavepointsIT {
         release02.topics().close();
         release03.topics().close();
         release04.topics().close();
+        release05.topics().close();
         flink.close();
     }
 
@@ -100,6 +104,7 @@ class ReleasedSavepointsIT {
 
     /** The item is a customer of a table group, who had three accesses from us-east. */
     @Test
+    @Tag("release")
     void theAnalyzerOfRelease02KnowsTheItemsHomeAndItsPreviousRun() throws Exception {
         AccessRun run = runAfterAccess(release02, new ItemId("41", "shop"), "eu-west");
         assertEquals("us-east-1", run.getHomePartition());
@@ -109,6 +114,7 @@ class ReleasedSavepointsIT {
 
     /** The same customer of a table group, with three other accesses. */
     @Test
+    @Tag("release")
     void theAnalyzerOfRelease03KnowsTheItemsHomeAndItsPreviousRun() throws Exception {
         AccessRun run = runAfterAccess(release03, new ItemId("41", "shop"), "eu-west");
         assertEquals("us-east-1", run.getHomePartition());
@@ -129,6 +135,19 @@ class ReleasedSavepointsIT {
                         .collect(toMap(RegionAnswers::getRegion, RegionAnswers::getAccesses)));
     }
 
+    /** This release keeps an item's models and a customer's agenda in states of their own. */
+    @Test
+    void theAnalyzerOfRelease05KnowsTheItemsHomeItsPreviousRunAndItsAnswers() throws Exception {
+        AccessRun run = runAfterAccess(release05, new ItemId("41", "shop"), "eu-west");
+        assertEquals("us-east-1", run.getHomePartition());
+        assertEquals(4, run.getHomeEpoch());
+        assertEquals(new PreviousRun("us-east", 1798850229442L, 1798850230042L, 3L), run.getPrevious());
+        assertEquals(
+                Map.of("us-east", 3L, "eu-west", 1L),
+                run.getAnswers().getRegions().stream()
+                        .collect(toMap(RegionAnswers::getRegion, RegionAnswers::getAccesses)));
+    }
+
     /** The item had been at its first home since its first access, at 1797872043206. */
     @Test
     void thePlannerOfRelease01KnowsWhatTheItemsStayHasBrought() throws Exception {
@@ -141,6 +160,7 @@ class ReleasedSavepointsIT {
 
     /** The item had one access, at 1798267387811. */
     @Test
+    @Tag("release")
     void thePlannerOfRelease02KnowsWhatTheItemsStayHasBrought() throws Exception {
         LedgerEntry stay = stayAfterMove(release02, new ItemId("us-1", "profile"), "eu-west");
         assertEquals("s:us-1:profile:1798267387811", stay.getId());
@@ -151,6 +171,7 @@ class ReleasedSavepointsIT {
 
     /** The item had one access, at 1798378592815. */
     @Test
+    @Tag("release")
     void thePlannerOfRelease03KnowsWhatTheItemsStayHasBrought() throws Exception {
         LedgerEntry stay = stayAfterMove(release03, new ItemId("us-1", "profile"), "eu-west");
         assertEquals("s:us-1:profile:1798378592815", stay.getId());
@@ -169,11 +190,21 @@ class ReleasedSavepointsIT {
         assertEquals(1, stay.getAccesses());
     }
 
+    /** The item had one access, at 1798848147364. */
+    @Test
+    void thePlannerOfRelease05KnowsWhatTheItemsStayHasBrought() throws Exception {
+        LedgerEntry stay = stayAfterMove(release05, new ItemId("back", "profile"), "eu-west");
+        assertEquals("s:back:profile:1798848147364", stay.getId());
+        assertEquals(LedgerKind.STAY, stay.getKind());
+        assertEquals("us-east", stay.getRegion());
+        assertEquals(1, stay.getAccesses());
+    }
+
     /** Dashboards and alerts name these metrics. Only running jobs show that a name in the source also reaches a reporter. */
     @Test
     void theRunningJobsReportEveryReleasedMetric() throws Exception {
         Set<String> missing = new TreeSet<>();
-        for (String release : List.of("0.1", "0.2", "0.3", "0.4")) {
+        for (String release : List.of("0.1", "0.2", "0.3", "0.4", "0.5")) {
             missing.addAll(Files.readAllLines(Path.of("src/test/resources/released", release, "metrics.txt")));
         }
         assertFalse(missing.isEmpty());

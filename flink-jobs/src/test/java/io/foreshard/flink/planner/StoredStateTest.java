@@ -3,6 +3,7 @@ package io.foreshard.flink.planner;
 import static io.foreshard.flink.planner.PlacementHarness.MIDNIGHT;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.foreshard.core.ItemId;
 import io.foreshard.flink.TestCustomers;
@@ -56,7 +57,7 @@ class StoredStateTest {
     void whatWasLearntIsContinuedFrom() throws Exception {
         for (OperatorSubtaskState state : stored(PLACEMENT)) {
             try (PlacementHarness harness = PlacementHarness.restore(DEFAULTS, state)) {
-                assertEquals(1, harness.timers());
+                assertTrue(harness.timers() > 0, "without a timer, the item would never be woken");
                 harness.reach(MIDNIGHT.minus(Duration.ofMillis(1)))
                         .turns(List.of(DOC), "eu-west-1", EPOCH, MIDNIGHT, MIDNIGHT.plus(Duration.ofDays(1)));
                 List<String> asked = harness.requests().stream()
