@@ -39,7 +39,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class MiddlewareIT {
     private static final Path MIDDLEWARE = Path.of("../../clients/middleware");
-    private static final Path RELEASED = Path.of("src/test/resources/released/0.4/middleware");
+    private static final Path RELEASED_0_4 = Path.of("src/test/resources/released/0.4/middleware");
+    private static final Path RELEASED_0_5 = Path.of("src/test/resources/released/0.5/middleware");
     private static final String NAMED = "Foreshard-Named";
     private static final String FOUND = "Foreshard-Found";
     private static final String CUSTOMER = "Foreshard-Customer";
@@ -244,7 +245,25 @@ class MiddlewareIT {
     @ParameterizedTest
     @EnumSource
     void theFileOfRelease04WorksOnThisFence(Framework framework) throws Exception {
-        assertAtomicSite(framework, loadingFrom(RELEASED));
+        assertAtomicSite(framework, loadingFrom(RELEASED_0_4));
+    }
+
+    /** This file holds the customer during a request, so it depends on the fence's functions for holds. */
+    @ParameterizedTest
+    @EnumSource
+    void theFileOfRelease05HoldsItsCustomerOnThisFence(Framework framework) throws Exception {
+        regions.run(TwoRegions.A, "INSERT INTO users (id) VALUES (7)");
+        try (ChildProcess process =
+                start(framework, regions.server(TwoRegions.A).port(), "foreshard", loadingFrom(RELEASED_0_5))) {
+            awaitStart(process);
+            assertThatValuesAreHandedToTheProxy();
+            Path gate = sendToTheGate("during");
+            assertThatTheMoveIsRefused();
+            Files.delete(gate);
+            awaitNoHolds();
+            assertEquals(Optional.empty(), regions.move("7", TwoRegions.B).commit());
+            assertEquals("1", regions.run(TwoRegions.B, "SELECT visits FROM users"));
+        }
     }
 
     private void assertAtomicSite(Framework framework, Map<String, String> environment) throws Exception {

@@ -1,0 +1,295 @@
+// Foreshard's middleware for Express and node-postgres. docs/guides/existing-applications.md explains it and its options.
+'use strict';
+
+const querystring = require('node:querystring');
+const { finished } = require('node:stream');
+const { setTimeout: pause } = require('node:timers/promises');
+
+const MAX_VALUE = 256;
+const MAX_BODY_BYTES = 2 ** 32;
+const HANG_UP_MILLIS = 10_000;
+const HOME_CHECK_MILLIS = 1000;
+const RETRY_MILLIS = [25, 50, 100, 200, 400, 800, 1600, 3200];
+const MOVING = ['FS002', '40001'];
+const REFUSALS = ['FS001', ...MOVING];
+const IMPOSSIBLE_CUSTOMER = '22P02';
+const NOT_INSTALLED = ['3F000', '42883'];
+
+const watchedLayers = new WeakSet();
+const handlerWatchers = new WeakMap();
+const lateRefusals = new WeakSet();
+
+// Names the customer to the proxy in a request's first pass, and holds the customer during the second.
+module.exports = function foreshard(options) {
+  const { pool, sequence, sessionKey = 'userId', lookUps = [], signUp = /(?!)/ } = options;
+
+  async function route(req, res, next) {
+    req.db = pool;
+    if (req.get('Foreshard-Found')) return serve(req, res, next, decodeURIComponent(req.get('Foreshard-Customer') ?? ''));
+
+    const signsUp = req.method === 'POST' && signUp.test(req.path);
+    const customer = signsUp ? (await pool.query('SELECT nextval($1)', [sequence])).rows[0].nextval : await customerOf(req);
+    const question = lookUp(req, lookUps);
+    const named = req.get('Foreshard-Named');
+    if (named === 'false' && (customer || question)) return answer(req, res, 421, { ...question, Customer: customer, 'Sign-Up': signsUp });
+    // The sidecar has not answered, and an unknown home is no unknown value.
+    if (named === 'true' && (signsUp || question)) return answer(req, res, 503);
+    return serve(req, res, next, String(customer));
+  }
+
+  async function customerOf(req) {
+    return String((await options.customer?.(req)) ?? '') || String(req.session?.[sessionKey] ?? '');
+  }
+
+  async function serve(req, res, next, customer) {
+    if (!customer || customer.includes('\0')) return next();
+    const hold = new Hold(options, customer);
+    try {
+      holdDuringRequest(req, res, hold, await hold.share());
+    } catch (error) {
+      if (REFUSALS.includes(error.code)) return answer(req, res, 421);
+      if (NOT_INSTALLED.includes(error.code)) {
+        throw new Error(`The fence is missing or older than this middleware: run foreshard tables install ${options.group}`, { cause: error });
+      }
+      return error.code === IMPOSSIBLE_CUSTOMER ? next() : next(error);
+    }
+    req.customer = customer;
+    req.db = options.atomic ? await transactionOf(res, pool) : heldPool(pool, hold);
+    // The client has hung up meanwhile. A handler would wait for ever for the event that says so.
+    return req.socket.destroyed ? res.end() : next();
+  }
+
+  return (req, res, next) => { route(req, res, next).catch(next); };
+};
+
+// Keeps a customer from moving while any work of a request has a share in it. It needs no transaction and no connection meanwhile.
+class Hold {
+  constructor({ pool, group, holdSeconds = 300 }, customer) {
+    Object.assign(this, { pool, group, holdSeconds, customer, shares: 0, taken: null });
+  }
+
+  // Resolves to the function that returns the share. That takes effect a turn later, so the work's next step can take its own share first.
+  async share() {
+    this.taken ??= this.select('hold($1, $2, $3)', this.group, this.customer, this.holdSeconds);
+    const id = await this.counted(this.taken);
+    let returned;
+    return () => { returned ??= setImmediate(() => this.returnShare(id)); };
+  }
+
+  counted(taken) {
+    this.shares += 1;
+    return taken.catch((error) => {
+      this.shares -= 1;
+      this.taken = null;
+      throw error;
+    });
+  }
+
+  returnShare(id) {
+    this.shares -= 1;
+    if (this.shares > 0) return;
+    this.taken = null;
+    this.select('release_hold($1)', id).catch((error) => warn('could not release a hold', error));
+  }
+
+  // No proxy repeats work that begins after the answer, so it waits here to see whether the move happens.
+  async sharePatiently(pauses = RETRY_MILLIS) {
+    try {
+      return await this.share();
+    } catch (error) {
+      if (!REFUSALS.includes(error.code)) throw error;
+      if (!MOVING.includes(error.code) || pauses.length === 0) throw survivable(error);
+      await pause(pauses[0]);
+      return this.sharePatiently(pauses.slice(1));
+    }
+  }
+
+  isAtHome() {
+    return this.select('is_home($1, $2::text)', this.group, this.customer);
+  }
+
+  async select(call, ...values) {
+    return (await this.pool.query(`SELECT foreshard_tables.${call} AS result`, values)).rows[0].result;
+  }
+}
+
+// A request lasts until it has answered and its handlers have returned. An event stream has no end to wait for.
+function holdDuringRequest(req, res, hold, release) {
+  let running = 0;
+  let isAnswered = false;
+  const check = () => isAnswered && running === 0 && release();
+  // A handler can answer before it has returned its promise.
+  const answered = () => setImmediate(() => { isAnswered = true; check(); });
+  watchHandlers(req, (promise) => {
+    running += 1;
+    return promise.finally(() => { running -= 1; check(); });
+  });
+  after(res, 'end', answered);
+  // After a hang-up, a handler with callbacks may still be at work, or may never answer.
+  res.on('close', () => (res.writableEnded || res.headersSent ? answered() : setTimeout(answered, HANG_UP_MILLIS).unref()));
+  after(res, 'writeHead', (...head) => {
+    if (!/text\/event-stream/i.test(JSON.stringify([res.getHeader('Content-Type'), head]))) return;
+    release();
+    closeAfterAMove(res, hold);
+  });
+}
+
+function after(object, method, listener) {
+  const original = object[method];
+  object[method] = function observed(...values) {
+    const result = original.apply(this, values);
+    listener(...values);
+    return result;
+  };
+}
+
+// Express has no event for the end of a handler. But an async one returns a promise, and the router and req.route lead to the handlers.
+function watchHandlers(req, watcher) {
+  let current;
+  const set = (route) => { current = route; route?.stack?.forEach(watchLayer); };
+  handlerWatchers.set(req, watcher);
+  (req.app._router ?? req.app.router).stack.forEach(watchLayer);
+  set(req.route);
+  Object.defineProperty(req, 'route', { configurable: true, enumerable: true, get: () => current, set });
+}
+
+function watchLayer(layer) {
+  if (watchedLayers.has(layer)) return;
+  watchedLayers.add(layer);
+  layer.handle.stack?.forEach?.(watchLayer);
+  layer.handle = new Proxy(layer.handle, {
+    apply(handler, self, values) {
+      const result = Reflect.apply(handler, self, values);
+      const watcher = handlerWatchers.get(values[0]) ?? handlerWatchers.get(values[1]); // A handler of errors gets the error first.
+      return watcher && result instanceof Promise ? watcher(result) : result;
+    },
+  });
+}
+
+// The client then connects again and reaches the new home. To the handler, it looks as if the client had hung up.
+async function closeAfterAMove(res, hold) {
+  await pause(HOME_CHECK_MILLIS, null, { ref: false });
+  while (!res.destroyed && !res.writableEnded) {
+    const isAtHome = await hold.isAtHome().catch((error) => warn('could not check the home of an event stream', error));
+    if (isAtHome === false) res.destroy();
+    await pause(HOME_CHECK_MILLIS, null, { ref: false });
+  }
+}
+
+// Returns the pool, except that each query and each borrowed connection has a share in the hold.
+function heldPool(pool, hold) {
+  async function withShare(work) {
+    const release = await hold.sharePatiently();
+    return work(release).catch((error) => { release(); throw error; });
+  }
+  const query = (...values) => withShare(async (release) => pool.query(...values).finally(release));
+  const connect = () => withShare(async (release) => {
+    const client = await pool.connect();
+    after(client, 'release', release);
+    return client;
+  });
+  const own = new Map([['query', withCallback(query)], ['connect', withCallback(connect)]]);
+  return new Proxy(pool, { get: (_, name) => own.get(name) ?? pool[name] });
+}
+
+// The functions of node-postgres also take a callback, and that of connect() gets the client's release as well.
+function withCallback(promising) {
+  return (...values) => {
+    if (typeof values.at(-1) !== 'function') return promising(...values);
+    const callback = values.pop();
+    promising(...values).then((result) => callback(undefined, result, result.release), (error) => callback(error, undefined, () => {}));
+    return undefined;
+  };
+}
+
+// Node ends a process at a rejection that nobody handles. A move must not cause that, so these alone become warnings.
+function survivable(error) {
+  lateRefusals.add(error);
+  if (!process.listeners('unhandledRejection').includes(onUnhandledRejection)) process.on('unhandledRejection', onUnhandledRejection);
+  return error;
+}
+
+function onUnhandledRejection(reason) {
+  if (lateRefusals.has(reason)) warn('refused a query after the end of its request', reason);
+  else if (process.listenerCount('unhandledRejection') === 1) throw reason;
+}
+
+function warn(what, error) {
+  process.emitWarning(`Foreshard ${what}: ${error.message}`);
+}
+
+// The option "atomic" runs the queries of req.db in one transaction, which commits before the answer ends.
+async function transactionOf(res, pool) {
+  const db = await pool.connect();
+  const finish = finisher(db);
+  commitBeforeTheEnd(res, finish);
+  await db.query('BEGIN');
+  // A handler that outlives its request must not reach the connection, which serves another request by then.
+  return { query: (...query) => (finish.isCalled ? Promise.reject(survivable(new Error('the request has ended'))) : db.query(...query)) };
+}
+
+// Returns a function that ends the transaction once, and says whether it has ended as asked. After a swallowed error, a COMMIT rolls back.
+function finisher(db) {
+  const ignore = () => {}; // The next query reports a lost connection.
+  db.on('error', ignore);
+  return async function finish(command) {
+    if (finish.isCalled) return false;
+    finish.isCalled = true;
+    const result = await db.query(command).catch(() => null);
+    db.off('error', ignore);
+    db.release(!result);
+    return result?.command === command;
+  };
+}
+
+function commitBeforeTheEnd(res, finish) {
+  const end = res.end.bind(res);
+  res.on('close', () => finish('ROLLBACK'));
+  res.end = (...last) => {
+    res.end = () => res;
+    finish(res.statusCode >= 500 ? 'ROLLBACK' : 'COMMIT').then((isDone) => {
+      if (isDone) return end(...last);
+      if (res.headersSent) return res.destroy();
+      res.getHeaderNames().forEach((name) => res.removeHeader(name));
+      res.status(500);
+      return end();
+    });
+    return res;
+  };
+}
+
+function lookUp(req, rules) {
+  for (const rule of rules) {
+    const path = (rule.path ?? /^/).exec(req.path);
+    const value = path && valueOf(req, rule, path);
+    if (typeof value === 'string' && value.trim() && value.length <= MAX_VALUE) return { 'Look-Up': rule.column, Value: value.trim() };
+  }
+  return null;
+}
+
+// What a malformed path means is for the application to decide, so the decoding must not throw.
+function valueOf(req, rule, path) {
+  if (rule.header) return req.get(rule.header)?.split(' ').pop();
+  return rule.field ? req.body?.[rule.field] ?? req.query[rule.field] : querystring.unescape(path[1] ?? '');
+}
+
+async function answer(req, res, status, question = {}) {
+  await discardBody(req);
+  for (const [name, value] of Object.entries(question)) {
+    // The buffer replaces half a surrogate pair, which JSON can carry and a URI cannot.
+    if (value) res.set(`Foreshard-${name}`, encodeURIComponent(Buffer.from(String(value)).toString()));
+  }
+  res.status(status).end();
+}
+
+// A server resets a connection with an unread body, and the proxy then loses the answer.
+function discardBody(req) {
+  return new Promise((resolve) => {
+    let size = 0;
+    finished(req, resolve);
+    req.on('data', (block) => {
+      size += block.length;
+      if (size > MAX_BODY_BYTES) resolve();
+    }).resume();
+  });
+}

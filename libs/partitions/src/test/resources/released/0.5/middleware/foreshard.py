@@ -1,0 +1,297 @@
+"""Foreshard's middleware for Django. docs/guides/existing-applications.md explains it and its setting FORESHARD."""
+
+from __future__ import annotations
+
+import asyncio
+import contextlib
+import contextvars
+import copy
+import functools
+import io
+import json
+import logging
+import re
+import tempfile
+import time
+from typing import Any, Callable, Iterable, Iterator
+from urllib.parse import quote, unquote
+
+from asgiref.sync import sync_to_async
+from django.apps import apps
+from django.conf import settings
+from django.core.exceptions import ImproperlyConfigured, PermissionDenied, SuspiciousOperation
+from django.core.handlers.asgi import ASGIHandler
+from django.db import Error, close_old_connections, connection, transaction
+from django.db.models import Model
+from django.db.models.signals import pre_save
+from django.http import HttpRequest, HttpResponse
+from django.http.multipartparser import MultiPartParser, MultiPartParserError
+from django.utils.module_loading import import_string
+
+MAX_VALUE = 256
+MAX_BODY_BYTES = 1 << 32
+BLOCK_BYTES = 1 << 16
+DEFAULT_HOLD_SECONDS = 300
+HOME_CHECK_SECONDS = 1
+REFUSALS = ("FS001", "FS002", "40001")
+IMPOSSIBLE_CUSTOMER = "22P02"
+NOT_INSTALLED = ("3F000", "42883")
+
+logger = logging.getLogger("foreshard")
+new_customer: contextvars.ContextVar[str | None] = contextvars.ContextVar("foreshard_new_customer", default=None)
+asgi_holds: contextvars.ContextVar[list[Hold]] = contextvars.ContextVar("foreshard_asgi_holds")
+
+
+class Middleware:
+    """Names the customer to the proxy in a request's first pass, and holds the customer during the second."""
+
+    def __init__(self, get_response: Callable[[HttpRequest], HttpResponse]) -> None:
+        self.get_response = get_response
+        self.options: dict[str, Any] = settings.FORESHARD
+        self.model = apps.get_model(self.options.get("model", settings.AUTH_USER_MODEL))
+        function = self.options.get("customer", lambda request: None)
+        self.find_customer: Callable[[HttpRequest], object] = import_string(function) if isinstance(function, str) else function
+        pre_save.connect(give_drawn_id, sender=self.model)
+        wrap_asgi_handler()
+
+    def __call__(self, request: HttpRequest) -> HttpResponse:
+        signs_up = request.method == "POST" and re.search(self.options.get("sign_up", "(?!)"), request.path)
+        if "Foreshard-Found" in request.headers:
+            customer = unquote(request.headers.get("Foreshard-Customer", ""))
+            return self.serve(request, customer, drawn_id=customer if signs_up else "")
+
+        customer = self.customer_of(request)
+        question = self.look_up(request)
+        named = request.headers.get("Foreshard-Named")
+        if named == "false" and (signs_up or customer or question):
+            if signs_up:
+                question.update({"Customer": self.draw_id(), "Sign-Up": "true"})
+            elif customer:
+                question["Customer"] = customer
+            return answer(request, 421, question)
+        if named == "true" and (signs_up or question):
+            return answer(request, 503)  # The sidecar has not answered, and an unknown home is no unknown value.
+        return self.serve(request, customer, drawn_id="")
+
+    def customer_of(self, request: HttpRequest) -> str:
+        customer = self.find_customer(request)
+        if customer in (None, "") and hasattr(request, "session"):
+            # A read of the request's own session would add "Vary: Cookie" to every answer.
+            customer = copy.copy(request.session).get(self.options.get("session_key", "_auth_user_id"))
+        return "" if customer is None else str(customer)
+
+    def serve(self, request: HttpRequest, customer: str, drawn_id: str) -> HttpResponse:
+        if not customer or "\0" in customer:
+            return self.get_response(request)
+        group = self.options["group"]
+        try:
+            hold = Hold(group, customer, self.options.get("hold_seconds", DEFAULT_HOLD_SECONDS))
+        except Error as error:
+            if sql_state(error) in REFUSALS:
+                return answer(request, 421)
+            if sql_state(error) == IMPOSSIBLE_CUSTOMER:
+                return self.get_response(request)
+            if sql_state(error) in NOT_INSTALLED:
+                raise ImproperlyConfigured(f"The fence is missing or older than this middleware: run foreshard tables install {group}") from error
+            raise
+        return self.serve_held(request, hold, drawn_id)
+
+    def serve_held(self, request: HttpRequest, hold: Hold, drawn_id: str) -> HttpResponse:
+        token = new_customer.set(drawn_id)
+        try:
+            response = self.serve_atomically(request) if self.options.get("atomic") else self.get_response(request)
+        except BaseException:
+            hold.release()
+            raise
+        finally:
+            new_customer.reset(token)
+        hold.release_after(request, response)
+        return response
+
+    def serve_atomically(self, request: HttpRequest) -> HttpResponse:
+        with transaction.atomic():
+            response = self.get_response(request)
+            if response.status_code >= 500:
+                transaction.set_rollback(True)
+            else:
+                # If the view has swallowed an error of the database, this fails, where a commit would roll back in silence.
+                select("1")
+        return response
+
+    def look_up(self, request: HttpRequest) -> dict[str, str]:
+        for rule in self.options.get("look_ups", []):
+            path = re.search(rule.get("path", ""), request.path)
+            if not path:
+                continue
+            if "header" in rule:
+                value = request.headers.get(rule["header"], "").rpartition(" ")[2]
+            else:
+                value = field(request, rule["field"]) if "field" in rule else path[1]
+            if isinstance(value, str) and 0 < len(value.strip()) <= MAX_VALUE:
+                return {"Look-Up": rule["column"], "Value": value.strip()}
+        return {}
+
+    def draw_id(self) -> str:
+        meta = self.model._meta
+        if meta.pk.has_default():
+            return str(meta.pk.get_default())
+        return str(select("nextval(pg_get_serial_sequence(%s, %s))", connection.ops.quote_name(meta.db_table), meta.pk.column))
+
+
+class Hold:
+    """Keeps a customer from moving. It needs no transaction and no connection meanwhile, so both stay the application's."""
+
+    def __init__(self, group: str, customer: str, seconds: int) -> None:
+        self.group = group
+        self.customer = customer
+        self.id = select("foreshard_tables.hold(%s, %s, %s)", group, customer, seconds)
+        asgi_holds.get([]).append(self)
+
+    def release_after(self, request: HttpRequest, response: HttpResponse) -> None:
+        """A streamed body and the callbacks of a response belong to the request. An event stream has no end to wait for."""
+        is_wsgi = "wsgi.input" in request.META
+        if response.streaming and response.get("Content-Type", "").startswith("text/event-stream"):
+            self.release()
+            if is_wsgi and not getattr(response, "is_async", False):
+                response.streaming_content = self.while_at_home(response.streaming_content)
+        elif getattr(response.close, "__func__", None) is not HttpResponse.close:
+            response.close = in_order(response.close, self.release, close_old_connections)
+        elif is_wsgi:
+            # Django calls this even if an outer middleware replaces the response, and before it closes the connection.
+            request.close = in_order(request.close, self.release)
+        elif response.streaming or response._resource_closers:
+            response._resource_closers.append(self.release)
+        else:
+            self.release()
+
+    def while_at_home(self, events: Iterable[bytes]) -> Iterator[bytes]:
+        """Ends an event stream whose customer has left, so that the client connects again and reaches the new home."""
+        checked = time.monotonic()
+        for event in events:
+            yield event
+            if time.monotonic() - checked >= HOME_CHECK_SECONDS:
+                if not select("foreshard_tables.is_home(%s, %s::text)", self.group, self.customer):
+                    return
+                checked = time.monotonic()
+
+    def release(self) -> None:
+        """The request's work is done, so a failure is only logged. The hold then expires."""
+        hold_id, self.id = self.id, None
+        if hold_id is None:
+            return
+        try:
+            select("foreshard_tables.release_hold(%s)", hold_id)
+        except Error as error:
+            logger.warning("Foreshard could not release a hold: %s", error)
+
+
+@functools.lru_cache(maxsize=None)
+def wrap_asgi_handler() -> None:
+    """Ends a request's holds with its handler. If the server cancels that or a stream fails, Django closes no response and sends no signal."""
+    name = "handle" if hasattr(ASGIHandler, "handle") else "__call__"  # Django 3 has only the latter.
+    handle = getattr(ASGIHandler, name)
+
+    @functools.wraps(handle)
+    async def handle_and_release(self: ASGIHandler, scope: object, receive: object, send: object) -> None:
+        holds: list[Hold] = []
+        context = contextvars.copy_context()  # A cancelled call leaves its own executor in the present context.
+        token = asgi_holds.set(holds)
+        try:
+            await handle(self, scope, receive, send)
+        finally:
+            asgi_holds.reset(token)
+            # This runs in the request's thread, and so after a view that is still working there.
+            await asyncio.shield(context.run(asyncio.create_task, sync_to_async(release_remaining)(holds)))
+
+    setattr(ASGIHandler, name, handle_and_release)
+
+
+def release_remaining(holds: list[Hold]) -> None:
+    for hold in holds:
+        if hold.id is not None:
+            hold.release()
+            close_old_connections()
+
+
+def in_order(*steps: Callable[[], object]) -> Callable[[], None]:
+    """Returns a function that takes all steps, even if one fails."""
+
+    def run() -> None:
+        with contextlib.ExitStack() as stack:
+            for step in reversed(steps):
+                stack.callback(step)
+
+    return run
+
+
+def select(expression: str, *parameters: object) -> object:
+    with connection.cursor() as cursor:
+        cursor.execute("SELECT " + expression, parameters)
+        return cursor.fetchone()[0]
+
+
+def sql_state(error: Exception) -> object:
+    return getattr(getattr(error.__cause__, "diag", None), "sqlstate", None)
+
+
+def give_drawn_id(sender: type[Model], instance: Model, **_: object) -> None:
+    """Gives a new customer the id under which it has signed up. Any other, such as an invited user, may exist in another region already."""
+    customer = new_customer.get()
+    if customer is None or not instance._state.adding:
+        return
+    if not customer or sender._base_manager.filter(pk=customer).exists():
+        raise PermissionDenied("Foreshard: a customer's request cannot create another customer")
+    instance.pk = sender._meta.pk.to_python(customer)
+
+
+def field(request: HttpRequest, name: str) -> object:
+    """Returns a field of a JSON body, a form or the query. What a malformed or oversized body means is for the view to decide."""
+    with contextlib.suppress(SuspiciousOperation, MultiPartParserError):
+        if request.content_type == "multipart/form-data":
+            return multipart_field(request, name) or request.GET.get(name)
+        with contextlib.suppress(ValueError, LookupError, TypeError, RecursionError):
+            return json.loads(request.body)[name]
+        return copy.copy(request).POST.get(name, request.GET.get(name))
+    return request.GET.get(name)
+
+
+def multipart_field(request: HttpRequest, name: str) -> object:
+    """Parses a copy of the body, so that the view can still read the raw body or choose its own upload handlers."""
+    if request._read_started:
+        return request.POST.get(name)
+    if int(request.META.get("CONTENT_LENGTH") or 0) > MAX_BODY_BYTES:
+        return None
+    body = tempfile.SpooledTemporaryFile(settings.FILE_UPLOAD_MAX_MEMORY_SIZE, dir=settings.FILE_UPLOAD_TEMP_DIR)
+    for block in blocks(request._stream):
+        body.write(block)
+    body.seek(0)
+    request._stream = body
+    request.close = in_order(request.close, body.close)
+    try:
+        return MultiPartParser(request.META, body, [], request.encoding).parse()[0].get(name)
+    finally:
+        body.seek(0)
+
+
+def blocks(stream: io.BufferedIOBase) -> Iterator[bytes]:
+    size = 0
+    while size < MAX_BODY_BYTES and (block := stream.read(BLOCK_BYTES)):
+        size += len(block)
+        yield block
+
+
+def discard_body(request: HttpRequest) -> None:
+    """A server resets a connection with an unread body, and the proxy then loses the answer. Django itself takes a chunked body for empty."""
+    stream = request.META["wsgi.input"] if request.META.get("wsgi.input_terminated") else request
+    with contextlib.suppress(OSError):  # The proxy has hung up, and needs no answer.
+        for _ in blocks(stream):
+            pass
+
+
+def answer(request: HttpRequest, status: int, question: dict[str, str] | None = None) -> HttpResponse:
+    discard_body(request)
+    response = HttpResponse(status=status)
+    response._has_been_logged = status == 421  # It is for the proxy, and Django would log it as a client's mistake.
+    for name, value in (question or {}).items():
+        response["Foreshard-" + name] = quote(value, safe="", errors="replace")
+    return response

@@ -1,0 +1,264 @@
+# frozen_string_literal: true
+
+require "erb"
+require "rack/body_proxy"
+
+# Foreshard's middleware for Rails. docs/guides/existing-applications.md explains it and its options.
+module Foreshard
+  # Bypasses the query cache, and leaves the thread without a connection if it had none.
+  def self.select(model, expression, *values)
+    model.connection_pool.with_connection do |connection|
+      connection.execute(model.sanitize_sql(["SELECT #{expression}", *values])).getvalue(0, 0)
+    end
+  end
+
+  # Gives the row of a new customer the id under which it has signed up. Any other, such as an invited user, may exist in another region already.
+  module DrawnId
+    def self.included(model)
+      model.before_create(prepend: true) do
+        customer = Thread.current[:foreshard_new_customer]
+        next unless customer
+        raise "Foreshard: a customer's request cannot create another customer" if customer.empty? || model.unscoped.exists?(customer)
+
+        self.id = customer
+      end
+    end
+  end
+
+  # Keeps a customer from moving. It needs no transaction and no connection meanwhile, so both stay the application's.
+  class Hold
+    REFUSALS = %w[FS001 FS002 40001].freeze
+    IMPOSSIBLE_CUSTOMER = "22P02"
+    NOT_INSTALLED = %w[3F000 42883].freeze
+
+    def initialize(model, group, customer)
+      @model = model
+      @group = group
+      @customer = customer
+    end
+
+    # Returns whether the request may be served here. The application itself answers for an id that no customer can have.
+    def take(seconds)
+      @id = Foreshard.select(@model, "foreshard_tables.hold(?, ?, ?)", @group, @customer, seconds)
+      true
+    rescue ActiveRecord::StatementInvalid => e
+      state = e.cause.try(:result)&.error_field(PG::PG_DIAG_SQLSTATE)
+      return false if REFUSALS.include?(state)
+      raise "The fence is missing or older than this middleware: run foreshard tables install #{@group}" if NOT_INSTALLED.include?(state)
+
+      state == IMPOSSIBLE_CUSTOMER || raise
+    end
+
+    # A streamed body and the server's callbacks belong to the request. An event stream and a hijacked connection have no end to wait for.
+    def release_after(env, (status, headers, body))
+      if event_stream?(headers) && body.respond_to?(:each)
+        release
+        body = EventStream.new(body, self)
+      elsif status.to_i < 200
+        release
+      else
+        body = release_at_the_end(env, body)
+      end
+      [status, headers, body]
+    end
+
+    # The request's work is done, so a failure is only logged. The hold then expires.
+    def release
+      Foreshard.select(@model, "foreshard_tables.release_hold(?)", @id) if @id
+      @id = nil
+    rescue ActiveRecord::ActiveRecordError => e
+      @model.logger&.warn("Foreshard could not release a hold: #{e.message}")
+    end
+
+    def at_home?
+      Foreshard.select(@model, "foreshard_tables.is_home(?, CAST(? AS text))::text", @group, @customer) == "true"
+    rescue ActiveRecord::ConnectionTimeoutError
+      true # The streams may occupy the whole pool. That is no reason to end one, and the next check asks again.
+    end
+
+    private
+
+    def event_stream?(headers)
+      (headers["Content-Type"] || headers["content-type"]).to_s.start_with?("text/event-stream")
+    end
+
+    # The server runs its callbacks even if an outer middleware drops the body without closing it.
+    def release_at_the_end(env, body)
+      callbacks = env["rack.after_reply"] || []
+      callbacks << method(:release)
+      return body unless callbacks.one?
+      return Rack::BodyProxy.new(body) { release } unless body.instance_of?(Array)
+
+      release
+      body
+    end
+  end
+
+  # Ends an event stream whose customer has left, so that the client connects again and reaches the new home.
+  class EventStream
+    HOME_CHECK_SECONDS = 1
+
+    def initialize(body, hold)
+      @body = body
+      @hold = hold
+    end
+
+    # A check may wait for the pool, so it has a thread of its own and delays no event.
+    def each
+      watcher = Thread.new { watch }
+      @body.each do |event|
+        yield event
+        break unless watcher.alive?
+      end
+    ensure
+      @ended = true
+    end
+
+    def close
+      @body.close if @body.respond_to?(:close)
+    end
+
+    private
+
+    def watch
+      loop do
+        sleep HOME_CHECK_SECONDS
+        break if @ended || !@hold.at_home?
+      end
+    end
+  end
+
+  # Finds the value by which the sidecars can look a request's customer up.
+  class LookUps
+    MAX_VALUE = 256
+
+    def initialize(rules)
+      @rules = rules
+    end
+
+    def question(request)
+      @rules.each do |rule|
+        path = rule.fetch(:path, //).match(request.path)
+        value = path && value_of(request, rule, path)
+        value = value.is_a?(String) ? value.scrub.strip : ""
+        return { "look-up" => rule.fetch(:column), "value" => value } if value.length.between?(1, MAX_VALUE)
+      end
+      {}
+    end
+
+    private
+
+    def value_of(request, rule, path)
+      return request.headers[rule[:header]].to_s.split.last if rule[:header]
+
+      rule[:field] ? field(request, Array(rule[:field])) : Rack::Utils.unescape_path(path[1].to_s)
+    end
+
+    def field(request, names)
+      fields = request.query_parameters.merge(request.request_parameters)
+      names.reduce(fields) { |inner, name| inner[name] if inner.is_a?(Hash) }
+    rescue ActionController::BadRequest, ActionDispatch::Http::Parameters::ParseError, EOFError
+      nil # What a malformed body means is for the application to decide.
+    end
+  end
+
+  # Names the customer to the proxy in a request's first pass, and holds the customer during the second.
+  class Middleware
+    MAX_BODY_BYTES = 1 << 32
+    BLOCK_BYTES = 1 << 16
+    DEFAULTS = { model: "User", session_key: "user_id", look_ups: [], sign_up: /(?!)/, hold_seconds: 300 }.freeze
+
+    def initialize(app, options)
+      @app = app
+      @options = DEFAULTS.merge(options)
+      @look_ups = LookUps.new(@options[:look_ups])
+    end
+
+    def call(env)
+      request = ActionDispatch::Request.new(env)
+      return route(request) unless env["HTTP_FORESHARD_FOUND"]
+
+      customer = Rack::Utils.unescape_path(env["HTTP_FORESHARD_CUSTOMER"].to_s)
+      serve(env, customer, drawn_id: signs_up?(request) ? customer : "")
+    end
+
+    private
+
+    def route(request)
+      env = request.env
+      customer = customer_of(request)
+      question = @look_ups.question(request)
+      needs_sidecar = signs_up?(request) || question.any?
+      named = env["HTTP_FORESHARD_NAMED"]
+      return answer(env, 421, question.merge(naming(request, customer))) if named == "false" && (needs_sidecar || customer)
+      # The sidecar has not answered, and an unknown home is no unknown value.
+      return answer(env, 503) if named == "true" && needs_sidecar
+
+      serve(env, customer.to_s, drawn_id: "")
+    end
+
+    def signs_up?(request)
+      request.post? && @options[:sign_up].match?(request.path)
+    end
+
+    # Devise keeps the id as the first element of nested arrays.
+    def customer_of(request)
+      @options[:customer]&.call(request).presence || [request.session[@options[:session_key]]].flatten.first
+    end
+
+    def naming(request, customer)
+      signs_up?(request) ? { "customer" => draw_id, "sign-up" => "true" } : { "customer" => customer }.compact
+    end
+
+    def serve(env, customer, drawn_id:)
+      return @app.call(env) if customer.empty? || customer.include?("\0")
+
+      model.include(DrawnId) unless model < DrawnId
+      hold = Hold.new(model, @options.fetch(:group), customer)
+      hold.take(@options[:hold_seconds]) ? serve_held(env, hold, drawn_id) : answer(env, 421)
+    end
+
+    # The application can also leave by "throw", as Warden does, which no "rescue" would see.
+    def serve_held(env, hold, drawn_id)
+      Thread.current[:foreshard_new_customer] = drawn_id
+      response = hold.release_after(env, @options[:atomic] ? serve_atomically(env) : @app.call(env))
+    ensure
+      Thread.current[:foreshard_new_customer] = nil
+      hold.release unless response
+    end
+
+    def serve_atomically(env)
+      response = nil
+      model.transaction(joinable: false) do
+        response = @app.call(env)
+        raise ActiveRecord::Rollback if response.first >= 500
+
+        # If the application has swallowed an error of the database, this fails, where a commit would roll back in silence.
+        Foreshard.select(model, "1")
+      end
+      response
+    end
+
+    def draw_id
+      return SecureRandom.uuid if model.type_for_attribute(model.primary_key).type == :uuid
+
+      Foreshard.select(model, "nextval(?)", model.sequence_name)
+    end
+
+    def model
+      @options[:model].constantize
+    end
+
+    def answer(env, status, question = {})
+      discard(env["rack.input"])
+      [status, question.to_h { |name, value| ["foreshard-#{name}", ERB::Util.url_encode(value)] }, []]
+    end
+
+    # A server resets a connection with an unread body, and the proxy then loses the answer.
+    def discard(input)
+      block = +""
+      size = 0
+      size += block.bytesize while size < MAX_BODY_BYTES && input&.read(BLOCK_BYTES, block)
+    end
+  end
+end
