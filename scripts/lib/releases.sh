@@ -8,7 +8,8 @@ choose_release() {
         0.2 | c5d631fc) release=0.2 commit=c5d631fc modules=migration-executor,cache-sidecar,flink-jobs,command-line ;;
         0.3 | 1e61c825) release=0.3 commit=1e61c825 modules=migration-executor,cache-sidecar,flink-jobs,clients/command-line ;;
         0.4 | f496ee08) release=0.4 commit=f496ee08 modules=migration-executor,cache-sidecar,flink-jobs,clients/command-line ;;
-        *) fail "--from $1: expected the release 0.1, 0.2, 0.3 or 0.4" ;;
+        0.5 | 62b9b5c7) release=0.5 commit=62b9b5c7 modules=migration-executor,cache-sidecar,flink-jobs,clients/command-line ;;
+        *) fail "--from $1: expected the release 0.1, 0.2, 0.3, 0.4 or 0.5" ;;
     esac
     released=$project/target/released/$commit
 }

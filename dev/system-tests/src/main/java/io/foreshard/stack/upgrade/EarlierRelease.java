@@ -9,7 +9,8 @@ enum EarlierRelease {
     V0_1("0.1", "a7bbff4", false),
     V0_2("0.2", "c5d631fc", true),
     V0_3("0.3", "1e61c825", true),
-    V0_4("0.4", "f496ee08", true);
+    V0_4("0.4", "f496ee08", true),
+    V0_5("0.5", "62b9b5c7", true);
 
     private final String number;
     private final String commit;

@@ -19,17 +19,17 @@ import java.util.Optional;
  * <p>The steps are in {@code steps.txt}. A transcript has the exit codes, HTTP statuses, Redis replies, SQLSTATEs and the paths, types, booleans and symbols of
  * the JSON, but no messages for people.
  *
- * <p>To record a release, first store its data. Give {@link ReleasedStoresIT} a method for it like {@code behaviourOfRelease04}, and add its number to
+ * <p>To record a release, first store its data. Give {@link ReleasedStoresIT} a method for it like {@code behaviourOfRelease05}, and add its number to
  * {@link TranscriptTest}. Add steps for its new features and for the recipes of its manual, each with the option {@code since}, so that earlier transcripts
  * stay valid. Build a checkout of the release with {@code ./mvnw -Dquick -DskipTests package}, and name that checkout by its absolute path:
  *
  * <pre>{@code
- * ./mvnw -Dquick -pl dev/system-tests -am verify -DskipUnitTests -Dit.test='ReleasedStoresIT#behaviourOfRelease04' \
- *     -Dforeshard.behaviour.record=/src/foreshard-0.4
+ * ./mvnw -Dquick -pl dev/system-tests -am verify -DskipUnitTests -Dit.test='ReleasedStoresIT#behaviourOfRelease05' \
+ *     -Dforeshard.behaviour.record=/src/foreshard-0.5
  * }</pre>
  *
  * <p>The command runs that release's executor, sidecar, command line and data source, and writes {@code transcript.txt} beside its data. Read the whole answers
- * in {@code dev/system-tests/target/behaviour-0.4.log} before you commit it, since a step that fails by mistake is recorded like any other. Then point
+ * in {@code dev/system-tests/target/behaviour-0.5.log} before you commit it, since a step that fails by mistake is recorded like any other. Then point
  * {@code FrozenSchemasTest} to the schemas that the release has published.
  *
  * <p>The command does not overwrite a transcript. If a new step concerns an earlier release too, delete that release's transcript and record it again with its

@@ -131,7 +131,7 @@ class TranscriptTest {
     /** This fails without servers, and also for a difference from a release that no test compares. */
     @Test
     void theStoredFilesFitEachOther() throws IOException {
-        Set<String> releases = Set.of("0.3", "0.4");
+        Set<String> releases = Set.of("0.3", "0.4", "0.5");
         for (String release : releases) {
             Transcript recorded = Transcript.parse(Files.readString(ReleasedBehaviour.transcriptOf(release)));
             assertEquals(List.copyOf(recorded.facts().keySet()), names(ReleasedBehaviour.steps(release)), release);

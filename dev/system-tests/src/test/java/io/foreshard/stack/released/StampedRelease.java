@@ -23,49 +23,91 @@ import java.util.Optional;
 import redis.clients.jedis.Jedis;
 import redis.clients.jedis.util.SafeEncoder;
 
-/** Describes the saved deployment of release 0.4, and checks the kinds of data that no earlier release has stored. */
-final class Release04 {
+/**
+ * Describes the saved deployment of a release whose stores have stamps, and checks the kinds of data that the releases up to 0.3 have not stored.
+ *
+ * @param sections the table group and the key rules, as lines of foreshard.yaml
+ * @param exportedKeys how many keys the export holds
+ */
+record StampedRelease(
+        String sections,
+        String deploymentId,
+        Epochs epochs,
+        Map<String, Long> policyVersions,
+        int standingCopies,
+        int exportedKeys) {
+
+    /** The revisions of etcd at the last stamp, at the registration of the held move, and at the erasures of two customers. */
+    record Epochs(long stamp, long heldMove, long goneErased, long againErased) {}
 
     static final int RULE_EPOCH = 4;
-    static final int STANDING_COPIES = 16;
 
-    private static final String DEPLOYMENT = "eec660f3-a9d9-4493-ba31-1c938f3d2a4f";
-    private static final long STAMP_EPOCH = 397;
-    private static final long HELD_MOVE_EPOCH = 317;
-    private static final Map<String, Long> POLICY_VERSIONS = Map.of(
-            "germany", 1798627312054L,
-            "slow", 1798627323981L,
-            "free", 1798627334028L,
-            "pin", 1798627340847L,
-            "removed", 1798627352758L);
+    static final StampedRelease V0_4 = new StampedRelease(
+            """
+            tables:
+              shop:
+                key: customer_id
+                tables: [customers(id), orders, {table: order_lines, through: orders}, {table: remarks, through: order_lines}]
+                shared: [products]
+                stay: [audit_log]
+                ignore: [products.created_at]
+                lookUps: [lower(customers.email), orders.id]
+            sidecar: {keyRules: ["sess:{customer}", "user:{customer}:* bounded", "*{{customer}}*"]}
+            """,
+            "eec660f3-a9d9-4493-ba31-1c938f3d2a4f",
+            new Epochs(397, 317, 288, 303),
+            Map.of(
+                    "germany", 1798627312054L,
+                    "slow", 1798627323981L,
+                    "free", 1798627334028L,
+                    "pin", 1798627340847L,
+                    "removed", 1798627352758L),
+            /* standingCopies= */ 16,
+            /* exportedKeys= */ 40);
 
-    private Release04() {}
+    static final StampedRelease V0_5 = new StampedRelease(
+            """
+            tables:
+              shop:
+                key: customer_id
+                tables: [customers(id), orders, {table: order_lines, through: orders}, {table: remarks, through: order_lines}, notes]
+                shared: [products]
+                stay: [audit_log]
+                ignore: [products.created_at]
+                lookUps: [lower(customers.email), orders.id]
+                strict: true
+            sidecar:
+              keyRules: ["sess:{customer}", {rule: "user:{customer}:* bounded", staleIfError: 365d}, "*{{customer}}*", {keys: "*:kept*", staleIfError: 1h}]
+            """,
+            "10bcfcb1-21f2-4526-83f8-fe2e5f10e039",
+            new Epochs(505, 490, 456, 463),
+            Map.of(
+                    "free", 1798848317742L,
+                    "germany", 1798848283620L,
+                    "one", 1798848340816L,
+                    "pin", 1798848325116L,
+                    "readers", 1798848333621L,
+                    "removed", 1798848354667L,
+                    "slow", 1798848306341L),
+            /* standingCopies= */ 4,
+            /* exportedKeys= */ 72);
 
     /** Returns the lines of foreshard.yaml that follow the PostgreSQL partitions. */
-    static String settings(RedisServer redis, StoredCache cache) {
+    String settings(RedisServer redis, StoredCache cache) {
         return """
                   eu-west-2: {region: eu-west, kind: redis, host: 127.0.0.1, port: %d, database: 0}
                 caches: {us-east: {host: 127.0.0.1, port: %d}}
-                tables:
-                  shop:
-                    key: customer_id
-                    tables: [customers(id), orders, {table: order_lines, through: orders}, {table: remarks, through: order_lines}]
-                    shared: [products]
-                    stay: [audit_log]
-                    ignore: [products.created_at]
-                    lookUps: [lower(customers.email), orders.id]
-                sidecar: {keyRules: ["sess:{customer}", "user:{customer}:* bounded", "*{{customer}}*"]}
                 controlGroup: {share: 0}
-                """.formatted(redis.port(), cache.port());
+                """.formatted(redis.port(), cache.port()) + sections;
     }
 
     /**
      * Returns the keys of etcd. An upgrade leaves the stores at their addresses, so etcd must know them by those that they have in the test. The held move
      * keeps its epoch, which was the revision that created its key, because an abort drops only the shadow of the same epoch.
      */
-    static String keys(Fixture fixture, PostgresServer postgres, RedisServer redis) throws IOException {
+    String keys(Fixture fixture, PostgresServer postgres, RedisServer redis) throws IOException {
         return fixture.text("keys.txt")
-                .replace("\"base\":0}", "\"epoch\":" + HELD_MOVE_EPOCH + "}")
+                .replace("\"base\":0}", "\"epoch\":" + epochs.heldMove() + "}")
                 .replace(":64700/us_east_1", ":" + postgres.port() + "/" + fixture.database("us-east-1"))
                 .replace(":64700/eu_west_1", ":" + postgres.port() + "/" + fixture.database("eu-west-1"))
                 .replace(":64712/0", ":" + redis.port() + "/0");
@@ -92,7 +134,7 @@ final class Release04 {
     }
 
     /** Deletes every key and damages every customer's rows, and then imports the release's export. */
-    static void damageAndImport(
+    void damageAndImport(
             ReleasedDeployment deployment, Fixture fixture, StoredShop shop, List<StoredItem.Line> manifest)
             throws Exception {
         long deleted = 0;
@@ -102,43 +144,43 @@ final class Release04 {
                 deleted += sidecar.del(line.key());
             }
         }
-        assertEquals(40, deleted);
+        assertEquals(exportedKeys, deleted);
         shop.damageRows();
         deployment.run(
                 "import", fixture.file("export").toString(), "--sidecar", deployment.sidecarUri(), "--overwrite");
     }
 
-    static void requireStampsPoliciesAndErasures(ReleasedDeployment deployment) throws Exception {
+    void requireStampsPoliciesAndErasures(ReleasedDeployment deployment) throws Exception {
         try (DirectStores stores = DirectStores.open(deployment.configuration())) {
             requireRenewedStamps(deployment, stores);
             requirePolicyVersions(deployment, stores);
             ErasureRegister erasures = new ErasureRegister(stores.etcd());
-            assertEquals(288, erasures.erasedAt("gone", Optional.empty()));
-            assertEquals(288, erasures.erasedAt("gone", Optional.of("shop")));
-            assertEquals(303, erasures.erasedAt("again", Optional.empty()));
+            assertEquals(epochs.goneErased(), erasures.erasedAt("gone", Optional.empty()));
+            assertEquals(epochs.goneErased(), erasures.erasedAt("gone", Optional.of("shop")));
+            assertEquals(epochs.againErased(), erasures.erasedAt("again", Optional.empty()));
         }
     }
 
     /** A store whose stamp is not read would seem to have gone back. */
-    private static void requireRenewedStamps(ReleasedDeployment deployment, DirectStores stores) throws Exception {
+    private void requireRenewedStamps(ReleasedDeployment deployment, DirectStores stores) throws Exception {
         StoreRegister register = new StoreRegister(stores.etcd());
         for (PartitionId partition : stores.byPartition().keySet()) {
             deployment.await(
                     "a new stamp of " + partition,
-                    () -> register.read().known().of(partition).orElseThrow().confirmed() > STAMP_EPOCH);
+                    () -> register.read().known().of(partition).orElseThrow().confirmed() > epochs.stamp());
             assertEquals(Optional.empty(), new StoreRollbacks(stores.etcd()).of(partition));
         }
-        assertEquals(DEPLOYMENT, register.read().known().deployment());
+        assertEquals(deploymentId, register.read().known().deployment());
     }
 
     /** A record of the topic whose header is not read would become a new version of its policy. */
-    private static void requirePolicyVersions(ReleasedDeployment deployment, DirectStores stores) {
+    private void requirePolicyVersions(ReleasedDeployment deployment, DirectStores stores) {
         PolicyVersions inEtcd = new PolicyRegister(stores.etcd()).read().versions();
-        assertEquals(POLICY_VERSIONS, numbers(inEtcd));
+        assertEquals(policyVersions, numbers(inEtcd));
         try (PolicyTopic topic = new PolicyTopic(deployment.configuration().kafka(), new Region("us-east"))) {
             PolicyTopic.Content content = topic.read();
             assertEquals(List.of(), content.unreadable());
-            assertEquals(POLICY_VERSIONS, numbers(PolicyVersions.NONE.importing(content.policies())));
+            assertEquals(policyVersions, numbers(PolicyVersions.NONE.importing(content.policies())));
         }
     }
 
