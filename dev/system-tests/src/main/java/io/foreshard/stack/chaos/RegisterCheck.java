@@ -25,7 +25,7 @@ final class RegisterCheck {
     private static final int MAX_SHOWN = 6;
     private static final String ABSENT = "";
 
-    /** Stands for every value that no client has read, because nothing tells them apart. */
+    /** Stands for every value that no client has read, because no answer distinguishes them. */
     private static final String UNREAD = "unread";
 
     /** Both lists are ordered by the start. */
