@@ -122,30 +122,38 @@ final class RedisConnections implements AutoCloseable {
      * @return an answer for each, or a {@link StoreException} in its place
      */
     List<Object> writeAllOnce(RedisScripts script, List<ScriptArguments> arguments) {
-        List<Call> calls =
-                arguments.stream().map(each -> Call.write(script, each)).toList();
-        List<Object> answers = attempt(false, () -> pipeline(calls));
+        return runAll(arguments.stream().map(each -> Call.write(script, each)).toList(), /* reads= */ false);
+    }
+
+    /** As {@link #writeAllOnce}, for a script without an effect, which runs on a second connection if the first is dead. */
+    List<Object> readAll(RedisScripts script, List<ScriptArguments> arguments) {
+        return runAll(arguments.stream().map(each -> Call.read(script, each)).toList(), /* reads= */ true);
+    }
+
+    private List<Object> runAll(List<Call> calls, boolean reads) {
+        List<Object> answers =
+                reads ? withSecondAttempt(true, () -> pipeline(calls)) : attempt(false, () -> pipeline(calls));
         List<Call> unloaded = IntStream.range(0, calls.size())
                 .filter(i -> answers.get(i) instanceof JedisNoScriptException)
                 .mapToObj(calls::get)
                 .toList();
-        Iterator<Object> repeated = loadAndRun(unloaded).iterator();
+        Iterator<Object> repeated = loadAndRun(unloaded, reads).iterator();
         List<Object> result = new ArrayList<>(answers.size());
         for (Object first : answers) {
             Object answer = first instanceof JedisNoScriptException ? repeated.next() : first;
             result.add(
-                    answer instanceof JedisDataException refused ? RedisFailures.of(options, false, refused) : answer);
+                    answer instanceof JedisDataException refused ? RedisFailures.of(options, reads, refused) : answer);
         }
         return result;
     }
 
     /** A server that has restarted knows no script. The first call brings its source along, so that all of them share one further round trip. */
-    private List<Object> loadAndRun(List<Call> calls) {
+    private List<Object> loadAndRun(List<Call> calls, boolean reads) {
         if (calls.isEmpty()) {
             return List.of();
         }
         try {
-            return attempt(false, () -> pipeline(calls.subList(0, 1), calls.subList(1, calls.size())));
+            return attempt(reads, () -> pipeline(calls.subList(0, 1), calls.subList(1, calls.size())));
         } catch (StoreException e) {
             return Collections.nCopies(calls.size(), e);
         }

@@ -49,7 +49,7 @@ record RedisOwnerRecords(RedisConnections connections) implements OwnerRecords {
         List<Reading> open = new ArrayList<>(readings.values());
         while (!open.isEmpty()) {
             Iterator<Object> answers = connections
-                    .writeAllOnce(
+                    .readAll(
                             RedisScripts.READ_RECORDS,
                             open.stream().map(Reading::question).toList())
                     .iterator();
