@@ -13,7 +13,7 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * A transaction of unconditional writes to several keys, which is how cache libraries store many values. The changes of each key are atomic together, so no
- * value is left without the expiry that follows it. Different keys are written independently, and each command gets the {@link WriteOutcome} of its own keys.
+ * value is left without the expiry that follows it. Different keys are written independently, and each command gets the {@link WriteReply} of its own keys.
  */
 record Batch(List<Plan> plans) {
 
@@ -73,7 +73,7 @@ record Batch(List<Plan> plans) {
             byKey.computeIfAbsent(change.key(), key -> new ArrayList<>()).add(step);
             answers.add(step.reply());
         }
-        return all(answers).handle((done, failure) -> WriteOutcome.of(write, answers));
+        return all(answers).handle((done, failure) -> WriteReply.of(write, answers));
     }
 
     private static CompletableFuture<List<Mutation.Reply>> write(Plan.Items items, Key key, List<Step> steps) {

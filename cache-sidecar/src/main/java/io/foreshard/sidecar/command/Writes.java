@@ -82,7 +82,7 @@ final class Writes {
     private static Reply firstFailureOr(List<Mutation.Reply> replies, Reply otherwise) {
         for (Mutation.Reply reply : replies) {
             if (reply instanceof Mutation.Reply.Failed failed) {
-                return WriteOutcome.failed(Replies.failure(failed.failure()), replies);
+                return WriteReply.failed(Replies.failure(failed.failure()), replies);
             }
         }
         return otherwise;

@@ -101,7 +101,8 @@ public final class Updates implements AutoCloseable {
      * a large value is not sent whole.
      *
      * @param hasScripts whether they need the threads for scripts, for which plain commands never wait
-     * @return their results, or none if nothing was done; fails if that is unknown
+     * @return their results, or none if nothing was done. It fails if that is unknown, and if the item's home kept changing, for which the commands should not
+     *     wait a second time
      */
     public CompletableFuture<List<CompletableFuture<Done>>> tryOnce(
             Key key, List<Function<Draft, Reply>> works, boolean hasScripts) {
@@ -124,7 +125,7 @@ public final class Updates implements AutoCloseable {
                     places.release(needed);
                     if (failure != null
                             && !(failure.getCause() instanceof HomeException refused
-                                    && refused.reason() != Routing.Reason.UNKNOWN)) {
+                                    && refused.reason() != Routing.Reason.UNKNOWN && !refused.foundHomeChanging())) {
                         throw new CompletionException(failure.getCause());
                     }
                     return results.stream().allMatch(CompletableFuture::isDone) ? results : List.of();

@@ -4,7 +4,7 @@ import io.foreshard.core.store.Mutation;
 import io.foreshard.runtime.Callbacks;
 import io.foreshard.sidecar.command.Plan;
 import io.foreshard.sidecar.command.Replies;
-import io.foreshard.sidecar.command.WriteOutcome;
+import io.foreshard.sidecar.command.WriteReply;
 import io.foreshard.sidecar.items.CrowdedCustomers;
 import io.foreshard.sidecar.items.Draft;
 import io.foreshard.sidecar.items.HomeException;
@@ -88,7 +88,15 @@ public final class CommandRunner {
     /** Carries out a {@link KeyRun}. The result never fails. It has a reply for each command, or none if nothing was done and they have to run one by one. */
     CompletableFuture<List<Reply>> run(List<PendingCommand> run) {
         return (run.get(0).plan instanceof Plan.Read ? readOnce(run) : updateOnce(run))
-                .exceptionally(failure -> Collections.nCopies(run.size(), failed(run.get(0), failure)));
+                .exceptionally(failure -> afterFailure(run, failed(run.get(0), failure)));
+    }
+
+    /** A bounded read behind a write that has found its key moving gets a turn of its own, since a copy may answer it. */
+    private static List<Reply> afterFailure(List<PendingCommand> run, Reply.Failure reply) {
+        boolean runsOneByOne = reply.kind() == Reply.Failure.Kind.MOVING
+                && run.get(0).isWrite()
+                && run.stream().anyMatch(slot -> !slot.isWrite() && !slot.strict);
+        return runsOneByOne ? List.of() : Collections.nCopies(run.size(), reply);
     }
 
     private CompletableFuture<List<Reply>> readOnce(List<PendingCommand> run) {
@@ -129,7 +137,7 @@ public final class CommandRunner {
                 result, (reply, failure) -> receiver.reply(failure == null ? reply : failed(slot, failure), null));
     }
 
-    private static Reply failed(PendingCommand slot, Throwable failure) {
+    private static Reply.Failure failed(PendingCommand slot, Throwable failure) {
         return slot.isWrite() ? Replies.failedWrite(failure) : Replies.failed(failure);
     }
 
@@ -228,7 +236,7 @@ public final class CommandRunner {
                     return written.reply();
                 }));
             }
-            receiver.reply(WriteOutcome.of(plan, answers), null);
+            receiver.reply(WriteReply.of(plan, answers), null);
         });
     }
 

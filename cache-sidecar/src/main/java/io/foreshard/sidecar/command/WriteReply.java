@@ -12,11 +12,11 @@ import java.util.concurrent.CompletionException;
  * Makes one reply of what the homes have answered to the changes of one command. Keys are written independently, so the error of one key is the command's only
  * if no other key was written. Otherwise the reply is {@code UNKNOWN}, because a client takes any other error to mean that nothing happened.
  */
-public final class WriteOutcome {
+public final class WriteReply {
 
     private static final String UNKNOWN = "UNKNOWN";
 
-    private WriteOutcome() {}
+    private WriteReply() {}
 
     /** @param changes in the order of the plan's, and all complete */
     public static Reply of(Plan.Write plan, List<CompletableFuture<Mutation.Reply>> changes) {
@@ -35,7 +35,7 @@ public final class WriteOutcome {
     /** An unknown outcome weighs most, and then an error that holds back later writes, and then one that promises nothing. */
     private static Reply.Failure gravest(List<Reply.Failure> failures) {
         return failures.stream()
-                .max(Comparator.comparing(WriteOutcome::isUnknown)
+                .max(Comparator.comparing(WriteReply::isUnknown)
                         .thenComparing(Reply.Failure::isInDoubt)
                         .thenComparing(failure -> !failure.isNotDone()))
                 .orElseThrow();

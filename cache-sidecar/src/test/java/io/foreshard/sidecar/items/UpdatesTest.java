@@ -1,0 +1,85 @@
+package io.foreshard.sidecar.items;
+
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.foreshard.core.DefaultRule;
+import io.foreshard.core.Home;
+import io.foreshard.core.ItemId;
+import io.foreshard.core.PartitionId;
+import io.foreshard.core.access.Floors;
+import io.foreshard.core.access.Routing;
+import io.foreshard.core.access.Staleness;
+import io.foreshard.core.store.Fence;
+import io.foreshard.core.store.StoreCommand;
+import io.foreshard.sidecar.resp.Reply;
+import io.foreshard.simulation.ModelPartitionStore;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** What the commands of a pipeline learn when their shared round fails. */
+class UpdatesTest {
+
+    private static final PartitionId PARTITION = new PartitionId("eu-1");
+    private static final ItemId ITEM = new ItemId("c", "visits");
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
+    private static final InstantSource CLOCK = InstantSource.system();
+
+    private final ModelPartitionStore store = new ModelPartitionStore(PARTITION, CLOCK, TIMEOUT);
+    private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
+    private final HomeMap map = new HomeMap() {
+        @Override
+        public CompletableFuture<Home> locate(ItemId item) {
+            return CompletableFuture.completedFuture(new Home(PARTITION, 1));
+        }
+
+        @Override
+        public CompletableFuture<Home> refresh(ItemId item, long minEpoch) {
+            return locate(item);
+        }
+    };
+
+    @AfterEach
+    void stop() {
+        timer.shutdownNow();
+    }
+
+    private HomeRouter homes() {
+        Routing routing = new Routing(Duration.ZERO, TIMEOUT, Duration.ofMillis(1), Duration.ofMillis(10));
+        var settings = new HomeRouter.Settings(Set.of(PARTITION), routing, 1, 1, 10, StoreWrites::direct);
+        return new HomeRouter(Map.of(PARTITION, store), map, settings, ChangeLogWatermarks.none(), timer, CLOCK);
+    }
+
+    private Updates updates(HomeRouter homes) {
+        var caches = new ReadPath.Caches(new LocalCache(0, new Floors(4, 0), key -> true), RegionalCache.NONE);
+        var shadows = new LocalShadows(Map.of(), map, key -> true, new SimpleMeterRegistry());
+        var reads = new ReadPath(new Staleness(TIMEOUT, Duration.ZERO), TIMEOUT, caches, shadows, homes, CLOCK);
+        return new Updates(reads, new WritePath(caches, homes, CLOCK), TIMEOUT);
+    }
+
+    /** Two waits would be close to the timeout after which go-redis sends a pipeline again. */
+    @Test
+    void commands_that_have_waited_for_a_moving_key_are_refused_instead_of_waiting_again() {
+        store.initialize(new DefaultRule(List.of(PARTITION), 1));
+        assertTrue(store.execute(ITEM, new StoreCommand.Freeze(new Fence(9, 1))).done());
+        try (HomeRouter homes = homes();
+                Updates updates = updates(homes)) {
+            var round = updates.tryOnce(Key.of(ITEM), List.of(draft -> Reply.OK), /* hasScripts= */ false);
+
+            ExecutionException failure = assertThrows(ExecutionException.class, round::get);
+
+            assertTrue(assertInstanceOf(HomeException.class, failure.getCause()).foundHomeChanging());
+        }
+    }
+}
