@@ -19,6 +19,7 @@ import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.ToLongFunction;
@@ -205,6 +206,7 @@ final class HomeConnection implements AutoCloseable {
 
     /** Sends one call for each epoch of an item, because a store would perform a call with mixed epochs one write at a time. */
     private void write(List<HomeRequest.Write> candidates) {
+        long decidedAtNanos = System.nanoTime();
         Map<Key, Long> epochs = new HashMap<>();
         List<HomeRequest.Write> together = new ArrayList<>();
         List<HomeRequest.Write> others = new ArrayList<>();
@@ -215,18 +217,18 @@ final class HomeConnection implements AutoCloseable {
                 (epoch == firstEpoch ? together : others).add(write);
             }
         }
-        writeTogether(together);
+        writeTogether(together, decidedAtNanos);
         if (!others.isEmpty()) {
             write(others);
         }
     }
 
-    private void writeTogether(List<HomeRequest.Write> batch) {
+    private void writeTogether(List<HomeRequest.Write> batch, long decidedAtNanos) {
         if (batch.isEmpty()) {
             return;
         }
         try {
-            Iterator<WriteOutcome> outcomes = apply(batch).iterator();
+            Iterator<WriteOutcome> outcomes = apply(batch, decidedAtNanos).iterator();
             for (HomeRequest.Write write : batch) {
                 List<WriteOutcome> own = new ArrayList<>();
                 write.remaining().forEach(step -> own.add(outcomes.next()));
@@ -241,7 +243,7 @@ final class HomeConnection implements AutoCloseable {
         }
     }
 
-    private List<WriteOutcome> apply(List<HomeRequest.Write> batch) {
+    private List<WriteOutcome> apply(List<HomeRequest.Write> batch, long decidedAtNanos) {
         Set<String> perhapsNew = perhapsNewCustomers(batch);
         List<PartitionStore.Write> writes = batch.stream()
                 .flatMap(write -> write.remaining().stream()
@@ -251,7 +253,8 @@ final class HomeConnection implements AutoCloseable {
                                 step.operation(),
                                 step.mutation(),
                                 perhapsNew.contains(write.key().item().customerId()),
-                                write.earlierAttempts.mustBeRemembered())))
+                                write.earlierAttempts.mustBeRemembered(),
+                                OptionalLong.of(decidedAtNanos))))
                 .toList();
         return reachability.request(() -> settings.writes().apply(store, writes));
     }

@@ -5,15 +5,23 @@ import static io.foreshard.core.store.StoreFixture.answer;
 import static io.foreshard.core.store.StoreFixture.operation;
 import static io.foreshard.core.store.StoreFixture.text;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.store.Mutation;
 import io.foreshard.core.store.OwnerRules;
+import io.foreshard.core.store.PartitionStore;
 import io.foreshard.core.store.PartitionStore.Write;
+import io.foreshard.core.store.StoreException;
 import io.foreshard.core.store.StoreFixture;
+import io.foreshard.core.store.WriteOutcome;
 import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 
 /** What the stores on real servers add to the contract of repeated writes: they have clocks of their own, and can erase a customer. */
@@ -29,8 +37,23 @@ public interface ServerWriteContract extends StoreFixture {
 
         accepted(here().apply(item, 1, operation(), new Mutation.Add(1)));
 
-        assertTrue(here().clock().writeDeadline(System.nanoTime()) > nowMillis);
+        assertTrue(here().clock().writeDeadline(List.of(), System.nanoTime()) > nowMillis);
         assertEquals(answer(text("1"), 1), here().read(item, 1));
+    }
+
+    @Test
+    default void aWriteIsIgnoredIfItsProcessWasPausedForTooLongBeforeItWasSent() {
+        long longAgo = System.nanoTime()
+                - PartitionStore.MAX_WRITE_DELAY.plusSeconds(10).toNanos();
+        ItemId item = itemAt(HERE);
+        Write late = new Write(item, 1, operation(), new Mutation.Add(1), false, false, OptionalLong.of(longAgo));
+
+        assertEquals(
+                StoreException.Code.OVERLOADED,
+                assertThrows(StoreException.class, () -> here().applyOne(late)).code());
+        here().apply(List.of(late, late)).forEach(outcome -> assertInstanceOf(WriteOutcome.Failed.class, outcome));
+
+        assertEquals(Optional.empty(), here().inspect(item).snapshot());
     }
 
     @Test

@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -116,13 +117,7 @@ public interface PartitionStore extends AutoCloseable {
 
     private WriteOutcome outcomeOf(Write write) {
         try {
-            return applyOne(new Write(
-                    write.item(),
-                    write.epoch(),
-                    write.operation(),
-                    write.mutation(),
-                    /* onlyIfKnown= */ false,
-                    write.mustBeRemembered()));
+            return applyOne(write.evenIfUnknown());
         } catch (StoreException e) {
             return new WriteOutcome.Failed(e);
         }
@@ -308,6 +303,8 @@ public interface PartitionStore extends AutoCloseable {
      *     ignores when it has to take the writes of a batch one at a time. It must be the same for all writes of a customer in one batch
      * @param mustBeRemembered asks the store to remember the operation even if it has no effect, because an earlier attempt may still arrive. That makes no
      *     version. The record need not move with the item either, since a former home refuses the late attempt anyway
+     * @param decidedAtNanos what the caller's monotonic clock showed before it decided that this attempt is still within the retry window. The
+     *     {@link #MAX_WRITE_DELAY} counts from then, since the process may be paused before it sends the attempt. If it is empty, the delay counts from the sending
      */
     record Write(
             ItemId item,
@@ -315,7 +312,18 @@ public interface PartitionStore extends AutoCloseable {
             OperationId operation,
             Mutation mutation,
             boolean onlyIfKnown,
-            boolean mustBeRemembered) {
+            boolean mustBeRemembered,
+            OptionalLong decidedAtNanos) {
+
+        public Write(
+                ItemId item,
+                long epoch,
+                OperationId operation,
+                Mutation mutation,
+                boolean onlyIfKnown,
+                boolean mustBeRemembered) {
+            this(item, epoch, operation, mutation, onlyIfKnown, mustBeRemembered, OptionalLong.empty());
+        }
 
         public Write(ItemId item, long epoch, OperationId operation, Mutation mutation, boolean onlyIfKnown) {
             this(item, epoch, operation, mutation, onlyIfKnown, false);
@@ -323,6 +331,11 @@ public interface PartitionStore extends AutoCloseable {
 
         public Write(ItemId item, long epoch, OperationId operation, Mutation mutation) {
             this(item, epoch, operation, mutation, false);
+        }
+
+        private Write evenIfUnknown() {
+            return new Write(
+                    item, epoch, operation, mutation, /* onlyIfKnown= */ false, mustBeRemembered, decidedAtNanos);
         }
 
         /** Whether {@link #applyOne} can do all that these ask for in one call. */

@@ -1,5 +1,6 @@
 package io.foreshard.core.store;
 
+import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -76,12 +77,16 @@ public final class StoreClock {
     }
 
     /**
-     * Returns the time, by the store's clock, after which it must ignore a write that is sent now. Before the first answer, that time has passed.
+     * Returns the time, by the store's clock, after which it must ignore these writes. Before the first answer, that time has passed.
      *
-     * @param nanos what the caller's monotonic clock shows
+     * @param nowNanos what the caller's monotonic clock shows as it sends them
      */
-    public long writeDeadline(long nanos) {
-        return at(nanos)
+    public long writeDeadline(List<PartitionStore.Write> writes, long nowNanos) {
+        long maxAgeNanos = writes.stream()
+                .mapToLong(write -> nowNanos - write.decidedAtNanos().orElse(nowNanos))
+                .max()
+                .orElse(0);
+        return at(nowNanos - maxAgeNanos)
                 .map(store -> store.millis() + PartitionStore.MAX_WRITE_DELAY.toMillis())
                 .orElse(0L);
     }

@@ -49,6 +49,13 @@ public record WriteSender(KnownRule rule, Runnable readClock, Call call) {
         return outcomes;
     }
 
+    private static StoreException notJudged() {
+        return new StoreException(
+                StoreException.Code.OVERLOADED,
+                "the write has come too late, or the partition is changing its default rule",
+                null);
+    }
+
     /** A failure concerns only these writes, because the others of their batch may have been applied. */
     private List<WriteOutcome> sendAgain(List<Write> writes) {
         if (writes.isEmpty()) {
@@ -57,7 +64,7 @@ public record WriteSender(KnownRule rule, Runnable readClock, Call call) {
         try {
             readClock.run();
             return call.send(rule.read(), writes).stream()
-                    .map(outcome -> outcome.orElseGet(() -> new WriteOutcome.Failed(rule.changing())))
+                    .map(outcome -> outcome.orElseGet(() -> new WriteOutcome.Failed(notJudged())))
                     .toList();
         } catch (StoreException e) {
             return Collections.nCopies(writes.size(), new WriteOutcome.Failed(e));

@@ -115,7 +115,7 @@ final class PlainWrites {
             set.add(rule.homeOf(write.item().customerId()).partition().name(), write.epoch());
             set.add(PostgresWrites.uuid(write.operation()), PostgresRows.bytes(put.value()));
             set.add(FlatMutation.of(put).expiryMillis(), write.onlyIfKnown());
-            setConstants(set, rule);
+            setConstants(set, rule, List.of(write));
             try (ResultSet answer = call.executeQuery()) {
                 return answer.next() ? rowByRow.outcome(answer, rule, write) : Optional.empty();
             }
@@ -131,15 +131,15 @@ final class PlainWrites {
         set.texts(mutations, FlatMutation::expiry);
         set.numbers(mutations, mutation -> mutation.value().isPresent() ? mutation.expiryMillis() : mutation.amount());
         set.array("boolean", rows.stream().map(row -> row.write().onlyIfKnown()).toArray(Boolean[]::new));
-        setConstants(set, rule);
+        setConstants(set, rule, rows.stream().map(Row::write).toList());
     }
 
-    private void setConstants(Parameters set, DefaultRule rule) throws SQLException {
+    private void setConstants(Parameters set, DefaultRule rule, List<Write> writes) throws SQLException {
         set.add(
                 PostgresSchema.RULE_LOCK,
                 rowByRow.self().name(),
                 rule.epoch(),
                 MutationRules.MAX_VALUE_BYTES,
-                rowByRow.deadlineMillis());
+                rowByRow.deadlineMillis(writes));
     }
 }

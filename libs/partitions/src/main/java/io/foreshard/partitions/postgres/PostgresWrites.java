@@ -91,7 +91,7 @@ record PostgresWrites(PartitionId self, StoreClock clock) {
             } else {
                 next = setMutation(call, next, flat);
             }
-            call.setLong(next, deadlineMillis());
+            call.setLong(next, deadlineMillis(List.of(write)));
             call.execute();
             if (conditional) {
                 var unused = call.getMoreResults(Statement.CLOSE_CURRENT_RESULT);
@@ -103,8 +103,8 @@ record PostgresWrites(PartitionId self, StoreClock clock) {
     }
 
     /** Returns the argument of {@link PostgresStatements#IF_IN_TIME} for a statement that is sent now. */
-    long deadlineMillis() {
-        return clock.writeDeadline(System.nanoTime());
+    long deadlineMillis(List<Write> writes) {
+        return clock.writeDeadline(writes, System.nanoTime());
     }
 
     /**
@@ -159,7 +159,12 @@ record PostgresWrites(PartitionId self, StoreClock clock) {
                                 ? mutation.ifVersion().getAsLong()
                                 : null)
                         .toArray(Long[]::new));
-        set.add(PostgresSchema.RULE_LOCK, self.name(), rule.epoch(), MutationRules.MAX_VALUE_BYTES, deadlineMillis());
+        set.add(
+                PostgresSchema.RULE_LOCK,
+                self.name(),
+                rule.epoch(),
+                MutationRules.MAX_VALUE_BYTES,
+                deadlineMillis(writes));
     }
 
     /** Empty if the store goes by another rule. */

@@ -18,7 +18,7 @@ record RedisWrites(PartitionId self, RedisConnections connections, RedisAnswers 
 
     /** See {@link WriteSender.Call#send}. */
     List<Optional<WriteOutcome>> send(DefaultRule rule, List<Write> writes) {
-        long deadlineMillis = clock.writeDeadline(System.nanoTime());
+        long deadlineMillis = clock.writeDeadline(writes, System.nanoTime());
         if (writes.size() > 1) {
             return sendAll(rule, writes, deadlineMillis);
         }
