@@ -138,14 +138,21 @@ abstract class HomeRequest<R> {
      * One change of the item, and its result.
      *
      * @param size bytes that it brings along, and something for its work
+     * @param createdNanos when its client asked for it
      */
-    record Step(Mutation mutation, OperationId operation, long size, CompletableFuture<WriteResult> written) {
+    record Step(
+            Mutation mutation,
+            OperationId operation,
+            long size,
+            long createdNanos,
+            CompletableFuture<WriteResult> written) {
 
         static Step of(Mutation mutation) {
             return new Step(
                     mutation,
                     OperationId.of(UUID.randomUUID()),
                     Write.STEP_BYTES + bytesOf(mutation),
+                    System.nanoTime(),
                     new CompletableFuture<>());
         }
 
@@ -280,8 +287,9 @@ abstract class HomeRequest<R> {
         return attempts;
     }
 
-    void restartClock() {
-        startedNanos = System.nanoTime();
+    /** Lets its time count from this moment. */
+    void startClockAt(long nanos) {
+        startedNanos = nanos;
     }
 
     long elapsedMillis() {

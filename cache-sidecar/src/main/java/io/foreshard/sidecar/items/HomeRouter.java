@@ -405,7 +405,7 @@ public final class HomeRouter implements AutoCloseable {
     private void place(HomeRequest.Write write) {
         Callbacks.onSuccess(settings.newCustomers().place(write.key().item(), write.home()), home -> {
             write.customerIsPlaced = true;
-            write.restartClock();
+            write.startClockAt(System.nanoTime());
             dispatch(write, home);
         });
     }

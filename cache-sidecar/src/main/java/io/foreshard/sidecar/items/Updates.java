@@ -125,7 +125,8 @@ public final class Updates implements AutoCloseable {
                     places.release(needed);
                     if (failure != null
                             && !(failure.getCause() instanceof HomeException refused
-                                    && refused.reason() != Routing.Reason.UNKNOWN && !refused.foundHomeChanging())) {
+                                    && refused.reason() != Routing.Reason.UNKNOWN
+                                    && !refused.foundHomeChanging())) {
                         throw new CompletionException(failure.getCause());
                     }
                     return results.stream().allMatch(CompletableFuture::isDone) ? results : List.of();

@@ -42,13 +42,12 @@ public final class WriteSequence {
             alone = waiting.isEmpty();
             waiting.put(key, new ArrayDeque<>(0));
         }
-        send(key, List.of(step), alone);
+        send(new HomeRequest.Write(key, List.of(step), alone));
         return step.written();
     }
 
-    private void send(Key key, List<HomeRequest.Step> steps, boolean alone) {
-        HomeRequest.Write batch = new HomeRequest.Write(key, steps, alone);
-        Callbacks.whenDone(batch.result(), (done, failure) -> next(key, failure));
+    private void send(HomeRequest.Write batch) {
+        Callbacks.whenDone(batch.result(), (done, failure) -> next(batch.key(), failure));
         homes.write(batch);
     }
 
@@ -58,9 +57,15 @@ public final class WriteSequence {
             return;
         }
         List<HomeRequest.Step> steps = take(key);
-        if (!steps.isEmpty()) {
-            send(key, steps, /* alone= */ false);
+        if (steps.isEmpty()) {
+            return;
         }
+        HomeRequest.Write batch = new HomeRequest.Write(key, steps, /* prompt= */ false);
+        if (failure instanceof HomeException given && given.foundHomeChanging()) {
+            // They have waited for the same move. If each batch waited in full, the client would time out.
+            batch.startClockAt(steps.get(steps.size() - 1).createdNanos());
+        }
+        send(batch);
     }
 
     /** Fails the writes that wait for this item, because the one before them may still take effect and must not be overtaken. */

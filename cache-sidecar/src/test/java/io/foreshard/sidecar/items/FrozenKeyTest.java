@@ -12,6 +12,7 @@ import io.foreshard.core.access.Floors;
 import io.foreshard.core.access.Routing;
 import io.foreshard.core.access.Staleness;
 import io.foreshard.core.store.Fence;
+import io.foreshard.core.store.Mutation;
 import io.foreshard.core.store.StoreCommand;
 import io.foreshard.sidecar.resp.Reply;
 import io.foreshard.simulation.ModelPartitionStore;
@@ -25,11 +26,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What the commands of a pipeline learn when their shared round fails. */
-class UpdatesTest {
+/** The commands of a pipeline wait for a moving key together. Several waits in turn would reach the timeout after which go-redis sends them again. */
+class FrozenKeyTest {
 
     private static final PartitionId PARTITION = new PartitionId("eu-1");
     private static final ItemId ITEM = new ItemId("c", "visits");
@@ -50,13 +54,19 @@ class UpdatesTest {
         }
     };
 
+    @BeforeEach
+    void freeze() {
+        store.initialize(new DefaultRule(List.of(PARTITION), 1));
+        assertTrue(store.execute(ITEM, new StoreCommand.Freeze(new Fence(9, 1))).done());
+    }
+
     @AfterEach
     void stop() {
         timer.shutdownNow();
     }
 
     private HomeRouter homes() {
-        Routing routing = new Routing(Duration.ZERO, TIMEOUT, Duration.ofMillis(1), Duration.ofMillis(10));
+        Routing routing = new Routing(Duration.ofMillis(200), TIMEOUT, Duration.ofMillis(1), Duration.ofMillis(10));
         var settings = new HomeRouter.Settings(Set.of(PARTITION), routing, 1, 1, 10, StoreWrites::direct);
         return new HomeRouter(Map.of(PARTITION, store), map, settings, ChangeLogWatermarks.none(), timer, CLOCK);
     }
@@ -68,11 +78,25 @@ class UpdatesTest {
         return new Updates(reads, new WritePath(caches, homes, CLOCK), TIMEOUT);
     }
 
-    /** Two waits would be close to the timeout after which go-redis sends a pipeline again. */
+    /** Each of these writes needs a batch of its own, so in turn they would wait for more than a minute. */
+    @Test
+    void writes_that_have_waited_behind_a_refused_one_do_not_wait_in_full_again() {
+        try (HomeRouter homes = homes()) {
+            WriteSequence sequence = new WriteSequence(homes);
+            List<CompletableFuture<WriteResult>> writes = Stream.generate(
+                            () -> sequence.write(Key.of(ITEM), new Mutation.Delete(false)))
+                    .limit(400)
+                    .toList();
+
+            ExecutionException failure =
+                    assertThrows(ExecutionException.class, () -> writes.get(399).get(30, TimeUnit.SECONDS));
+
+            assertTrue(assertInstanceOf(HomeException.class, failure.getCause()).foundHomeChanging());
+        }
+    }
+
     @Test
     void commands_that_have_waited_for_a_moving_key_are_refused_instead_of_waiting_again() {
-        store.initialize(new DefaultRule(List.of(PARTITION), 1));
-        assertTrue(store.execute(ITEM, new StoreCommand.Freeze(new Fence(9, 1))).done());
         try (HomeRouter homes = homes();
                 Updates updates = updates(homes)) {
             var round = updates.tryOnce(Key.of(ITEM), List.of(draft -> Reply.OK), /* hasScripts= */ false);
