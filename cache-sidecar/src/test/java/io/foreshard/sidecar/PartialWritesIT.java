@@ -111,6 +111,21 @@ class PartialWritesIT {
         assertEquals(codes, codesOf(commands));
     }
 
+    /** Threads that share a connection look like a pipeline, and their programs may retry only after TRYAGAIN. */
+    @ParameterizedTest
+    @CsvSource({
+        "Lettuce, TRYAGAIN done",
+        "ioredis(bullmq_v5), TRYAGAIN done",
+        "go-redis(go1.25), UNAVAILABLE done",
+        "another, UNAVAILABLE done"
+    })
+    void a_library_that_repeats_no_pipeline_always_gets_the_first_code(String library, String codes)
+            throws IOException {
+        assertEquals("+OK\r\n", client.call("CLIENT", "SETINFO", "LIB-NAME", library));
+
+        assertEquals(codes, codesOf("INCR a:frozen;INCR b:open"));
+    }
+
     @Test
     void a_single_write_that_fills_the_pipeline_keeps_its_code() throws IOException {
         assertEquals("TRYAGAIN", codeOf(client.call("SET", "a:frozen", "v".repeat(1 << 20))));

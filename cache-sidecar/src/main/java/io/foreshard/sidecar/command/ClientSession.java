@@ -15,6 +15,10 @@ public final class ClientSession {
     private static final Reply WRONG_PASSWORD =
             new Reply.Failure("WRONGPASS invalid username-password pair or user is disabled.");
 
+    /** These libraries pass TRYAGAIN on to their caller. */
+    private static final List<String> LIBRARIES_WITHOUT_RETRY =
+            List.of("lettuce", "jedis", "ioredis", "node-redis", "redis-py");
+
     private final long id;
     private final String remoteAddress;
     private final Users users;
@@ -22,6 +26,7 @@ public final class ClientSession {
     private String name = "";
     private boolean strict;
     private boolean noTouch;
+    private boolean mayRepeatPipelines = true;
     private boolean everything;
     private @Nullable Transaction transaction;
     private @Nullable Watch watch;
@@ -113,6 +118,17 @@ public final class ClientSession {
     /** Returns whether its accesses count as demand, which they do unless it has sent CLIENT NO-TOUCH ON. */
     public boolean isDemand() {
         return !noTouch;
+    }
+
+    /** Returns whether the client may send a whole pipeline again after TRYAGAIN, as go-redis does. */
+    public boolean mayRepeatPipelines() {
+        return mayRepeatPipelines;
+    }
+
+    /** @param name in lower case; frameworks append their own to that of the library */
+    Reply library(String name) {
+        mayRepeatPipelines = LIBRARIES_WITHOUT_RETRY.stream().noneMatch(name::startsWith);
+        return Reply.OK;
     }
 
     /** Any other word than on or off changes nothing. It is no error, because earlier releases have accepted it. */

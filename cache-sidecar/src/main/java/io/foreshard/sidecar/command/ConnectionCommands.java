@@ -111,6 +111,7 @@ final class ConnectionCommands {
             case "setname" -> session.name(ClientSession.checkedName(arguments.text(2)));
             case "info", "list" -> new Reply.Verbatim(session.describe() + "\n");
             case "no-touch" -> session.noTouch(arguments.word(2));
+            case "setinfo" -> arguments.word(2).equals("lib-name") ? session.library(arguments.word(3)) : Reply.OK;
             default -> Reply.OK;
         };
     }

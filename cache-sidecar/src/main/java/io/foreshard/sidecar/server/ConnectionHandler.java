@@ -163,7 +163,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
             startAfter(pause, new PendingCommand(command, request, plan, session, nowNanos + pause.toNanos()));
         } else if (!answerFromCache(command, plan, hits, nowMillis, nowNanos)) {
             PendingCommand slot = new PendingCommand(command, request, plan, session, nowNanos);
-            slot.opensPipeline = pipeline.isEmpty() && replyBuffer.isFlushed();
+            slot.opensPipeline = session.mayRepeatPipelines() && pipeline.isEmpty() && replyBuffer.isFlushed();
             start(slot);
         }
         return true;

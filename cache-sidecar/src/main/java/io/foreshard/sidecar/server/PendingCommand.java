@@ -58,7 +58,7 @@ final class PendingCommand {
     @Nullable
     Reply inheritedRefusal;
 
-    /** Whether the client may have had all earlier replies when it sent this command, as it has when it begins a pipeline. */
+    /** Whether it may begin a pipeline that its client would repeat. The client then had all earlier replies when it sent this command. */
     boolean opensPipeline;
 
     /** Whether its reply is kept back for a moment, so that the rest of its pipeline can arrive. */
