@@ -55,6 +55,8 @@ class BackgroundFailuresTest {
     /** The methods that may search the text of an error, each with its reason. */
     private static final Map<String, String> READERS_OF_ERRORS = Map.ofEntries(
             entry("controlplane.client.EtcdError.of", "etcd identifies its errors by fixed texts."),
+            entry("controlplane.client.MemberSurvey.hash", "The text only selects advice."),
+            entry("sidecar.regional.RestartWatch.runId", "The prefix is the one that RedisReplies gives a server's error."),
             entry("partitions.redis.RedisError.of", "The first word of an error is its code in RESP."),
             entry("jdbc.SidecarConnection$ErrorReply.code", "The first word of an error is its code in RESP."),
             entry("sidecar.resp.Reply$Failure.code", "The first word of an error is its code in RESP."),
