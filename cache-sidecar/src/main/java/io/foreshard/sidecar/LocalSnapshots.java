@@ -110,12 +110,11 @@ final class LocalSnapshots {
         BooleanSupplier hasValidLoan = this::hasValidLoan;
         policies.trustOnlyWhile(() -> follower.knowledge().isTrusted(hasValidLoan));
         if (use == SnapshotUse.STAND_IN) {
-            follower.relyOn(use);
             forEachLoan(loan -> follower.assume(loan.read().policies()));
             return;
         }
         Consumer<SnapshotLoan.Content> obey = snapshot -> {
-            follower.relyOn(use);
+            follower.relyOnLoan();
             keyRules.compareWithSnapshot(snapshot.head());
             follower.assume(snapshot.policies());
         };

@@ -201,7 +201,6 @@ final class ModelPolicyFollower {
             if (use.isEmpty()) {
                 use = Optional.of(knowledge.neededSnapshotUse());
                 if (use.get() == SnapshotUse.STAND_IN) {
-                    knowledge = knowledge.relyingOn(SnapshotUse.STAND_IN);
                     proceed(LoanProtocol.read(PARTITION), this::obey);
                 }
             } else if (use.get() == SnapshotUse.LOAN) {
@@ -215,7 +214,7 @@ final class ModelPolicyFollower {
                 return;
             }
             proceed(LoanProtocol.borrow(PARTITION), borrowed -> {
-                knowledge = knowledge.relyingOn(SnapshotUse.LOAN);
+                knowledge = knowledge.relyingOnLoan();
                 obey(borrowed);
                 loanValidUntil = world.has(Bug.LOAN_NEVER_ENDS) ? Long.MAX_VALUE : requestedAt + LOAN_STEPS;
                 loanRoundCoversUntil = roundCoversUntil;

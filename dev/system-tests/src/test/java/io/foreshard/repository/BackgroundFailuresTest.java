@@ -56,7 +56,9 @@ class BackgroundFailuresTest {
     private static final Map<String, String> READERS_OF_ERRORS = Map.ofEntries(
             entry("controlplane.client.EtcdError.of", "etcd identifies its errors by fixed texts."),
             entry("controlplane.client.MemberSurvey.hash", "The text only selects advice."),
-            entry("sidecar.regional.RestartWatch.runId", "The prefix is the one that RedisReplies gives a server's error."),
+            entry(
+                    "sidecar.regional.RestartWatch.runId",
+                    "The prefix is the one that RedisReplies gives a server's error."),
             entry("partitions.redis.RedisError.of", "The first word of an error is its code in RESP."),
             entry("jdbc.SidecarConnection$ErrorReply.code", "The first word of an error is its code in RESP."),
             entry("sidecar.resp.Reply$Failure.code", "The first word of an error is its code in RESP."),

@@ -34,7 +34,6 @@ public final class PolicyKnowledge {
         /** The process has known every policy that etcd names. A later name may precede its record in the topic, and is no loss. */
         MATCHED_ETCD,
         SIGNED,
-        USES_STAND_IN,
         USES_LOAN
     }
 
@@ -115,13 +114,9 @@ public final class PolicyKnowledge {
         return reaching(Milestone.TOPIC_TRIED);
     }
 
-    /** Makes the {@linkplain #isTrusted trust} depend on this use. It has to precede the first {@link #afterSnapshotRead}. */
-    public PolicyKnowledge relyingOn(SnapshotUse use) {
-        return switch (use) {
-            case NONE -> this;
-            case STAND_IN -> reaching(Milestone.USES_STAND_IN);
-            case LOAN -> reaching(Milestone.USES_LOAN);
-        };
+    /** Makes the {@linkplain #isTrusted trust} depend on a loan. It has to precede the first {@link #afterSnapshotRead}. */
+    public PolicyKnowledge relyingOnLoan() {
+        return reaching(Milestone.USES_LOAN);
     }
 
     /** Lets the policies of a snapshot apply, or newer ones, without waiting for a silent server. */
@@ -149,10 +144,8 @@ public final class PolicyKnowledge {
      * @param hasValidLoan is asked only while the policies rest on a snapshot alone
      */
     public boolean isTrusted(BooleanSupplier hasValidLoan) {
-        if (has(Milestone.USES_LOAN)) {
-            return !lacksPolicies() && (has(Milestone.CONFIRMED_BY_SERVER) || hasValidLoan.getAsBoolean());
-        }
-        return !has(Milestone.USES_STAND_IN) || !lacksPolicies();
+        boolean restsOnLoan = has(Milestone.USES_LOAN) && !has(Milestone.CONFIRMED_BY_SERVER);
+        return !lacksPolicies() && (!restsOnLoan || hasValidLoan.getAsBoolean());
     }
 
     /** Returns what a sidecar needs of the snapshots, once etcd and the topic have had their time to answer. */

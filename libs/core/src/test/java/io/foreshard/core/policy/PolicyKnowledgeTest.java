@@ -19,8 +19,7 @@ class PolicyKnowledgeTest {
     private static final StoredPolicies COMPLETE = new StoredPolicies(NEW, Set.of("eu"), 7, true);
     private static final StoredPolicies NAMING_LOST = new StoredPolicies(NEW, Set.of("eu", "gone"), 7, true);
     private static final PolicyKnowledge SIDECAR = PolicyKnowledge.ofSidecar();
-    private static final PolicyKnowledge BORROWING =
-            SIDECAR.relyingOn(SnapshotUse.LOAN).afterSnapshotRead(OLD);
+    private static final PolicyKnowledge BORROWING = SIDECAR.relyingOnLoan().afterSnapshotRead(OLD);
 
     private static PolicyVersions setting(PolicyVersions before, String name, String content) {
         return before.with(List.of(before.change(name, content, Instant.EPOCH)));
@@ -106,8 +105,16 @@ class PolicyKnowledgeTest {
     }
 
     @Test
+    void aSidecarThatHasStartedFromTheTopicAloneStopsCreatingOnceEtcdNamesALostPolicy() {
+        PolicyKnowledge started = SIDECAR.afterEtcdFailure().afterTopicRead(NEW);
+
+        assertTrue(started.isTrusted(() -> false));
+        assertFalse(started.afterEtcdRead(NAMING_LOST).isTrusted(() -> true));
+    }
+
+    @Test
     void aSnapshotStandsInForTheTopicOnlyIfItHasEveryName() {
-        PolicyKnowledge waiting = SIDECAR.afterEtcdRead(NAMING_LOST).relyingOn(SnapshotUse.STAND_IN);
+        PolicyKnowledge waiting = SIDECAR.afterEtcdRead(NAMING_LOST);
 
         assertEquals(List.of(), waiting.lostPolicies());
         assertFalse(waiting.afterSnapshotRead(NEW).isTrusted(() -> true));

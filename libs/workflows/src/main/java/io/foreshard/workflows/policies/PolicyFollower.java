@@ -116,9 +116,9 @@ public final class PolicyFollower implements AutoCloseable {
         learn(known -> known.afterSnapshotRead(snapshot));
     }
 
-    /** Makes the trust in the policies depend on this use of snapshots. */
-    public void relyOn(SnapshotUse use) {
-        learn(known -> known.relyingOn(use));
+    /** Makes the trust in the policies depend on the loan of a snapshot. */
+    public void relyOnLoan() {
+        learn(PolicyKnowledge::relyingOnLoan);
     }
 
     /** Returns what a starting sidecar needs of the snapshots. It waits for policies that are being applied, since the listener may have woken the caller. */
