@@ -49,6 +49,11 @@ abstract class HomeRequest<R> {
         }
 
         @Override
+        Routing.Reason reported(Routing.Reason reason) {
+            return reason == Routing.Reason.UNKNOWN ? Routing.Reason.UNREACHABLE : reason;
+        }
+
+        @Override
         Optional<HomeRequest<ItemCopy>> repetition() {
             return Optional.of(new Read(key()));
         }
@@ -93,6 +98,16 @@ abstract class HomeRequest<R> {
             Write again = new Write(key(), remaining(), prompt);
             again.earlierAttempts = WriteAttempts.SOME_UNANSWERED;
             return again.steps.isEmpty() ? Optional.empty() : Optional.of(again);
+        }
+
+        @Override
+        Routing.Reason reported(Routing.Reason reason) {
+            return earlierAttempts.reported(reason);
+        }
+
+        @Override
+        boolean isInDoubt() {
+            return earlierAttempts == WriteAttempts.SOME_UNANSWERED;
         }
 
         boolean isPrompt() {
@@ -180,6 +195,14 @@ abstract class HomeRequest<R> {
 
     CompletableFuture<R> result() {
         return result;
+    }
+
+    /** Returns what its client learns if it ends for this reason. A write that may have been done is never reported as failed, and a read never as unknown. */
+    abstract Routing.Reason reported(Routing.Reason reason);
+
+    /** Returns whether an attempt of it may have had an effect. */
+    boolean isInDoubt() {
+        return false;
     }
 
     /** Returns a new request for what remains of this one. */

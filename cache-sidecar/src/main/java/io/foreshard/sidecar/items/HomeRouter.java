@@ -318,14 +318,8 @@ public final class HomeRouter implements AutoCloseable {
         }
     }
 
-    /** A write that may have been done is never reported as failed, and a read never as unknown. */
     void giveUp(HomeRequest<?> request, Routing.Reason reason, String why) {
-        Routing.Reason reported = reason;
-        if (request instanceof HomeRequest.Write write) {
-            reported = write.earlierAttempts.reported(reason);
-        } else if (reason == Routing.Reason.UNKNOWN) {
-            reported = Routing.Reason.UNREACHABLE;
-        }
+        Routing.Reason reported = request.reported(reason);
         Optional<String> obstacle = reported == Routing.Reason.MOVING && request instanceof HomeRequest.Write
                 ? settings.writes()
                         .obstacleToCreating(request.key().item(), request.home().partition())
@@ -363,7 +357,10 @@ public final class HomeRouter implements AutoCloseable {
         }
         boolean inTime = request.elapsedMillis() < routing.deadline().toMillis();
         if (!inTime) {
-            giveUp(request, Routing.Reason.OVERLOADED, "too many operations are waiting for it");
+            String why = request.isInDoubt()
+                    ? "its home has not answered within sidecar.requestTimeout"
+                    : "too many operations are waiting for it";
+            giveUp(request, Routing.Reason.OVERLOADED, why);
         }
         return inTime;
     }
@@ -413,7 +410,7 @@ public final class HomeRouter implements AutoCloseable {
     /** Ends a request that only an operator can help. */
     private void refuse(HomeRequest<?> request, String ofPartition) {
         String why = "partition " + request.home().partition() + " " + ofPartition;
-        if (request instanceof HomeRequest.Write write && write.earlierAttempts == WriteAttempts.SOME_UNANSWERED) {
+        if (request.isInDoubt()) {
             giveUp(request, Routing.Reason.UNKNOWN, why);
         } else {
             request.fail(HomeException.inDoubt(request.key(), why));
