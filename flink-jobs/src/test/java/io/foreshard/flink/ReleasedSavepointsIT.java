@@ -190,11 +190,11 @@ class ReleasedSavepointsIT {
         assertEquals(1, stay.getAccesses());
     }
 
-    /** The item had one access, at 1798848147364. */
+    /** The item had one access, before the planner began. The release's own ledger dates the stays of such items at 1798850065638. */
     @Test
     void thePlannerOfRelease05KnowsWhatTheItemsStayHasBrought() throws Exception {
         LedgerEntry stay = stayAfterMove(release05, new ItemId("back", "profile"), "eu-west");
-        assertEquals("s:back:profile:1798848147364", stay.getId());
+        assertEquals("s:back:profile:1798850065638", stay.getId());
         assertEquals(LedgerKind.STAY, stay.getKind());
         assertEquals("us-east", stay.getRegion());
         assertEquals(1, stay.getAccesses());
