@@ -10,7 +10,6 @@ import java.util.Map;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * What clients have asked about the keys of one customer, and whether a plain Redis can give the same replies in some order. A refused command is in no
@@ -90,21 +89,7 @@ final class ClientHistory {
 
     boolean fitsSomeOrderOn(RawConnection redis) throws IOException {
         List<Call> possible = calls.stream().filter(call -> !call.isRefused()).toList();
-        return fits(List.of(), possible, redis)
-                || fits(
-                        List.of(),
-                        possible.stream().flatMap(ClientHistory::withLaterRead).toList(),
-                        redis);
-    }
-
-    /** A store does not keep the value that a GETEX has returned. A repetition therefore reads the key again, after the change of its expiry. */
-    private static Stream<Call> withLaterRead(Call call) {
-        if (!call.commands().startsWith("GETEX") || call.isUnknown()) {
-            return Stream.of(call);
-        }
-        return Stream.of(
-                new Call(call.commands(), List.of(), call.client(), call.sent(), call.answered() - 1),
-                new Call("GET KEY", call.replies(), call.client(), call.sent(), call.answered()));
+        return fits(List.of(), possible, redis);
     }
 
     /** Extends an order that fits by each call that may come next. */
@@ -140,9 +125,7 @@ final class ClientHistory {
         boolean same = true;
         for (Call call : order) {
             List<String> replies = replies(redis, call.commands());
-            same &= call.isUnknown()
-                    || call.replies().isEmpty()
-                    || call.replies().equals(replies);
+            same &= call.isUnknown() || call.replies().equals(replies);
         }
         return same;
     }
