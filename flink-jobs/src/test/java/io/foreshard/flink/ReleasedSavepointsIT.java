@@ -190,14 +190,14 @@ class ReleasedSavepointsIT {
         assertEquals(1, stay.getAccesses());
     }
 
-    /** The item had one access, before the planner began. The release's own ledger dates the stays of such items at 1798850065638. */
+    /** The release's own ledger has this stay as open, with its beginning and three accesses. */
     @Test
     void thePlannerOfRelease05KnowsWhatTheItemsStayHasBrought() throws Exception {
-        LedgerEntry stay = stayAfterMove(release05, new ItemId("back", "profile"), "eu-west");
-        assertEquals("s:back:profile:1798850065638", stay.getId());
+        LedgerEntry stay = stayAfterMove(release05, new ItemId("41", "shop"), "eu-west");
+        assertEquals("s:41:shop:1798850230042", stay.getId());
         assertEquals(LedgerKind.STAY, stay.getKind());
         assertEquals("us-east", stay.getRegion());
-        assertEquals(1, stay.getAccesses());
+        assertEquals(3, stay.getAccesses());
     }
 
     /** Dashboards and alerts name these metrics. Only running jobs show that a name in the source also reaches a reporter. */
