@@ -246,7 +246,9 @@ class ReleasedStoresIT {
             move(deployment, shop, Map.of("41", "eu-west-1", "bulk", "us-east-1"));
             requireShop(deployment, shop);
             requireAll(deployment, manifest);
-            deployment.await("the audit of the restarted stores to abort the shadows", () -> shadowsOnProbation(deployment) == 0);
+            deployment.await(
+                    "the audit of the restarted stores to abort the shadows",
+                    () -> shadowsOnProbation(deployment) == 0);
             requireAll(deployment, manifest);
             requireReleasedMetrics(deployment);
             requireStampsAndOneHome(deployment);
