@@ -71,7 +71,7 @@ public final class WatchedKeys<T> implements AutoCloseable {
         return latest;
     }
 
-    /** Waits for the first listing; returns whether it came in time. */
+    /** Waits until the listener has had the first listing, and returns whether that was in time. */
     public boolean awaitListing(Duration timeout) {
         try {
             return firstListing.await(timeout.toMillis(), TimeUnit.MILLISECONDS);
@@ -125,11 +125,12 @@ public final class WatchedKeys<T> implements AutoCloseable {
 
         private void publish(long revision, boolean inDoubt) {
             latest = new Snapshot<>(Collections.unmodifiableMap(new HashMap<>(values)), revision, inDoubt);
-            firstListing.countDown();
             try {
                 listener.accept(latest);
             } catch (RuntimeException e) {
                 LOG.error("a listener of {} failed", prefix, e);
+            } finally {
+                firstListing.countDown();
             }
         }
     }

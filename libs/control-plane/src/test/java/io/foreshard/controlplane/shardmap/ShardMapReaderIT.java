@@ -18,6 +18,7 @@ import io.foreshard.controlplane.client.EtcdKeys;
 import io.foreshard.controlplane.client.EtcdOptions;
 import io.foreshard.controlplane.client.Fixtures;
 import io.foreshard.controlplane.client.SessionLease;
+import io.foreshard.controlplane.client.WatchedKeys;
 import io.foreshard.controlplane.members.Election;
 import io.foreshard.core.DefaultRule;
 import io.foreshard.core.Home;
@@ -113,6 +114,24 @@ class ShardMapReaderIT {
                     () -> now(reader.locate(ITEM)).home().equals(byRule));
             Home movedAgain = Fixtures.move(client, ITEM);
             Fixtures.await("it is followed", SOON, () -> home(reader, ITEM).equals(movedAgain));
+        }
+    }
+
+    /** The reader's listener takes the rule over, so a process that stops waiting any earlier finds no rule. */
+    @Test
+    void theWaitForTheFirstListingEndsOnlyWhenTheListenerHasHadIt() {
+        Semaphore entered = new Semaphore(0);
+        CompletableFuture<Boolean> mayReturn = new CompletableFuture<>();
+        try (WatchedKeys<String> keys = new WatchedKeys<>(client, client.keys().rule(), entry -> "", listed -> {
+            entered.release();
+            mayReturn.join();
+        })) {
+            entered.acquireUninterruptibly();
+            boolean hasEndedEarly = keys.awaitListing(Duration.ZERO);
+            mayReturn.complete(true);
+
+            assertFalse(hasEndedEarly);
+            assertTrue(keys.awaitListing(SOON));
         }
     }
 
