@@ -146,11 +146,14 @@ class PartialWritesIT {
         assertEquals(List.of("-TRYAGAIN later\r\n", ":2\r\n"), replies);
     }
 
-    /** In turn they would wait for 60 seconds, and a client that times out may send the pipeline again. */
-    @Test
-    void the_commands_of_a_frozen_key_wait_together() throws IOException {
+    /** In turn they would wait for over 20 seconds, and a client that times out may send the pipeline again. */
+    @ParameterizedTest
+    @CsvSource({"READWRITE", "READONLY"})
+    void the_commands_of_a_frozen_key_wait_together(String mode) throws IOException {
+        assertEquals("done", codesOf(mode));
+        sidecar.freeze(new ItemId("a", "uncached"));
         long began = System.nanoTime();
-        List<String> replies = send("INCR a:frozen;EXPIRE a:frozen 9;TTL a:frozen;".repeat(200) + "PING");
+        List<String> replies = send("INCR a:uncached;EXPIRE a:uncached 9;TTL a:uncached;".repeat(200) + "PING");
 
         assertEquals(
                 600,

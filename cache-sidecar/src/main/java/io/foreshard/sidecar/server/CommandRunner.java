@@ -91,12 +91,16 @@ public final class CommandRunner {
                 .exceptionally(failure -> afterFailure(run, failed(run.get(0), failure)));
     }
 
-    /** A bounded read behind a write that has found its key moving gets a turn of its own, since a copy may answer it. */
+    /** A bounded read behind a write that has found its key moving gets a turn of its own, since a copy may answer it. The write stays refused. */
     private static List<Reply> afterFailure(List<PendingCommand> run, Reply.Failure reply) {
         boolean runsOneByOne = reply.kind() == Reply.Failure.Kind.MOVING
                 && run.get(0).isWrite()
-                && run.stream().anyMatch(slot -> !slot.isWrite() && !slot.strict);
-        return runsOneByOne ? List.of() : Collections.nCopies(run.size(), reply);
+                && run.stream().anyMatch(PendingCommand::isBoundedRead);
+        if (!runsOneByOne) {
+            return Collections.nCopies(run.size(), reply);
+        }
+        run.get(0).inheritedRefusal = reply;
+        return List.of();
     }
 
     private CompletableFuture<List<Reply>> readOnce(List<PendingCommand> run) {

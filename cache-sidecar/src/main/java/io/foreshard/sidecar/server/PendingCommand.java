@@ -58,6 +58,9 @@ final class PendingCommand {
     @Nullable
     Reply inheritedRefusal;
 
+    /** Whether a bounded read has met that refusal too, so that no copy can answer. */
+    boolean inheritedMiss;
+
     /** Whether it may begin a pipeline that its client would repeat. The client then had all earlier replies when it sent this command. */
     boolean opensPipeline;
 
@@ -123,6 +126,10 @@ final class PendingCommand {
     /** Returns whether its plan can change an item. */
     boolean isWrite() {
         return plan instanceof Plan.Write || plan instanceof Plan.Update || plan instanceof Plan.Steps;
+    }
+
+    boolean isBoundedRead() {
+        return !isWrite() && !strict;
     }
 
     /** Returns whether it has been refused without any effect. */

@@ -218,15 +218,17 @@ final class Pipeline {
 
     /**
      * Refuses a command that has waited through all attempts of the one before it. If each waited for the moving key in turn, the client would time out and
-     * might send the whole pipeline again. A bounded read still tries, since a copy may answer it.
+     * might send the whole pipeline again. The first bounded read still tries, since a copy may answer it.
      */
     private static void passOn(@Nullable Reply refusal, PendingCommand refused, PendingCommand later) {
+        boolean hasMissed = refused.isBoundedRead() || refused.inheritedMiss;
         if (refusal != null
                 && !later.started
                 && later.keys.size() == 1
-                && (later.isWrite() || later.strict)
+                && (hasMissed || !later.isBoundedRead())
                 && later.startedNanos - refused.sentNanos <= 0) {
             later.inheritedRefusal = refusal;
+            later.inheritedMiss = hasMissed;
             later.sentNanos = refused.sentNanos;
         }
     }
