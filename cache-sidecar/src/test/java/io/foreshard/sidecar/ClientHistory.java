@@ -33,8 +33,9 @@ final class ClientHistory {
             return REFUSAL.matcher(lastReply()).matches();
         }
 
+        /** A batch has the error among its elements. */
         boolean isUnknown() {
-            return lastReply().startsWith("-UNKNOWN ");
+            return lastReply().contains("-UNKNOWN ");
         }
 
         private String lastReply() {

@@ -14,6 +14,7 @@ record WireCase(String before, String write, String next) {
     private static final String NEVER_WRITTEN = "";
     private static final String DELETED = "SET KEY old; DEL KEY";
     private static final String TEXT = "SET KEY old";
+    private static final String LONG_TEXT = "SET KEY " + "long".repeat(1100);
     private static final String NUMBER = "SET KEY 10";
     private static final String EXPIRING = "SET KEY 10 EX 5000";
     private static final String HASH = "HSET KEY f 10";
@@ -46,6 +47,10 @@ record WireCase(String before, String write, String next) {
             new WireCase(NEVER_WRITTEN, "GETEX KEY EX 2000", "SET KEY next"),
             new WireCase(TEXT, "GETEX KEY PERSIST", "EXPIRE KEY 3000"),
             new WireCase(TEXT, "GETEX KEY EXAT 1", "SET KEY next"),
+            new WireCase(LONG_TEXT, "GETEX KEY EX 2000", "SET KEY next"),
+            new WireCase(LONG_TEXT, "GETSET KEY new", "SET KEY next"),
+            new WireCase(TEXT, "RENAME KEY SIBLING", "SET KEY next"),
+            new WireCase("SET SIBLING old", "RENAME SIBLING KEY", "SET KEY next"),
             new WireCase(TEXT, "EXPIRE KEY 2000", "PERSIST KEY"),
             new WireCase(DELETED, "EXPIRE KEY 2000", "SET KEY next"),
             new WireCase(TEXT, "EXPIRE KEY 2000 NX", "PERSIST KEY"),
@@ -81,7 +86,18 @@ record WireCase(String before, String write, String next) {
             new WireCase(NUMBER, COUNT, "INCRBY KEY 100"),
             new WireCase(TEXT, UNLOCK, "SET KEY old"),
             new WireCase(NUMBER, COUNT + "; INCR KEY", "INCRBY KEY 100"),
+            new WireCase(TEXT, "MULTI & SET KEY new & SET SIBLING new & EXEC", "SET KEY next"),
             new WireCase(NUMBER, TRANSACTION, "INCRBY KEY 100"),
             new WireCase(NUMBER + "; WATCH KEY", TRANSACTION, "INCRBY KEY 100"),
             new WireCase("WATCH KEY", TRANSACTION, "SET KEY 100"));
+
+    /** A store keeps only a digest of so long a reply. That is of no use once the value has changed, or has moved to another kind of store. */
+    boolean mayEndUnknown(WireLane.Fault fault, WireLane.Situation situation) {
+        boolean keepsValue = write.startsWith("GETEX")
+                && situation != WireLane.Situation.COMMITTED
+                && situation != WireLane.Situation.COMMITTED_LATER;
+        return before.equals(LONG_TEXT)
+                && (fault == WireLane.Fault.LOST_REPLY_AND_OTHER_WRITE
+                        || (fault == WireLane.Fault.LOST_REPLY && !keepsValue));
+    }
 }

@@ -91,7 +91,9 @@ class WireFaultsIT {
                     ClientHistory history = lane.play(played, fault);
                     if (!history.fitsSomeOrderOn(reference)) {
                         stories.add("No order gives these replies:" + history);
-                    } else if (situation != Situation.FROZEN && history.hasFailures()) {
+                    } else if (situation != Situation.FROZEN
+                            && !played.mayEndUnknown(fault, situation)
+                            && history.hasFailures()) {
                         // UNKNOWN fits every order, so a sidecar that never repeats a write would pass otherwise.
                         stories.add("A command fails although its home answers:" + history);
                     }

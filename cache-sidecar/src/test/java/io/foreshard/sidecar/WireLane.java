@@ -116,7 +116,16 @@ final class WireLane implements AutoCloseable {
         partitions.forEach(options -> stores.put(options.id(), PartitionStores.open(options)));
         stores.values().forEach(store -> store.initialize(RULE));
         return ModelSidecar.on(
-                RULE, stores, Map.of("sidecar.requestTimeout", "30s", "sidecar.freezeWaitBound", freezeWait), writes);
+                RULE,
+                stores,
+                Map.of(
+                        "sidecar.requestTimeout",
+                        "30s",
+                        "sidecar.freezeWaitBound",
+                        freezeWait,
+                        "sidecar.multiAsBatch",
+                        true),
+                writes);
     }
 
     /** Sets the relay's trap only now, because a script's read of the key has to pass. */
