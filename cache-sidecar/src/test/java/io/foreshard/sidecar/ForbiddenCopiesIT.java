@@ -8,10 +8,8 @@ import io.foreshard.servers.Await;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("release")
 class ForbiddenCopiesIT {
 
     private static final Await SOON = Await.atMost(Duration.ofMinutes(1)).everyMillis(100);

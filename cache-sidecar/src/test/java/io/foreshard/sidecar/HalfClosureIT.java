@@ -68,7 +68,7 @@ class HalfClosureIT {
         String before = System.getProperty(TRANSPORT, "io_uring");
         System.setProperty(TRANSPORT, transport);
         try {
-            return new ModelSidecar(List.of(ModelSidecar.EU_1));
+            return new ModelSidecar(List.of(ModelSidecar.EU_1), Map.of("sidecar.requestTimeout", "30s"));
         } finally {
             System.setProperty(TRANSPORT, before);
         }

@@ -24,6 +24,7 @@ public interface TrimmingContract extends StoreFixture {
 
     @Test
     default void a_capped_log_cannot_be_read_to_its_end_until_its_latest_gap_is_closed() {
+        overwrite(itemAt(HERE), 1); // so that the entries of earlier tests can be trimmed
         here().trim(Long.MAX_VALUE);
         assertFalse(trimming().backlog().hasEntries());
         long start = here().endOfChangeLog();
