@@ -5,9 +5,10 @@ import static io.foreshard.jdbc.ScopeMismatches.INVALID_TRANSACTION_STATE;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.OptionalLong;
+import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.postgresql.core.BaseConnection;
@@ -15,15 +16,24 @@ import org.postgresql.core.TransactionState;
 
 /**
  * Watches one connection for statements inside the scope of another customer. A scope that has obtained no connection can only send its customer's work
- * through this one. If a write then changes no row, the rows are presumably in another partition, and the rest of the transaction must not be committed
+ * through this one. If a write then changes no row of a table with the fence, the rows are presumably in another partition, and the rest of the transaction must not be committed
  * without them. Not thread-safe.
  */
 final class ScopeGuard {
 
     private static final String FAIL = "DO $$BEGIN RAISE invalid_transaction_state"
             + " USING MESSAGE = 'a write inside the scope of another customer has missed its rows'; END$$";
-    private static final String CHANGED_ROWS = "SELECT coalesce(sum(n_tup_ins + n_tup_upd + n_tup_del), 0)::bigint"
-            + " FROM pg_catalog.pg_stat_xact_user_tables HAVING pg_catalog.current_setting('track_counts')::boolean";
+    private static final String CHANGED_ROWS = """
+            SELECT coalesce(sum(changed), 0)::bigint, coalesce(sum(changed) FILTER (WHERE relid IN (
+                SELECT tgrelid FROM pg_catalog.pg_trigger WHERE tgname = 'zz_foreshard_row')), 0)::bigint
+            FROM (SELECT relid, n_tup_ins + n_tup_upd + n_tup_del AS changed FROM pg_catalog.pg_stat_xact_user_tables) tables
+            HAVING pg_catalog.current_setting('track_counts')::boolean""";
+
+    /** A view, or a name that is not found, may lead to a table with the fence, and so counts as one. */
+    private static final String FENCED_TABLES = """
+            SELECT name FROM unnest(?::text[]) name WHERE NOT EXISTS (
+                SELECT FROM pg_catalog.pg_class c WHERE c.oid = pg_catalog.to_regclass(name) AND NOT c.relhasrules
+                    AND NOT EXISTS (SELECT FROM pg_catalog.pg_trigger WHERE tgrelid = c.oid AND tgname = 'zz_foreshard_row'))""";
 
     private final @Nullable String customer;
     private final ScopeMismatches mismatches;
@@ -31,6 +41,8 @@ final class ScopeGuard {
 
     /** Why the open transaction was made to fail. */
     private @Nullable SQLException refusal;
+
+    private record ChangedRows(long inAllTables, long inFencedTables) {}
 
     /** One call of a method {@code execute...}. */
     @FunctionalInterface
@@ -99,11 +111,11 @@ final class ScopeGuard {
             throw refuse(connection, scope, "the statement would commit its write before that can be checked");
         }
         SqlWrites first = writes.get(0);
-        OptionalLong before = first.count() > 0 && !first.isInResult() ? changedRows(connection) : OptionalLong.empty();
+        Optional<ChangedRows> before =
+                first.tables().isEmpty() || first.isInResult() ? Optional.empty() : changedRows(connection);
         Object result = run(execution, scope);
-        boolean missed = before.isPresent()
-                && changedRows(connection).orElse(Long.MAX_VALUE) - before.getAsLong() < first.count();
-        if (missed || showsMiss(result, statement, writes)) {
+        boolean missed = before.isPresent() && hasChangedTooFew(connection, before.get(), first.tables());
+        if (missed || countFenced(connection, missedTables(result, statement, writes)) > 0) {
             throw refuse(connection, scope, "a write has changed no row");
         }
         return result;
@@ -122,27 +134,41 @@ final class ScopeGuard {
         }
     }
 
+    private static boolean hasChangedTooFew(BaseConnection connection, ChangedRows before, List<String> tables)
+            throws SQLException {
+        Optional<ChangedRows> after = changedRows(connection);
+        return after.isPresent()
+                && after.get().inAllTables() - before.inAllTables() < tables.size()
+                && after.get().inFencedTables() - before.inFencedTables() < countFenced(connection, tables);
+    }
+
+    private static int countFenced(BaseConnection connection, List<String> tables) throws SQLException {
+        return ArrayQuery.run(connection, FENCED_TABLES, tables).size();
+    }
+
     /** The server's count for the open transaction. It is empty if the server keeps none, or if each statement is committed by itself. */
-    private static OptionalLong changedRows(BaseConnection connection) throws SQLException {
+    private static Optional<ChangedRows> changedRows(BaseConnection connection) throws SQLException {
         if (connection.getAutoCommit() && connection.getTransactionState() == TransactionState.IDLE) {
-            return OptionalLong.empty();
+            return Optional.empty();
         }
         try (Statement query = connection.createStatement();
                 ResultSet sum = query.executeQuery(CHANGED_ROWS)) {
-            return sum.next() ? OptionalLong.of(sum.getLong(1)) : OptionalLong.empty();
+            return sum.next() ? Optional.of(new ChangedRows(sum.getLong(1), sum.getLong(2))) : Optional.empty();
         }
     }
 
-    /** Looks at the result without consuming it. The entries of a prepared statement's batch share one text. */
-    private static boolean showsMiss(@Nullable Object result, Statement statement, List<SqlWrites> writes)
+    /** Returns the tables in which the result shows no change, without consuming it. The entries of a prepared statement's batch share one text. */
+    private static List<String> missedTables(@Nullable Object result, Statement statement, List<SqlWrites> writes)
             throws SQLException {
         long[] counts = counts(result, statement);
+        List<String> missed = new ArrayList<>();
         for (int i = 0; i < counts.length; i++) {
-            if (counts[i] == 0 && writes.get(Math.min(i, writes.size() - 1)).isInResult()) {
-                return true;
+            SqlWrites entry = writes.get(Math.min(i, writes.size() - 1));
+            if (counts[i] == 0 && entry.isInResult()) {
+                missed.addAll(entry.tables());
             }
         }
-        return false;
+        return missed;
     }
 
     private static long[] counts(@Nullable Object result, Statement statement) throws SQLException {

@@ -194,6 +194,24 @@ class ScopesIT {
     }
 
     @Test
+    void a_write_may_miss_in_a_table_without_the_fence() throws SQLException {
+        try (Connection job = shop.getConnection()) {
+            Movers.execute(job, "CREATE TEMPORARY TABLE \"Retries\" (id int)");
+            Movers.execute(job, "CREATE TEMPORARY VIEW accounts AS TABLE customers");
+            debit(job);
+            try (var scope = shop.customer(payee)) {
+                Movers.execute(job, "DELETE FROM pg_temp.\"Retries\"");
+                Movers.execute(job, "DELETE FROM \"Retries\"; " + CREDIT + payer);
+                job.commit();
+                assertRefused(() -> Movers.execute(job, "INSERT INTO \"Retries\" SELECT 1; " + CREDIT + payee));
+                job.rollback();
+                assertRefused(() -> Movers.execute(job, "DELETE FROM accounts WHERE id = " + payee));
+            }
+        }
+        assertEquals("1", debits());
+    }
+
+    @Test
     void a_scope_with_a_connection_of_its_own_leaves_the_others_alone() throws SQLException {
         try (Connection connection = ofPayer(shop);
                 Connection ofJob = shop.getConnection()) {
