@@ -65,8 +65,7 @@ final class CustomerConnection implements Proxies.Handler {
             case "getCopyAPI" -> transactions.prepare(session -> new CustomerCopies(session, transactions));
             case "getMetaData" -> metaData();
             case "setSavepoint", "releaseSavepoint" -> savepoint(call);
-            case "execSQLQuery", "execSQLUpdate" ->
-                transactions.run(transactions.newWait(0), session -> session.call(call));
+            case "execSQLQuery", "execSQLUpdate" -> executeDirectly(call);
             case "unwrap",
                     "getQueryExecutor",
                     "getLargeObjectAPI",
@@ -80,6 +79,13 @@ final class CustomerConnection implements Proxies.Handler {
                         ? set(call)
                         : transactions.prepare(session -> session.call(call));
         };
+    }
+
+    private @Nullable Object executeDirectly(Call call) throws SQLException {
+        return transactions.run(transactions.newWait(0), session -> {
+            sessions.state().note(String.valueOf(call.argument(0)));
+            return session.call(call);
+        });
     }
 
     private @Nullable Object set(Call call) throws SQLException {

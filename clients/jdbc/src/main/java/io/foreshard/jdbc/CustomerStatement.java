@@ -188,6 +188,7 @@ final class CustomerStatement implements Proxies.Handler {
         waiting = wait;
         try {
             return transactions.run(wait, session -> {
+                sql.forEach(sessions.state()::note);
                 Statement statement = executeAt(session);
                 ScopeGuard.Execution execution =
                         () -> transactions.isImplicit() ? executeAlone(call, statement, session) : call.on(statement);

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * }
  * }</pre>
  *
- * What a session keeps beside its JDBC settings, such as temporary tables and {@code SET}, does not follow the customer. Thread-safe.
+ * A connection's settings follow the customer, also those of {@code SET}, but its temporary tables do not. Thread-safe.
  */
 public final class ForeshardDataSource extends AbstractDataSource implements AutoCloseable {
 
@@ -247,7 +247,7 @@ public final class ForeshardDataSource extends AbstractDataSource implements Aut
          * Whether a connection refuses statements inside the scope of a customer for whom it was not obtained. They could run where that customer has no rows,
          * and succeed. New applications should pass true, which refuses them all. With false, none is refused, and the first is logged as a warning.
          *
-         * <p>Without this call, only a write is refused that has changed no row, inside a scope that has obtained no connection of its own. Its
+         * <p>Without this call, only a write is refused that has changed no row of a table with the fence, inside a scope that has obtained no connection of its own. Its
          * transaction can then only be rolled back.
          */
         public Builder strictScopes(boolean newStrictScopes) {

@@ -20,6 +20,7 @@ final class OpenSessions {
     private final String customer;
     private final HomeCache homes;
     private final Pools pools;
+    private final SessionState state;
     private final Map<String, PartitionSession> held = new ConcurrentHashMap<>();
     private final Map<String, Call> settings = new LinkedHashMap<>();
     private volatile @Nullable PartitionSession current;
@@ -35,6 +36,7 @@ final class OpenSessions {
         this.customer = customer;
         this.homes = homes;
         this.pools = pools;
+        this.state = new SessionState(customer);
     }
 
     /**
@@ -47,8 +49,12 @@ final class OpenSessions {
         while (true) {
             checkOpen();
             wait.checkNotCancelled();
+            state.reportLoss();
             try {
-                return work.on(connect(wait));
+                PartitionSession session = connect(wait);
+                if (!state.hasLoss()) {
+                    return work.on(session);
+                }
             } catch (SQLException e) {
                 FenceFunction.Refusal refusal = FenceFunction.refusal(e);
                 if (refusal == FenceFunction.Refusal.FINAL || closed) {
@@ -80,7 +86,7 @@ final class OpenSessions {
             session = null;
         }
         if (session == null) {
-            session = pools.borrow(location);
+            session = state.hasWorked() ? pools.borrowUnused(location) : pools.borrow(location);
             held.put(location.server(), session);
         } else if (!session.isIdle()) {
             // The application has begun this transaction on an object of the driver, and only the application may end
@@ -112,27 +118,35 @@ final class OpenSessions {
             session.end(true); // without autocommit, setSchema begins a transaction
         }
         session.setAutoCommit(autoCommit);
+        state.restore(session);
         return null;
     }
 
-    /** Leaves the session that was refused, and returns whether another home is known now. */
+    /** Returns whether another home is known after a refusal, and leaves the session if it is of no further use. */
     private boolean follow(FenceFunction.Refusal refusal, SQLException e) throws SQLException {
         PartitionSession session = current;
-        // A move may be aborted, so a session with the application's state is kept. Any other serves other customers
-        // meanwhile.
-        if (refusal != FenceFunction.Refusal.WAIT || session == null || !session.isUsed()) {
+        // A move may be aborted, so a session with the application's state is kept until there is another home. Any
+        // other serves other customers meanwhile.
+        if (!state.hasWorked() || (session != null && session.isBroken())) {
             leave();
         }
         Location refused = tried;
-        return refusal == FenceFunction.Refusal.ELSEWHERE
+        boolean moved = refusal == FenceFunction.Refusal.ELSEWHERE
                 && refused != null
                 && !homes.after(refused, customer, FenceFunction.successor(e)).equals(refused);
+        if (moved) {
+            leave();
+        }
+        return moved;
     }
 
     private void leave() throws SQLException {
         PartitionSession session = current;
-        if (session != null && session.isBroken()) {
-            release(session);
+        if (session != null) {
+            state.save(session);
+            if (session.isBroken()) {
+                release(session);
+            }
         }
         current = null;
         releaseUnneeded();
@@ -170,6 +184,10 @@ final class OpenSessions {
         return current;
     }
 
+    SessionState state() {
+        return state;
+    }
+
     Collection<PartitionSession> all() {
         return held.values();
     }
@@ -181,6 +199,7 @@ final class OpenSessions {
                 : setting.name();
         settings.remove(key);
         settings.put(key, setting);
+        state.setterCalled();
     }
 
     /** Null if it depends on a pool that has not been asked yet. */

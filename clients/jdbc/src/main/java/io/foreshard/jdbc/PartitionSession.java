@@ -28,13 +28,13 @@ final class PartitionSession {
     private final Location location;
     private final HikariPool pool;
     private final Connection pooled;
+    private final boolean isReusable;
     private final Connection driver;
     private final BaseConnection postgres;
     private final Set<Statement> statements = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean released = new AtomicBoolean();
     private @Nullable CopyOperation copy;
     private int statementsWithResults;
-    private boolean used;
     private boolean exposed;
 
     /** Work on a session. */
@@ -44,10 +44,12 @@ final class PartitionSession {
         Object on(PartitionSession session) throws SQLException;
     }
 
-    PartitionSession(Location location, HikariPool pool, Connection pooled) throws SQLException {
+    /** @param isReusable whether the pool may lend the connection again */
+    PartitionSession(Location location, HikariPool pool, Connection pooled, boolean isReusable) throws SQLException {
         this.location = location;
         this.pool = pool;
         this.pooled = pooled;
+        this.isReusable = isReusable;
         this.driver = pooled.unwrap(Connection.class);
         this.postgres = pooled.unwrap(BaseConnection.class);
     }
@@ -147,17 +149,11 @@ final class PartitionSession {
 
     /** A statement has been executed here, and the application may read its results until {@link #resultsClosed}. */
     void resultsOpened() {
-        used = true;
         statementsWithResults++;
     }
 
     void resultsClosed() {
         statementsWithResults--;
-    }
-
-    /** Whether the application's SQL has run here, and may have left settings or temporary tables. */
-    boolean isUsed() {
-        return used;
     }
 
     /** The application has got an object of the driver, with which it can work here unseen. */
@@ -212,7 +208,11 @@ final class PartitionSession {
         try {
             if (!driver.isClosed() && !isCopying() && (isIdle() || !exposed)) {
                 reset();
-                pooled.close();
+                if (isReusable) {
+                    pooled.close();
+                } else {
+                    pool.evictConnection(pooled);
+                }
                 return;
             }
         } catch (SQLException e) {

@@ -8,7 +8,7 @@ import java.sql.SQLException;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** A connection pool for each partition, opened when it is first needed. Thread-safe. */
+/** The connection pools of the partitions, each opened when it is first needed. Thread-safe. */
 final class Pools implements AutoCloseable {
 
     /**
@@ -18,19 +18,38 @@ final class Pools implements AutoCloseable {
     private static final long BORROW_MILLIS = 500;
 
     private final PoolSettings configuration;
-    private final Map<String, HikariDataSource> pools = new ConcurrentHashMap<>();
+    private final Map<Key, HikariDataSource> pools = new ConcurrentHashMap<>();
     private volatile boolean closed;
+
+    private record Key(String server, boolean reusesSessions) {}
 
     Pools(PoolSettings configuration) {
         this.configuration = configuration;
     }
 
+    /** Returns a session that may have the state of its last borrower, as one of any pool does. */
     PartitionSession borrow(Location location) throws SQLException {
+        return borrow(location, new Key(location.server(), true));
+    }
+
+    /**
+     * Returns a session that nobody has used, from a second pool that lends each of its sessions once. Resetting a used one would also undo what the driver,
+     * the pool and a pooler have set when they connected.
+     */
+    PartitionSession borrowUnused(Location location) throws SQLException {
+        return borrow(location, new Key(location.server(), false));
+    }
+
+    private PartitionSession borrow(Location location, Key key) throws SQLException {
         checkOpen();
-        HikariDataSource source = pools.get(location.server());
+        HikariDataSource source = pools.get(key);
         if (source == null) {
             HikariConfig config = configuration.of(location);
-            source = pools.computeIfAbsent(location.server(), server -> new HikariDataSource(config));
+            if (!key.reusesSessions()) {
+                config.setPoolName(config.getPoolName() + "-moved");
+                config.setMinimumIdle(0);
+            }
+            source = pools.computeIfAbsent(key, same -> new HikariDataSource(config));
         }
         checkOpen();
         HikariPool pool = (HikariPool) source.getHikariPoolMXBean();
@@ -38,13 +57,13 @@ final class Pools implements AutoCloseable {
         try {
             connection = pool.getConnection(BORROW_MILLIS);
         } catch (SQLException e) {
-            if (isUnusable(pool, e) && pools.remove(location.server(), source)) {
+            if (isUnusable(pool, e) && pools.remove(key, source)) {
                 source.close();
             }
             throw e;
         }
         try {
-            return new PartitionSession(location, pool, connection);
+            return new PartitionSession(location, pool, connection, key.reusesSessions());
         } catch (SQLException e) {
             connection.close();
             throw e;

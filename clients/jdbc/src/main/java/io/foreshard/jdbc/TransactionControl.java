@@ -63,6 +63,7 @@ final class TransactionControl {
         Object result;
         try {
             wait.checkNotCancelled();
+            sessions.state().workBegins();
             result = work.on(session);
         } catch (SQLException e) {
             statementFailed(e);

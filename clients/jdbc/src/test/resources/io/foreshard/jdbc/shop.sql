@@ -13,3 +13,9 @@ CREATE TABLE notes (
     amount      numeric,
     PRIMARY KEY (customer_id, id)
 );
+
+-- Each partition has the same rows here, so a session with a wrong setting reads those of another tenant.
+CREATE SCHEMA tenancy;
+CREATE TABLE tenancy.secrets AS SELECT id::text, 'secret of ' || id AS body FROM generate_series(1, 6) id;
+ALTER TABLE tenancy.secrets ENABLE ROW LEVEL SECURITY;
+CREATE POLICY own ON tenancy.secrets USING (id = current_setting('app.tenant', true));

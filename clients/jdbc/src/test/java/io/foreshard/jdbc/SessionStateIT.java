@@ -1,0 +1,168 @@
+package io.foreshard.jdbc;
+
+import static io.foreshard.jdbc.Movers.execute;
+import static io.foreshard.jdbc.Movers.text;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import io.foreshard.servers.PostgresServer;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.SQLTransactionRollbackException;
+import java.sql.SQLTransientConnectionException;
+import java.sql.Statement;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A connection follows its customer to a partition whose only pooled session has the state of another tenant. */
+@ExtendWith(TwoPartitions.Resolver.class)
+class SessionStateIT {
+
+    private static final String STATE = """
+            SELECT concat_ws('|', session_user, current_user, nullif(current_setting('app.tenant', true), ''), current_setting('search_path'),
+                current_setting('timezone'), current_setting('lock_timeout'), current_setting('transaction_isolation'), to_regclass('basket'),
+                (SELECT string_agg(body, ',' ORDER BY body) FROM tenancy.secrets))""";
+
+    private final TwoPartitions partitions;
+    private final String customer;
+    private final ForeshardDataSource shop;
+
+    @BeforeAll
+    static void createRolesAndFunctions(TwoPartitions partitions) throws SQLException {
+        for (PostgresServer server : List.of(partitions.eu, partitions.us)) {
+            try (Connection owner = Movers.connect(TwoPartitions.home("any", server))) {
+                execute(owner, """
+                        CREATE ROLE tenant; CREATE ROLE neighbour;
+                        GRANT USAGE ON SCHEMA tenancy TO PUBLIC; GRANT SELECT ON tenancy.secrets TO PUBLIC;
+                        CREATE FUNCTION tenancy."Choose"(id text) RETURNS text LANGUAGE sql AS $$SELECT set_config('app.tenant', id, false)$$;
+                        CREATE FUNCTION tenancy.log_in(id text) RETURNS void LANGUAGE plpgsql
+                            AS $$BEGIN SET ROLE tenant; PERFORM tenancy."Choose"(id); END$$""");
+            }
+        }
+    }
+
+    SessionStateIT(TwoPartitions partitions) throws SQLException {
+        this.partitions = partitions;
+        this.customer = partitions.newCustomer();
+        this.shop = partitions
+                .builder()
+                .pool((home, config) -> {
+                    config.setMaximumPoolSize(1);
+                    config.setConnectionInitSql("SET app.partition = '" + home.partition() + "'");
+                })
+                .build();
+        String neighbour = partitions.newCustomer();
+        partitions.movers.move(neighbour);
+        try (Connection connection = shop.forCustomer(neighbour).getConnection()) {
+            execute(connection, "SET app.tenant = 2; SET search_path = other; SET lock_timeout = '77s'");
+            execute(connection, "SET ROLE neighbour; CREATE TEMPORARY TABLE basket AS SELECT 'theirs' AS body");
+        }
+    }
+
+    @AfterEach
+    void close() {
+        shop.close();
+    }
+
+    private Connection connect() throws SQLException {
+        return shop.forCustomer(customer).getConnection();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "SELECT 1",
+                "SET ROLE tenant; SET app.tenant = 5",
+                "SET ROLE tenant; SELECT set_config('app.tenant', '5', false)",
+                "SELECT tenancy.log_in('5')",
+                "DO $$BEGIN EXECUTE 'SET app.tenant = ''a=b'''; END$$",
+                "SET log_statement = ddl; SET SESSION AUTHORIZATION tenant",
+                "SET SCHEMA 'tenancy'; SET TIME ZONE 'Asia/Tokyo'",
+                "SET SESSION CHARACTERISTICS AS TRANSACTION ISOLATION LEVEL REPEATABLE READ",
+                "SET ROLE tenant; SET app.tenant = 5; RESET ALL",
+                "SET LOCAL ROLE tenant; CREATE TEMPORARY TABLE basket (); DROP TABLE basket"
+            })
+    void after_each_move_a_connection_has_the_state_that_the_drivers_own_has(String sql) throws SQLException {
+        try (Connection plain = partitions.plain().getConnection();
+                Connection connection = connect()) {
+            execute(plain, sql);
+            execute(connection, sql);
+            for (String partition : List.of("us-1", "eu-1", "us-1")) {
+                partitions.movers.move(customer);
+                assertEquals(text(plain, STATE), text(connection, STATE));
+                assertEquals(partition, text(connection, "SHOW app.partition"));
+            }
+        }
+    }
+
+    @Test
+    void a_rollback_undoes_only_the_settings_of_its_own_transaction() throws SQLException {
+        try (Connection connection = connect()) {
+            connection.setAutoCommit(false);
+            execute(connection, "SELECT tenancy.log_in('5')");
+            connection.commit();
+            for (int move = 0; move < 2; move++) {
+                partitions.movers.move(customer);
+                execute(connection, "SET app.tenant = 6");
+                connection.rollback();
+            }
+            assertEquals("secret of 5", text(connection, "SELECT body FROM tenancy.secrets"));
+        }
+    }
+
+    @Test
+    void a_session_that_was_kept_for_its_results_gets_the_later_settings() throws SQLException {
+        try (Connection connection = connect();
+                Statement open = connection.createStatement()) {
+            boolean unused = open.execute("SELECT tenancy.log_in('5')");
+            partitions.movers.move(customer);
+            execute(connection, "SET app.tenant = 6");
+            partitions.movers.move(customer);
+            assertEquals("secret of 6", text(connection, "SELECT body FROM tenancy.secrets"));
+        }
+    }
+
+    @Test
+    void lost_temporary_tables_are_reported_once() throws SQLException {
+        try (Connection connection = connect()) {
+            execute(connection, "CREATE TEMPORARY TABLE basket AS SELECT 'mine' AS body");
+            partitions.movers.move(customer);
+            assertThrows(SQLTransactionRollbackException.class, () -> text(connection, "TABLE basket"));
+            execute(connection, "CREATE TEMPORARY TABLE basket AS SELECT 'mine' AS body");
+            assertEquals("mine", text(connection, "TABLE basket"));
+        }
+    }
+
+    @Test
+    void a_setting_with_a_computed_name_ends_the_connection_at_a_move() throws SQLException {
+        try (Connection connection = connect()) {
+            execute(connection, "SELECT set_config('app.' || 'tenant', '5', false)");
+            assertEquals("5", text(connection, "SHOW app.tenant"));
+            partitions.movers.move(customer);
+            assertKeepsFailing(connection);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"SET ROLE tenant", "SELECT tenancy.log_in('5')"})
+    void a_connection_does_not_continue_without_the_settings_of_a_broken_session(String sql) throws SQLException {
+        try (Connection plain = partitions.plain().getConnection();
+                Connection connection = connect()) {
+            execute(connection, sql);
+            execute(plain, "SELECT pg_terminate_backend(" + text(connection, "SELECT pg_backend_pid()") + ", 60000)");
+            assertKeepsFailing(connection);
+        }
+    }
+
+    private static void assertKeepsFailing(Connection connection) {
+        for (int attempt = 0; attempt < 2; attempt++) {
+            var lost = assertThrows(SQLTransientConnectionException.class, () -> text(connection, STATE));
+            assertEquals("08006", lost.getSQLState());
+        }
+    }
+}
