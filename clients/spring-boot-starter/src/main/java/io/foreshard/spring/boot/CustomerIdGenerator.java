@@ -1,6 +1,5 @@
 package io.foreshard.spring.boot;
 
-import io.foreshard.jdbc.ForeshardDataSource;
 import io.foreshard.spring.CustomerId;
 import java.util.EnumSet;
 import java.util.Optional;
@@ -26,7 +25,8 @@ public final class CustomerIdGenerator implements BeforeExecutionGenerator {
     }
 
     private static boolean usesForeshard(SharedSessionContractImplementor session) {
-        return session.getFactory().getProperties().values().stream().anyMatch(ForeshardDataSource.class::isInstance);
+        return session.getFactory().getProperties().values().stream()
+                .anyMatch(property -> WrappedSources.unwrap(property).isPresent());
     }
 
     @Override

@@ -6,6 +6,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import jakarta.servlet.DispatcherType;
 import java.util.List;
 import java.util.stream.Stream;
+import javax.sql.DataSource;
 import org.springframework.aop.Advisor;
 import org.springframework.aop.support.DefaultPointcutAdvisor;
 import org.springframework.beans.factory.ObjectProvider;
@@ -60,20 +61,31 @@ public class ForeshardAutoConfiguration {
 
     @Bean
     @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
-    static Advisor foreshardAdvisor(
-            ObjectProvider<ForeshardDataSource> source, ObjectProvider<ApplicationPools> pools) {
-        CustomerAdvice advice =
-                new CustomerAdvice(SingletonSupplier.of(source::getObject), SingletonSupplier.of(pools::getObject));
+    static Advisor foreshardAdvisor(ObjectProvider<DataSource> sources, ObjectProvider<ApplicationPools> pools) {
+        CustomerAdvice advice = new CustomerAdvice(
+                SingletonSupplier.of(() -> WrappedSources.among(sources)), SingletonSupplier.of(pools::getObject));
         DefaultPointcutAdvisor advisor = new DefaultPointcutAdvisor(advice, advice);
         advisor.setOrder(ADVICE_ORDER);
         return advisor;
     }
 
-    /** Spring Boot 3 applies a decorator only if there is exactly one, so a second one would switch the application's off. */
+    /** Spring Boot's builders of executors apply this bean. Beside one of the application's, {@link CustomerExecutors} takes its place. */
     @Bean
     @ConditionalOnMissingBean
-    TaskDecorator foreshardTaskDecorator(ForeshardDataSource source) {
-        return source::withCurrentCustomer;
+    TaskDecorator foreshardTaskDecorator(ObjectProvider<DataSource> sources) {
+        return new CustomerExecutors.Decorator(WrappedSources.among(sources), null);
+    }
+
+    @Bean
+    static CustomerExecutors foreshardExecutors(
+            ObjectProvider<DataSource> sources, ObjectProvider<ForeshardProperties> properties) {
+        return new CustomerExecutors(() -> WrappedSources.among(sources), properties::getObject);
+    }
+
+    @Bean
+    static LibraryTables foreshardLibraryTables(
+            ObjectProvider<ApplicationPools> pools, ObjectProvider<ForeshardProperties> properties) {
+        return new LibraryTables(pools::getObject, properties::getObject);
     }
 
     @Bean
@@ -99,7 +111,10 @@ public class ForeshardAutoConfiguration {
 
         @Bean
         FilterRegistrationBean<CustomerFilter> foreshardFilter(
-                ForeshardDataSource source, ForeshardProperties properties, ObjectProvider<CustomerResolver> own) {
+                ObjectProvider<DataSource> sources,
+                ForeshardProperties properties,
+                ObjectProvider<CustomerResolver> own) {
+            ForeshardDataSource source = WrappedSources.among(sources);
             List<CustomerResolver> resolvers = Stream.concat(
                             own.orderedStream(),
                             properties.customerFrom().stream().map(origin -> new OriginResolver(origin, source)))

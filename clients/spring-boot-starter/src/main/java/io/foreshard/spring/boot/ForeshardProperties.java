@@ -22,6 +22,9 @@ record ForeshardProperties(
         @DefaultValue("true") boolean strictScopes,
         @DefaultValue("true") boolean reportAccesses,
         @DefaultValue("true") boolean cacheWarnings,
+        @DefaultValue("true") boolean executorWarnings,
+        @DefaultValue("true") boolean libraryWarnings,
+        @DefaultValue List<String> executors,
         @DefaultValue Map<String, String> urls) {
 
     ForeshardProperties {

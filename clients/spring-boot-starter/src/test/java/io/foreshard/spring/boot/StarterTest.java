@@ -34,15 +34,19 @@ import org.springframework.security.core.userdetails.User;
 /** What the starter does before it reaches any server. A connection of the data source connects at its first statement, so nothing here does. */
 class StarterTest {
 
-    private static AnnotationConfigApplicationContext start(String... properties) {
+    static MockEnvironment environment(String... properties) {
         MockEnvironment environment = new MockEnvironment()
                 .withProperty("foreshard.sidecar", "redis://127.0.0.1:6400")
                 .withProperty("foreshard.group", "shop");
         Stream.of(properties)
                 .map(line -> line.split("=", 2))
                 .forEach(pair -> environment.setProperty(pair[0], pair[1]));
+        return environment;
+    }
+
+    private static AnnotationConfigApplicationContext start(String... properties) {
         var context = new AnnotationConfigApplicationContext();
-        context.setEnvironment(environment);
+        context.setEnvironment(environment(properties));
         context.register(ForeshardAutoConfiguration.class);
         context.refresh();
         return context;
@@ -64,7 +68,7 @@ class StarterTest {
         }
     }
 
-    private static String connectionOf(ForeshardDataSource source) {
+    static String connectionOf(ForeshardDataSource source) {
         try (Connection connection = source.getConnection()) {
             return connection.toString();
         } catch (SQLException withoutScope) {

@@ -1,0 +1,116 @@
+package io.foreshard.spring.boot;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
+import io.foreshard.jdbc.ForeshardDataSource;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import javax.sql.DataSource;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.slf4j.LoggerFactory;
+import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.boot.autoconfigure.task.TaskExecutionAutoConfiguration;
+import org.springframework.context.annotation.AnnotationConfigApplicationContext;
+import org.springframework.core.task.AsyncTaskExecutor;
+import org.springframework.core.task.SimpleAsyncTaskExecutor;
+import org.springframework.core.task.TaskDecorator;
+import org.springframework.jdbc.datasource.DelegatingDataSource;
+import org.springframework.scheduling.concurrent.ThreadPoolTaskExecutor;
+import org.springframework.security.provisioning.JdbcUserDetailsManager;
+
+/** The starter beside an application's own beans, and behind a wrapper such as libraries for tracing put around the data source. */
+class OtherLibrariesTest {
+
+    private final AnnotationConfigApplicationContext context = new AnnotationConfigApplicationContext();
+    private final Logger log = (Logger) LoggerFactory.getLogger(LibraryTables.class.getPackageName());
+    private final ListAppender<ILoggingEvent> warnings = new ListAppender<>();
+
+    @BeforeEach
+    void wrapTheDataSource() {
+        warnings.start();
+        log.addAppender(warnings);
+        context.getBeanFactory().addBeanPostProcessor(new BeanPostProcessor() {
+            @Override
+            public Object postProcessAfterInitialization(Object bean, String name) {
+                return bean instanceof DataSource source ? new DelegatingDataSource(source) : bean;
+            }
+        });
+    }
+
+    @AfterEach
+    void close() {
+        log.detachAppender(warnings);
+        context.close();
+    }
+
+    private void start(String... properties) {
+        context.setEnvironment(StarterTest.environment(properties));
+        context.register(ForeshardAutoConfiguration.class, TaskExecutionAutoConfiguration.class);
+        context.refresh();
+    }
+
+    @SuppressWarnings("try") // the scope only has to be open
+    private String connectionOfTask(String executor) throws Exception {
+        ForeshardDataSource source = context.getBean(DataSource.class).unwrap(ForeshardDataSource.class);
+        try (var scope = source.customer("7")) {
+            return context.getBean(executor, AsyncTaskExecutor.class)
+                    .submit(() -> StarterTest.connectionOf(source))
+                    .get();
+        }
+    }
+
+    private List<Object> beansWithWarnings() {
+        return warnings.list.stream().map(event -> event.getArgumentArray()[0]).toList();
+    }
+
+    /** Spring Boot 3 applies neither of two decorators. */
+    @ParameterizedTest
+    @CsvSource({"0, 0", "1, 1", "2, 0"})
+    void aTaskKeepsItsCustomerBesideTheApplicationsDecorators(int decorators, int applied) throws Exception {
+        AtomicInteger runs = new AtomicInteger();
+        TaskDecorator counting = task -> () -> {
+            runs.incrementAndGet();
+            task.run();
+        };
+        for (int i = 0; i < decorators; i++) {
+            context.registerBean("decorator" + i, TaskDecorator.class, () -> counting);
+        }
+        start();
+
+        assertEquals("connection of customer 7", connectionOfTask("applicationTaskExecutor"));
+        assertEquals(applied, runs.get());
+        assertEquals(List.of(), beansWithWarnings());
+    }
+
+    @Test
+    void anExecutorOfTheApplicationIsNamedOrWarnedOf() throws Exception {
+        context.registerBean("mails", ThreadPoolTaskExecutor.class);
+        context.registerBean("exports", SimpleAsyncTaskExecutor.class);
+        context.registerBean("audits", ThreadPoolTaskExecutor.class);
+        start("foreshard.executors=mails,exports");
+
+        assertEquals("connection of customer 7", connectionOfTask("mails"));
+        assertEquals("connection of customer 7", connectionOfTask("exports"));
+        assertEquals("none", connectionOfTask("audits"));
+        assertEquals(List.of("audits"), beansWithWarnings());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, [users]", "false, []"})
+    void aLibraryWithTablesOfItsOwnIsWarnedOf(boolean warns, String beans) {
+        context.registerBean(
+                "users",
+                JdbcUserDetailsManager.class,
+                () -> new JdbcUserDetailsManager(context.getBean(DataSource.class)));
+        start("foreshard.library-warnings=" + warns);
+
+        assertEquals(beans, beansWithWarnings().toString());
+    }
+}
