@@ -48,6 +48,7 @@
     <module>dev/flink-runtime</module>
     <module>dev/local-stack</module>
     <module>dev/demo</module>
+    <module>dev/help-desk</module>
     <module>dev/system-tests</module>
     <module>dev/benchmarks</module>
     <module>examples/shop</module>

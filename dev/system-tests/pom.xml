@@ -26,6 +26,8 @@
     <dependency><groupId>io.foreshard</groupId><artifactId>foreshard-demo</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.foreshard</groupId><artifactId>foreshard-simulation</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.foreshard</groupId><artifactId>foreshard-spring-boot-starter</artifactId><scope>test</scope></dependency>
+    <!-- HelpDeskIT starts this application, so it is built first. -->
+    <dependency><groupId>io.foreshard</groupId><artifactId>foreshard-help-desk</artifactId><version>${project.version}</version><type>pom</type><scope>test</scope></dependency>
     <!-- ConsoleIT drives the machine's own Chromium. Of the second artifact it only needs axe-core's script. -->
     <dependency><groupId>com.microsoft.playwright</groupId><artifactId>playwright</artifactId><version>1.62.0</version><scope>test</scope></dependency>
     <dependency>
