@@ -73,6 +73,13 @@ class PartialWritesIT {
     }
 
     @Test
+    void a_partly_written_command_does_not_ask_for_a_repetition() throws IOException {
+        assertEquals(
+                "-UNKNOWN which keys were written: some were, but the home of 'a:frozen' is changing\r\n",
+                client.call("DEL", "a:frozen", "b:open"));
+    }
+
+    @Test
     void each_command_of_a_batch_answers_for_its_own_keys() throws IOException {
         String replies = send("MULTI;MSET a:frozen 2 b:open 2;SET a:icy 2;SET b:new 2;EXEC")
                 .get(4);

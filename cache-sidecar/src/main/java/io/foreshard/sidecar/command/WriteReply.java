@@ -46,8 +46,8 @@ public final class WriteReply {
         if (isUnknown(failure) || answers.stream().noneMatch(Mutation.Reply.Done.class::isInstance)) {
             return failure;
         }
-        // The other code is left out, because some programs search the whole text for it.
-        String cause = failure.withCode("").text().strip();
+        // The other code and its advice are left out, because some programs search the whole text for them.
+        String cause = failure.withCode("").text().replace("; try again", "").strip();
         return new Reply.Failure(UNKNOWN + " which keys were written: some were, but " + cause, failure.isInDoubt());
     }
 
