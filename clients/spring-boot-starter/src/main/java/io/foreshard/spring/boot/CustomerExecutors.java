@@ -1,13 +1,15 @@
 package io.foreshard.spring.boot;
 
 import io.foreshard.jdbc.ForeshardDataSource;
+import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.beans.BeanWrapperImpl;
 import org.springframework.beans.DirectFieldAccessor;
+import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.config.BeanPostProcessor;
-import org.springframework.core.task.AsyncTaskExecutor;
 import org.springframework.core.task.TaskDecorator;
 import org.springframework.scheduling.TaskScheduler;
 import org.springframework.scheduling.annotation.AsyncConfigurer;
@@ -24,6 +26,7 @@ final class CustomerExecutors implements BeanPostProcessor {
     /** Spring's executors have no getter for this field. */
     private static final String DECORATOR = "taskDecorator";
 
+    private final BeanFactory beans;
     private final Supplier<ForeshardDataSource> source;
     private final Supplier<ForeshardProperties> properties;
 
@@ -37,32 +40,41 @@ final class CustomerExecutors implements BeanPostProcessor {
     }
 
     /** Spring creates post-processors before the ordinary beans, so those are obtained when they are needed. */
-    CustomerExecutors(Supplier<ForeshardDataSource> source, Supplier<ForeshardProperties> properties) {
+    CustomerExecutors(
+            BeanFactory beans, Supplier<ForeshardDataSource> source, Supplier<ForeshardProperties> properties) {
+        this.beans = beans;
         this.source = source;
         this.properties = properties;
     }
 
     @Override
     public Object postProcessBeforeInitialization(Object bean, String name) {
-        if (bean instanceof AsyncTaskExecutor && !(bean instanceof TaskScheduler)) {
-            decorateOrWarn(new DirectFieldAccessor(bean), name);
+        if (bean instanceof TaskScheduler) {
+            // Spring Boot makes no executor beside an application's own scheduler, which then runs the @Async methods.
+            if (bean instanceof Executor && !beans.containsBean(EXECUTOR_OF_SPRING_BOOT)) {
+                decorateOrWarn(bean, name);
+            }
+        } else if (bean instanceof Executor) {
+            decorateOrWarn(bean, name);
         } else if (bean instanceof AsyncConfigurer && !bean.getClass().getName().startsWith("org.springframework.")) {
             warn(name);
         }
         return bean;
     }
 
-    private void decorateOrWarn(DirectFieldAccessor executor, String name) {
-        if (!executor.isReadableProperty(DECORATOR)) {
+    private void decorateOrWarn(Object executor, String name) {
+        DirectFieldAccessor fields = new DirectFieldAccessor(executor);
+        BeanWrapperImpl setters = new BeanWrapperImpl(executor);
+        if (!fields.isReadableProperty(DECORATOR) || !setters.isWritableProperty(DECORATOR)) {
             warn(name);
             return;
         }
-        TaskDecorator own = (TaskDecorator) executor.getPropertyValue(DECORATOR);
+        TaskDecorator own = (TaskDecorator) fields.getPropertyValue(DECORATOR);
         if (own instanceof Decorator) {
             return;
         }
         if (name.equals(EXECUTOR_OF_SPRING_BOOT) || properties.get().executors().contains(name)) {
-            executor.setPropertyValue(DECORATOR, new Decorator(source.get(), own));
+            setters.setPropertyValue(DECORATOR, new Decorator(source.get(), own));
         } else {
             warn(name);
         }

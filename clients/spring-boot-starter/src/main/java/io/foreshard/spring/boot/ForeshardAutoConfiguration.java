@@ -9,6 +9,7 @@ import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.springframework.aop.Advisor;
 import org.springframework.aop.support.DefaultPointcutAdvisor;
+import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.BeanDefinition;
@@ -78,8 +79,8 @@ public class ForeshardAutoConfiguration {
 
     @Bean
     static CustomerExecutors foreshardExecutors(
-            ObjectProvider<DataSource> sources, ObjectProvider<ForeshardProperties> properties) {
-        return new CustomerExecutors(() -> WrappedSources.among(sources), properties::getObject);
+            BeanFactory beans, ObjectProvider<DataSource> sources, ObjectProvider<ForeshardProperties> properties) {
+        return new CustomerExecutors(beans, () -> WrappedSources.among(sources), properties::getObject);
     }
 
     @Bean

@@ -30,7 +30,7 @@ final class WrappedSources {
             return candidate instanceof DataSource source && source.isWrapperFor(ForeshardDataSource.class)
                     ? Optional.of(source.unwrap(ForeshardDataSource.class))
                     : Optional.empty();
-        } catch (SQLException | IllegalStateException e) {
+        } catch (SQLException | RuntimeException e) {
             // A data source that routes has no target outside of a request.
             LOG.debug("a data source does not say what it wraps", e);
             return Optional.empty();

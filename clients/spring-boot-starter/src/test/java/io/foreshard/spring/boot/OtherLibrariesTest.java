@@ -7,6 +7,8 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.foreshard.jdbc.ForeshardDataSource;
 import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterEach;
@@ -22,7 +24,9 @@ import org.springframework.core.task.AsyncTaskExecutor;
 import org.springframework.core.task.SimpleAsyncTaskExecutor;
 import org.springframework.core.task.TaskDecorator;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
+import org.springframework.scheduling.concurrent.ConcurrentTaskExecutor;
 import org.springframework.scheduling.concurrent.ThreadPoolTaskExecutor;
+import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
 import org.springframework.security.provisioning.JdbcUserDetailsManager;
 
 /** The starter beside an application's own beans, and behind a wrapper such as libraries for tracing put around the data source. */
@@ -92,14 +96,19 @@ class OtherLibrariesTest {
     @Test
     void anExecutorOfTheApplicationIsNamedOrWarnedOf() throws Exception {
         context.registerBean("mails", ThreadPoolTaskExecutor.class);
-        context.registerBean("exports", SimpleAsyncTaskExecutor.class);
+        context.registerBean(
+                "exports",
+                ConcurrentTaskExecutor.class,
+                () -> new ConcurrentTaskExecutor(new SimpleAsyncTaskExecutor()));
+        context.registerBean("plain", Executor.class, () -> Executors.newSingleThreadExecutor());
+        context.registerBean("timers", ThreadPoolTaskScheduler.class);
         context.registerBean("audits", ThreadPoolTaskExecutor.class);
         start("foreshard.executors=mails,exports");
 
         assertEquals("connection of customer 7", connectionOfTask("mails"));
         assertEquals("connection of customer 7", connectionOfTask("exports"));
         assertEquals("none", connectionOfTask("audits"));
-        assertEquals(List.of("audits"), beansWithWarnings());
+        assertEquals(List.of("plain", "timers", "audits"), beansWithWarnings());
     }
 
     @ParameterizedTest
