@@ -5,6 +5,7 @@ import java.sql.DatabaseMetaData;
 import java.sql.ResultSet;
 import java.sql.SQLClientInfoException;
 import java.sql.SQLException;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Executor;
@@ -82,10 +83,8 @@ final class CustomerConnection implements Proxies.Handler {
     }
 
     private @Nullable Object executeDirectly(Call call) throws SQLException {
-        return transactions.run(transactions.newWait(0), session -> {
-            sessions.state().note(String.valueOf(call.argument(0)));
-            return session.call(call);
-        });
+        List<String> sql = List.of(String.valueOf(call.argument(0)));
+        return transactions.run(transactions.newWait(0), sql, session -> session.call(call));
     }
 
     private @Nullable Object set(Call call) throws SQLException {
@@ -186,7 +185,7 @@ final class CustomerConnection implements Proxies.Handler {
                 }
                 return null;
             });
-            return true;
+            return !sessions.state().hasLostSettings();
         } catch (SQLException e) {
             return false;
         }

@@ -187,8 +187,7 @@ final class CustomerStatement implements Proxies.Handler {
         List<String> sql = texts.take(call);
         waiting = wait;
         try {
-            return transactions.run(wait, session -> {
-                sql.forEach(sessions.state()::note);
+            return transactions.run(wait, withParameters(sql), session -> {
                 Statement statement = executeAt(session);
                 ScopeGuard.Execution execution =
                         () -> transactions.isImplicit() ? executeAlone(call, statement, session) : call.on(statement);
@@ -201,6 +200,15 @@ final class CustomerStatement implements Proxies.Handler {
         } finally {
             waiting = null;
         }
+    }
+
+    /** The driver's text of a prepared statement has its parameters filled in. */
+    private List<String> withParameters(List<String> sql) {
+        Placed placed = prepared;
+        boolean isNeeded = factory.argument(0) instanceof String text
+                && !state.hasBatch()
+                && SessionChanges.dependsOnParameters(text);
+        return isNeeded && placed != null ? List.of(placed.statement().toString()) : sql;
     }
 
     /** Returns the statement to execute. The results of an execution at a former home end here. */

@@ -49,12 +49,8 @@ final class OpenSessions {
         while (true) {
             checkOpen();
             wait.checkNotCancelled();
-            state.reportLoss();
             try {
-                PartitionSession session = connect(wait);
-                if (!state.hasLoss()) {
-                    return work.on(session);
-                }
+                return work.on(connect(wait));
             } catch (SQLException e) {
                 FenceFunction.Refusal refusal = FenceFunction.refusal(e);
                 if (refusal == FenceFunction.Refusal.FINAL || closed) {

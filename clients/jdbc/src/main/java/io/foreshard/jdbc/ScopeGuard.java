@@ -107,12 +107,17 @@ final class ScopeGuard {
         List<SqlWrites> writes = texts.stream()
                 .map(text -> SqlWrites.of(text, connection.getStandardConformingStrings()))
                 .toList();
-        if (writes.stream().anyMatch(SqlWrites::isCommittedUnseen)) {
+        List<String> committedUnseen = writes.stream()
+                .filter(SqlWrites::isCommittedUnseen)
+                .flatMap(write -> write.tables().stream())
+                .toList();
+        if (countFenced(connection, committedUnseen) > 0) {
             throw refuse(connection, scope, "the statement would commit its write before that can be checked");
         }
         SqlWrites first = writes.get(0);
-        Optional<ChangedRows> before =
-                first.tables().isEmpty() || first.isInResult() ? Optional.empty() : changedRows(connection);
+        Optional<ChangedRows> before = first.tables().isEmpty() || first.isInResult() || first.isCommittedUnseen()
+                ? Optional.empty()
+                : changedRows(connection);
         Object result = run(execution, scope);
         boolean missed = before.isPresent() && hasChangedTooFew(connection, before.get(), first.tables());
         if (missed || countFenced(connection, missedTables(result, statement, writes)) > 0) {

@@ -1,5 +1,6 @@
 package io.foreshard.jdbc;
 
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
@@ -19,6 +20,7 @@ final class SessionChanges {
     /** The limit for the names of settings, and that for the names of functions. */
     static final int MAX_NAMES = 10_000;
 
+    private static final String SET_CONFIG = "set_config";
     private static final String NAME = "[\\p{L}\\w.\"]++";
     private static final Map<String, List<String>> OWN_SYNTAX = Map.of(
             "role", List.of("role"),
@@ -32,18 +34,24 @@ final class SessionChanges {
                             "default_transaction_read_only",
                             "default_transaction_deferrable"));
 
-    /** Its group 1 is a key of {@link #OWN_SYNTAX}, and group 2 a name. With neither, the name is put together at run time. */
-    private static final Pattern SET = Pattern.compile("\\bset\\s++(?:session\\s++)?(?:"
+    /** Its group 1 is a key of {@link #OWN_SYNTAX}, or its group 2 a name. */
+    private static final Pattern SET = Pattern.compile("\\b(?:re)?set\\s++(?:session\\s++)?(?!all\\b)(?:"
             + "(role|schema|time(?=\\s+zone)|xml(?=\\s+option)|authorization|characteristics)(?![\\w.])"
-            + "|(" + NAME + ")\\s*+(?:=|to\\b)"
-            + "|[\\w.]*+(?:%[is\\d]|'\\s*+\\|\\|))");
+            + "|(" + NAME + ")\\s*+(?:=|to\\b|$))");
+
+    /** A string for EXECUTE, in which the name is put together at run time. */
+    private static final Pattern COMPUTED_SET =
+            Pattern.compile("['$]set\\s++(?:session\\s++)?[\\w.]*+(?:%[is\\d]|'\\s*+\\|\\|)");
 
     /** In these statements, SET begins a clause. */
     private static final Pattern HAS_SET_CLAUSE = Pattern.compile("\\b(?:update|alter|insert|create)\\s");
 
-    private static final Pattern COMMENT = Pattern.compile("/\\*[^*]*+\\*/|--.*+");
-    private static final Pattern LITERAL_NAME = Pattern.compile("\\(\\s*+'++(" + NAME + ")'++(?:::\\w++)?\\s*+,");
-    private static final Pattern IS_LOCAL = Pattern.compile("(?:,|=>)\\s*+(?:true|'(?:t|true|on)')\\s*+$");
+    /** A literal may have parentheses and a type around it, as it has where the driver shows a parameter. */
+    private static final String LITERAL = "[\\s(]*+(?:cast[\\s(]++)?(?:%s)(?:[\\s)]++|(?:::|as\\s++)\\w++){0,8}";
+
+    private static final Pattern LITERAL_NAME = Pattern.compile(LITERAL.formatted("e?'++(" + NAME + ")'++") + ",");
+    private static final Pattern IS_LOCAL =
+            Pattern.compile("(?:,|=>)" + LITERAL.formatted("true|'(?:t|true|on)'") + "$");
     private static final Pattern TEMPORARY = Pattern.compile(
             "\\b(?:create|replace|into|local|global)\\s++temp(?:orary)?\\s++(?!\\(|values)|\\bpg_temp\\.");
     private static final Pattern DROPPED_AT_COMMIT = Pattern.compile("on\\s++commit\\s++drop");
@@ -53,13 +61,19 @@ final class SessionChanges {
     private boolean hasUnknownSettings;
     private boolean hasTemporaryTables;
 
+    /** Whether the parameters of a prepared statement may decide what it changes. */
+    static boolean dependsOnParameters(String sql) {
+        return sql.contains("?") && sql.toLowerCase(Locale.ROOT).contains(SET_CONFIG);
+    }
+
     /** Reads statements of the application, or the body of a function. */
     void add(String sql) {
-        String text = sql.toLowerCase(Locale.ROOT);
+        String text = withoutComments(sql.toLowerCase(Locale.ROOT));
+        boolean runsStrings = text.contains("execute");
         addCalls(text);
         for (String statement : text.split(";", -1)) {
             if (statement.contains("set")) {
-                addSet(statement);
+                addSets(statement, runsStrings);
             }
             hasTemporaryTables |= statement.contains("temp")
                     && TEMPORARY.matcher(statement).find()
@@ -67,40 +81,53 @@ final class SessionChanges {
         }
     }
 
-    private void addSet(String statement) {
-        Matcher set = SET.matcher(statement);
-        if (!set.find() || isClause(statement.substring(0, set.start()))) {
-            return;
+    /** Text in dollar quotes is taken for code. */
+    private static String withoutComments(String text) {
+        char[] sql = text.toCharArray();
+        for (int at = 0; at < sql.length; at++) {
+            if (sql[at] == '\'') {
+                at = Parser.parseSingleQuotes(sql, at, true);
+            } else if (sql[at] == '-' || sql[at] == '/') {
+                int last = sql[at] == '-' ? Parser.parseLineComment(sql, at) : Parser.parseBlockComment(sql, at);
+                if (last > at) {
+                    Arrays.fill(sql, at, Math.min(last + 1, sql.length), ' ');
+                }
+            }
         }
-        if (set.group(1) != null) {
-            settings.addAll(OWN_SYNTAX.getOrDefault(set.group(1), List.of()));
-        } else if (set.group(2) != null) {
-            addSetting(set.group(2).replace("\"", ""));
-        } else {
-            hasUnknownSettings = true;
-        }
+        return new String(sql);
     }
 
-    private static boolean isClause(String before) {
-        return HAS_SET_CLAUSE.matcher(COMMENT.matcher(before).replaceAll(" ")).find();
+    private void addSets(String statement, boolean runsStrings) {
+        Matcher clause = HAS_SET_CLAUSE.matcher(statement);
+        String text = clause.find() ? statement.substring(0, clause.start()) : statement;
+        for (Matcher set = SET.matcher(text); set.find(); ) {
+            if (set.group(1) != null) {
+                settings.addAll(OWN_SYNTAX.getOrDefault(set.group(1), List.of()));
+            } else {
+                addSetting(set.group(2).replace("\"", ""));
+            }
+        }
+        hasUnknownSettings |= runsStrings && COMPUTED_SET.matcher(text).find();
     }
 
     private void addCalls(String text) {
+        int close = 0;
         for (int open = text.indexOf('('); open >= 0; open = text.indexOf('(', open + 1)) {
             String name = nameBefore(text, open);
-            if (name.equals("set_config")) {
-                addSetConfig(text.substring(open, closing(text, open)));
+            if (name.equals(SET_CONFIG)) {
+                // A nested call counts as one for the session, so that no text is searched twice for its end.
+                boolean isNested = open < close;
+                close = isNested ? close : closing(text, open);
+                if (isNested || !IS_LOCAL.matcher(text).region(open, close).find()) {
+                    addFirstArgument(LITERAL_NAME.matcher(text).region(open, close));
+                }
             } else if (!name.isEmpty() && calls.size() < MAX_NAMES) {
                 calls.add(name);
             }
         }
     }
 
-    private void addSetConfig(String arguments) {
-        if (IS_LOCAL.matcher(arguments).find()) {
-            return;
-        }
-        Matcher literal = LITERAL_NAME.matcher(arguments);
+    private void addFirstArgument(Matcher literal) {
         if (literal.lookingAt()) {
             addSetting(literal.group(1));
         } else {

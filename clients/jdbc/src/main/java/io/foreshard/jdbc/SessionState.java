@@ -8,6 +8,7 @@ import java.sql.SQLTransientConnectionException;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -36,26 +37,50 @@ final class SessionState {
             FROM unnest(?::text[]) setting, split_part(setting, '=', 1) name, substr(setting, length(name) + 2) value
             WHERE pg_catalog.current_setting(name, true) IS DISTINCT FROM value""";
 
-    private static final String TEMPORARY_TABLE =
-            "SELECT relname FROM pg_catalog.pg_class WHERE relnamespace = pg_catalog.pg_my_temp_schema() LIMIT 1";
+    /** It returns null if the session has no temporary table. */
+    private static final String HAS_TEMPORARY_ROWS = """
+            SELECT bool_or(pg_catalog.pg_relation_size(oid) > 0) FROM pg_catalog.pg_class
+            WHERE relnamespace = pg_catalog.pg_my_temp_schema() AND relkind NOT IN ('i', 'I', 'S')""";
+
+    private static final Pattern NAMES_A_TABLE = Pattern.compile("(?i)\\b(?:from|into|update|table)\\b");
+
+    private enum LostTables {
+        NONE,
+        EMPTY,
+        WITH_ROWS
+    }
 
     private final String customer;
     private final SessionChanges changes = new SessionChanges();
+    private final Set<String> lostSettings = new HashSet<>();
 
     /** The settings of the session that was left last, each as {@code name=value}. */
     private List<String> saved = List.of();
 
     private boolean hasWorked;
     private boolean isSaved;
-    private boolean hasLostSettings;
-    private boolean hasLostTables;
+    private boolean hasLostUnknownSettings;
+    private LostTables lostTables = LostTables.NONE;
 
     SessionState(String customer) {
         this.customer = customer;
     }
 
-    /** The application is about to work on the current session, and may rely on its state from now on. */
-    void workBegins() {
+    /**
+     * The application is about to work on this session, and may rely on its state from now on.
+     *
+     * @param sql what the work sends, as far as that is known
+     * @throws SQLException a transient one if the work may need state that was lost
+     */
+    void workBegins(PartitionSession session, List<String> sql) throws SQLException {
+        if (hasLostSettings() || lostTables != LostTables.NONE) {
+            SessionChanges next = new SessionChanges();
+            sql.forEach(next::add);
+            addCalledFunctions(session, next);
+            requireTables(next);
+            requireSettings(next, sql);
+        }
+        sql.forEach(changes::add);
         hasWorked = true;
         isSaved = false;
     }
@@ -69,11 +94,6 @@ final class SessionState {
         isSaved = false;
     }
 
-    /** Takes note of SQL that the application is about to send. */
-    void note(String sql) {
-        changes.add(sql);
-    }
-
     /** Reads the state of a session that the connection leaves. If that fails, {@link #restore} decides whether it can do without. */
     void save(PartitionSession former) throws SQLException {
         if (!hasWorked || isSaved || former.isBroken() || !former.isIdle()) {
@@ -81,9 +101,11 @@ final class SessionState {
         }
         try {
             var unused = former.within(PartitionSession.ANSWER_MILLIS, session -> {
-                addCalledFunctions(session);
+                addCalledFunctions(session, changes);
                 saved = ArrayQuery.run(session.driver(), READ, changes.settings());
-                hasLostTables = changes.hasTemporaryTables() && hasTemporaryTable(session);
+                if (changes.hasTemporaryTables() && lostTables == LostTables.NONE) {
+                    lostTables = temporaryTablesOf(session);
+                }
                 session.end(true);
                 return null;
             });
@@ -103,33 +125,40 @@ final class SessionState {
             return;
         }
         if (!isSaved) {
-            addCalledFunctions(next);
-            hasLostSettings = !changes.settings().isEmpty();
-            hasLostTables = changes.hasTemporaryTables();
+            addCalledFunctions(next, changes);
+            lostSettings.addAll(changes.settings());
+            lostTables = changes.hasTemporaryTables() ? LostTables.WITH_ROWS : LostTables.NONE;
+            saved = List.of();
             isSaved = true;
         }
-        hasLostSettings |= changes.hasUnknownSettings();
+        hasLostUnknownSettings |= changes.hasUnknownSettings();
         var unused = ArrayQuery.run(next.driver(), WRITE, saved);
         next.end(true);
     }
 
-    boolean hasLoss() {
-        return hasLostSettings || hasLostTables;
+    boolean hasLostSettings() {
+        return hasLostUnknownSettings || !lostSettings.isEmpty();
     }
 
-    /** Reports lost settings at every call. Lost tables are reported once, so that the application can create them again. */
-    void reportLoss() throws SQLException {
-        if (hasLostSettings) {
-            String cause = changes.hasUnknownSettings()
-                    ? "the name of a setting was not a literal in its SQL"
-                    : "its former session is lost";
+    /** An application may make its settings anew in each transaction, with one statement or with several. Nothing else runs until all are made. */
+    private void requireSettings(SessionChanges next, List<String> sql) throws SQLException {
+        boolean makesAll = next.settings().containsAll(lostSettings);
+        boolean onlyMakesSome = !next.settings().isEmpty() && sql.stream().noneMatch(NAMES_A_TABLE.asPredicate());
+        if (hasLostUnknownSettings || !(makesAll || onlyMakesSome)) {
+            String cause = hasLostUnknownSettings ? "the name of one was computed" : "its former session is lost";
             throw new SQLTransientConnectionException(
                     "the connection of customer '" + customer + "' cannot continue with its settings, because " + cause
                             + "; nothing was done, so try again on a new connection",
                     "08006");
         }
-        if (hasLostTables) {
-            hasLostTables = false;
+        lostSettings.removeAll(next.settings());
+    }
+
+    /** The loss is reported once, so that the application can create the tables again. */
+    private void requireTables(SessionChanges next) throws SQLException {
+        LostTables lost = lostTables;
+        lostTables = LostTables.NONE;
+        if (lost == LostTables.WITH_ROWS || (lost == LostTables.EMPTY && !next.hasTemporaryTables())) {
             throw new SQLTransactionRollbackException(
                     "the connection of customer '" + customer + "' continues on another session, without its temporary"
                             + " tables; nothing was done, so create them and try again",
@@ -138,17 +167,20 @@ final class SessionState {
     }
 
     /** Reads the functions that were called, then those that they call, and so on. It ends, since the number of names is limited. */
-    private void addCalledFunctions(PartitionSession session) throws SQLException {
+    private static void addCalledFunctions(PartitionSession session, SessionChanges changes) throws SQLException {
         Set<String> read = new HashSet<>();
         while (read.addAll(changes.calls())) {
             ArrayQuery.run(session.driver(), FUNCTION_BODIES, read).forEach(changes::add);
         }
     }
 
-    private static boolean hasTemporaryTable(PartitionSession session) throws SQLException {
-        try (PreparedStatement query = session.driver().prepareStatement(TEMPORARY_TABLE);
+    private static LostTables temporaryTablesOf(PartitionSession session) throws SQLException {
+        try (PreparedStatement query = session.driver().prepareStatement(HAS_TEMPORARY_ROWS);
                 ResultSet tables = query.executeQuery()) {
-            return tables.next();
+            if (!tables.next() || tables.getObject(1) == null) {
+                return LostTables.NONE;
+            }
+            return tables.getBoolean(1) ? LostTables.WITH_ROWS : LostTables.EMPTY;
         }
     }
 }

@@ -1,6 +1,7 @@
 package io.foreshard.jdbc;
 
 import java.sql.SQLException;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -45,11 +46,17 @@ final class TransactionControl {
     /** Runs work of the application exactly once, in a transaction that has entered. */
     @Nullable
     Object run(Wait wait, PartitionSession.Work work) throws SQLException {
+        return run(wait, List.of(), work);
+    }
+
+    /** @param sql what the work sends */
+    @Nullable
+    Object run(Wait wait, List<String> sql, PartitionSession.Work work) throws SQLException {
         sessions.checkOpen();
         guard.reportMismatch();
         long since = System.nanoTime();
         PartitionSession session = enter(wait);
-        PartitionSession.Work statement = same -> runStatement(session, wait, work, since);
+        PartitionSession.Work statement = same -> runStatement(session, wait, sql, work, since);
         if (wait.timeoutSeconds() == 0) {
             return statement.on(session);
         }
@@ -58,12 +65,13 @@ final class TransactionControl {
         return session.within((int) Math.min(silenceMillis, Integer.MAX_VALUE), statement);
     }
 
-    private @Nullable Object runStatement(PartitionSession session, Wait wait, PartitionSession.Work work, long since)
+    private @Nullable Object runStatement(
+            PartitionSession session, Wait wait, List<String> sql, PartitionSession.Work work, long since)
             throws SQLException {
         Object result;
         try {
             wait.checkNotCancelled();
-            sessions.state().workBegins();
+            sessions.state().workBegins(session, sql);
             result = work.on(session);
         } catch (SQLException e) {
             statementFailed(e);

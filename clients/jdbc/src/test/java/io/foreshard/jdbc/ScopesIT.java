@@ -202,7 +202,7 @@ class ScopesIT {
             try (var scope = shop.customer(payee)) {
                 Movers.execute(job, "DELETE FROM pg_temp.\"Retries\"");
                 Movers.execute(job, "DELETE FROM \"Retries\"; " + CREDIT + payer);
-                job.commit();
+                Movers.execute(job, "DELETE FROM \"Retries\"; COMMIT");
                 assertRefused(() -> Movers.execute(job, "INSERT INTO \"Retries\" SELECT 1; " + CREDIT + payee));
                 job.rollback();
                 assertRefused(() -> Movers.execute(job, "DELETE FROM accounts WHERE id = " + payee));

@@ -4,10 +4,20 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.util.Set;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class SessionChangesTest {
+
+    /** If each call were searched for its end, this would take hours. */
+    @Test
+    void a_long_literal_is_read_once() {
+        SessionChanges changes = new SessionChanges();
+        changes.add("SELECT '" + "set_config(".repeat(300_000) + "'; SET ROLE a");
+
+        assertEquals(Set.of("role"), changes.settings());
+    }
 
     @ParameterizedTest
     @CsvSource(delimiter = '→', quoteCharacter = '`', textBlock = """
@@ -21,6 +31,11 @@ class SessionChangesTest {
             BEGIN EXECUTE 'SET ' || s; END                                    → unknown
             SELECT set_config(?, ?, false)                                    → unknown
             SELECT set_config('app.' || k, v, false)                          → unknown
+            /** create; set role */ SET app.t = '--'; RESET ROLE              → app.t role
+            RESET search_path; RESET ALL                                      → search_path
+            SELECT set_config(cast(E'app.t' as text), ?, false)               → app.t
+            SELECT 'Set ' || n FROM games WHERE a LIKE 'set %silver'          → ``
+            BEGIN q := q || ' SET ' || c; EXECUTE q; END                      → ``
             SELECT 1 INTO TEMP t                                              → tables
             CREATE TABLE pg_temp.t ()                                         → tables
             SELECT set_config(?, f(?), TRUE); SET LOCAL ROLE a                → ``

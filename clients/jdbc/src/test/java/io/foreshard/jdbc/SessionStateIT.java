@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.foreshard.servers.PostgresServer;
 import java.sql.Connection;
+import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.sql.SQLTransactionRollbackException;
 import java.sql.SQLTransientConnectionException;
@@ -151,11 +152,51 @@ class SessionStateIT {
     @ParameterizedTest
     @ValueSource(strings = {"SET ROLE tenant", "SELECT tenancy.log_in('5')"})
     void a_connection_does_not_continue_without_the_settings_of_a_broken_session(String sql) throws SQLException {
-        try (Connection plain = partitions.plain().getConnection();
-                Connection connection = connect()) {
+        try (Connection connection = connect()) {
             execute(connection, sql);
-            execute(plain, "SELECT pg_terminate_backend(" + text(connection, "SELECT pg_backend_pid()") + ", 60000)");
+            breakSession(connection);
             assertKeepsFailing(connection);
+            execute(connection, "SET app.tenant = 5");
+            assertKeepsFailing(connection);
+            execute(connection, sql);
+            assertEquals("secret of 5", text(connection, "SELECT body FROM tenancy.secrets"));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void the_parameters_of_set_config_decide_what_is_carried(boolean isLocal) throws SQLException {
+        try (Connection connection = connect();
+                PreparedStatement set = connection.prepareStatement("SELECT set_config(?, ?, ?)")) {
+            set.setString(1, "app.tenant");
+            set.setString(2, "5");
+            set.setBoolean(3, isLocal);
+            boolean unused = set.execute();
+            if (isLocal) {
+                breakSession(connection);
+            }
+            partitions.movers.move(customer);
+            assertEquals(isLocal ? null : "5", text(connection, "SELECT current_setting('app.tenant', true)"));
+        }
+    }
+
+    @Test
+    void a_temporary_table_that_each_transaction_creates_is_not_missed() throws SQLException {
+        try (Connection connection = connect()) {
+            connection.setAutoCommit(false);
+            for (int move = 0; move < 2; move++) {
+                execute(connection, "CREATE TEMPORARY TABLE IF NOT EXISTS basket (body text) ON COMMIT DELETE ROWS");
+                execute(connection, "INSERT INTO basket VALUES ('mine')");
+                assertEquals("mine", text(connection, "TABLE basket"));
+                connection.commit();
+                partitions.movers.move(customer);
+            }
+        }
+    }
+
+    private void breakSession(Connection connection) throws SQLException {
+        try (Connection plain = partitions.plain().getConnection()) {
+            execute(plain, "SELECT pg_terminate_backend(" + text(connection, "SELECT pg_backend_pid()") + ", 60000)");
         }
     }
 
