@@ -53,6 +53,8 @@ class Middleware:
         self.find_customer: Callable[[HttpRequest], object] = import_string(function) if isinstance(function, str) else function
         pre_save.connect(give_drawn_id, sender=self.model)
         wrap_asgi_handler()
+        if self.options.get("atomic") is None:
+            warn_about_atomic()
 
     def __call__(self, request: HttpRequest) -> HttpResponse:
         signs_up = request.method == "POST" and re.search(self.options.get("sign_up", "(?!)"), request.path)
@@ -183,6 +185,15 @@ class Hold:
             select("foreshard_tables.release_hold(%s)", hold_id)
         except Error as error:
             logger.warning("Foreshard could not release a hold: %s", error)
+
+
+@functools.lru_cache(maxsize=None)
+def warn_about_atomic() -> None:
+    """Warns once per process, because Django creates the middleware again for each client of a test."""
+    logger.warning(
+        'Foreshard: the option "atomic" is not set in FORESHARD, so the middleware begins no transaction. '
+        "Set it to True if your application relies on it for one transaction per request, as with release 0.4, and otherwise to False."
+    )
 
 
 @functools.lru_cache(maxsize=None)

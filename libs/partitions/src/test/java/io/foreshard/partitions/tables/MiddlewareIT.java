@@ -1,6 +1,7 @@
 package io.foreshard.partitions.tables;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -13,6 +14,7 @@ import io.foreshard.servers.PgBouncerServer;
 import io.foreshard.servers.PortLease;
 import io.foreshard.servers.Programs;
 import io.foreshard.servers.TemporaryFolder;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.net.URI;
@@ -41,6 +43,9 @@ class MiddlewareIT {
     private static final Path MIDDLEWARE = Path.of("../../clients/middleware");
     private static final Path RELEASED_0_4 = Path.of("src/test/resources/released/0.4/middleware");
     private static final Path RELEASED_0_5 = Path.of("src/test/resources/released/0.5/middleware");
+    private static final Path SHOPS = Path.of("src/test/resources/io/foreshard/partitions/tables/middleware");
+    private static final Path SHOPS_0_4 = Path.of("src/test/resources/released/0.4/shops");
+    private static final Path SHOPS_0_5 = Path.of("src/test/resources/released/0.5/shops");
     private static final String NAMED = "Foreshard-Named";
     private static final String FOUND = "Foreshard-Found";
     private static final String CUSTOMER = "Foreshard-Customer";
@@ -65,6 +70,13 @@ class MiddlewareIT {
             this.interpreter = interpreter;
             this.debianPackage = debianPackage;
             this.shop = shop;
+        }
+    }
+
+    private record User(String id, String cookie) {
+        /** Returns the headers of a request's second pass. */
+        String[] routed() {
+            return new String[] {"Cookie", cookie, NAMED, "true", FOUND, "true", CUSTOMER, id};
         }
     }
 
@@ -266,23 +278,64 @@ class MiddlewareIT {
         }
     }
 
+    /** It does not give {@code atomic}, and so looks like an application of release 0.5 that relies on the default. */
+    @ParameterizedTest
+    @EnumSource
+    void theShopOfRelease04RunsWithThePresentFileAndIsWarnedOnceAtItsStart(Framework framework) throws Exception {
+        assertSiteWithoutTransactions(framework, SHOPS_0_4, 1);
+    }
+
+    /** It sets {@code atomic} to false. */
+    @ParameterizedTest
+    @EnumSource
+    void theShopOfRelease05RunsWithThePresentFileWithoutAWarning(Framework framework) throws Exception {
+        assertSiteWithoutTransactions(framework, SHOPS_0_5, 0);
+    }
+
+    private void assertSiteWithoutTransactions(Framework framework, Path shops, int warnings) throws Exception {
+        try (ChildProcess process =
+                start(framework, shops, regions.server(TwoRegions.A).port(), "foreshard", Map.of())) {
+            awaitStart(process);
+            assertEquals(warnings, warningsAboutAtomic(process));
+            assertThatValuesAreHandedToTheProxy();
+            User user = signUp();
+            assertEquals(user.id(), header(post("/visit", "Cookie", user.cookie(), NAMED, "false"), CUSTOMER));
+            assertEquals(200, post("/visit", user.routed()).statusCode());
+            assertEquals(500, post("/visit/failed", user.routed()).statusCode());
+            awaitNoHolds();
+            assertEquals(Optional.empty(), regions.move(user.id(), TwoRegions.B).commit());
+            assertEquals(421, post("/visit", user.routed()).statusCode());
+            assertEquals("2", regions.run(TwoRegions.B, "SELECT visits FROM users"), "the failed visit stays too");
+            assertEquals(warnings, warningsAboutAtomic(process));
+        }
+    }
+
+    private static long warningsAboutAtomic(ChildProcess process) throws IOException {
+        return Files.readAllLines(process.log()).stream()
+                .filter(line -> line.contains("\"atomic\" is not set"))
+                .count();
+    }
+
     private void assertAtomicSite(Framework framework, Map<String, String> environment) throws Exception {
         try (ChildProcess process =
                 start(framework, regions.server(TwoRegions.A).port(), "foreshard", environment)) {
             awaitStart(process);
             assertThatValuesAreHandedToTheProxy();
-
-            HttpResponse<String> question = post("/users", NAMED, "false");
-            assertEquals("421 users.email ann%2B1%40example.org", lookUp(question));
-            assertEquals("true", header(question, "Foreshard-Sign-Up"));
-            String id = header(question, CUSTOMER);
-            HttpResponse<String> created = post("/users", NAMED, "true", FOUND, "true", CUSTOMER, id);
-            assertEquals(
-                    id + " ann+1@example.org",
-                    regions.run(TwoRegions.A, "SELECT string_agg(id || ' ' || email, ',') FROM users"));
-            assertThatARequestIsDoneWholeOrNotAtAll(
-                    id, header(created, "Set-Cookie").split(";", 2)[0], framework != Framework.EXPRESS);
+            assertThatARequestIsDoneWholeOrNotAtAll(signUp(), framework != Framework.EXPRESS);
+            assertEquals(0, warningsAboutAtomic(process));
         }
+    }
+
+    private User signUp() throws Exception {
+        HttpResponse<String> question = post("/users", NAMED, "false");
+        assertEquals("421 users.email ann%2B1%40example.org", lookUp(question));
+        assertEquals("true", header(question, "Foreshard-Sign-Up"));
+        String id = header(question, CUSTOMER);
+        HttpResponse<String> created = post("/users", NAMED, "true", FOUND, "true", CUSTOMER, id);
+        assertEquals(
+                id + " ann+1@example.org",
+                regions.run(TwoRegions.A, "SELECT string_agg(id || ' ' || email, ',') FROM users"));
+        return new User(id, header(created, "Set-Cookie").split(";", 2)[0]);
     }
 
     private void assertThatValuesAreHandedToTheProxy() throws Exception {
@@ -293,13 +346,13 @@ class MiddlewareIT {
         assertEquals(503, post("/by/abc", NAMED, "true").statusCode());
     }
 
-    private void assertThatARequestIsDoneWholeOrNotAtAll(String id, String cookie, boolean hasModels) throws Exception {
-        assertEquals(id, header(post("/visit", "Cookie", cookie, NAMED, "false"), CUSTOMER));
-        String[] routed = {"Cookie", cookie, NAMED, "true", FOUND, "true", CUSTOMER, id};
+    private void assertThatARequestIsDoneWholeOrNotAtAll(User user, boolean hasModels) throws Exception {
+        assertEquals(user.id(), header(post("/visit", "Cookie", user.cookie(), NAMED, "false"), CUSTOMER));
+        String[] routed = user.routed();
         assertEquals(200, post("/visit", routed).statusCode());
         assertEquals(
                 200,
-                post("/visit", "Cookie", cookie, NAMED, "true").statusCode(),
+                post("/visit", "Cookie", user.cookie(), NAMED, "true").statusCode(),
                 "a session needs no sidecar at its home");
         assertEquals(500, post("/visit/failed", routed).statusCode());
         assertEquals(500, post("/visit/swallowed", routed).statusCode());
@@ -309,7 +362,7 @@ class MiddlewareIT {
             assertEquals("1", regions.run(TwoRegions.A, "SELECT count(*) FROM users"));
         }
         awaitNoHolds();
-        Move move = regions.move(id, TwoRegions.B);
+        Move move = regions.move(user.id(), TwoRegions.B);
         assertEquals(Optional.empty(), move.copy().or(move::prepare));
         assertEquals(421, post("/visit", routed).statusCode());
         move.release();
@@ -319,7 +372,13 @@ class MiddlewareIT {
 
     private ChildProcess start(Framework framework, int databasePort, String database, Map<String, String> options)
             throws Exception {
-        Files.writeString(folder.resolve(framework.shop), Scripts.resource("middleware/" + framework.shop));
+        return start(framework, SHOPS, databasePort, database, options);
+    }
+
+    private ChildProcess start(
+            Framework framework, Path shops, int databasePort, String database, Map<String, String> options)
+            throws Exception {
+        Files.copy(shops.resolve(framework.shop), folder.resolve(framework.shop), REPLACE_EXISTING);
         Files.deleteIfExists(folder.resolve("waiting"));
         if (framework == Framework.EXPRESS && !Files.exists(folder.resolve("node_modules"))) {
             Files.writeString(folder.resolve("package.json"), Scripts.resource("middleware/package.json"));
@@ -342,9 +401,9 @@ class MiddlewareIT {
         Map<String, String> environment = new HashMap<>(loadingFrom(MIDDLEWARE));
         environment.putAll(options);
         environment.put("PYTHONDONTWRITEBYTECODE", "1");
-        return ChildProcess.start(
-                ChildProcess.Spec.of(framework.shop, command, folder.path(), folder.resolve(framework + ".log"))
-                        .withEnvironment(environment));
+        Path log = Files.createTempFile(folder.path(), framework + "-", ".log");
+        return ChildProcess.start(ChildProcess.Spec.of(framework.shop, command, folder.path(), log)
+                .withEnvironment(environment));
     }
 
     private static Map<String, String> loadingFrom(Path middleware) {

@@ -1,0 +1,30 @@
+// The application of MiddlewareIT in Express. Its arguments are its own port and that of PostgreSQL.
+const express = require('express');
+const { Pool } = require('pg');
+const foreshard = require('foreshard');
+
+const pool = new Pool({ host: '127.0.0.1', port: process.argv[3], database: 'foreshard', user: 'app' });
+const lookUps = [
+  { column: 'users.email', path: /^\/users$/, field: 'email' },
+  { column: 'users.token', path: /^\/by\/(.+)/ },
+  { column: 'users.token', header: 'Authorization' },
+];
+
+express()
+  .use(express.urlencoded({ extended: false }))
+  .use((req, res, next) => {
+    req.session = { userId: req.get('Cookie')?.split('=')[1] };
+    next();
+  })
+  .use(foreshard({ pool, group: 'g', sequence: 'users_id_seq', signUp: /^\/users$/, lookUps }))
+  .use(async (req, res) => {
+    if (req.path === '/users') {
+      await req.db.query('INSERT INTO users (id, email) VALUES ($1, $2)', [req.customer, req.body.email]);
+      res.cookie('user', req.customer);
+    } else if (req.path.startsWith('/visit')) {
+      await req.db.query('UPDATE users SET visits = visits + 1 WHERE id = $1', [req.session.userId]);
+      if (req.path.endsWith('swallowed')) await req.db.query('SELECT 1 / 0').catch(() => {});
+    }
+    res.sendStatus(req.path.endsWith('failed') ? 500 : 200);
+  })
+  .listen(process.argv[2], '127.0.0.1');

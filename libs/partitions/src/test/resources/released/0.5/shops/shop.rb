@@ -1,0 +1,48 @@
+# frozen_string_literal: true
+
+# The application of MiddlewareIT on the libraries of Rails. Its arguments are its own port, that of PostgreSQL, and the database.
+require "logger"
+require "action_controller"
+require "active_record"
+require "rack/session/cookie"
+require "foreshard"
+
+ActiveRecord::Base.establish_connection(adapter: "postgresql", host: "127.0.0.1", port: ARGV[1], database: ARGV[2], username: "app", pool: 20,
+                                        prepared_statements: false)
+
+class User < ActiveRecord::Base; end
+
+def visit_behind_the_gate
+  File.write("waiting", "")
+  sleep 0.01 while File.exist?("waiting")
+  User.update_all("visits = visits + 1").to_s
+end
+
+def gated_body(moment)
+  return Rack::BodyProxy.new([]) { visit_behind_the_gate } if moment == "afterwards"
+
+  moment == "stream" ? Enumerator.new { |body| body << visit_behind_the_gate } : [visit_behind_the_gate]
+end
+
+shop = lambda do |env|
+  request = ActionDispatch::Request.new(env)
+  next [200, {}, gated_body(File.basename(request.path))] if request.path.start_with?("/gated/")
+
+  if %w[/users /invite].include?(request.path)
+    request.session["user_id"] = User.create!(email: request.params["email"]).id
+  elsif request.path.start_with?("/visit")
+    User.where(id: request.session["user_id"]).update_all("visits = visits + 1")
+    suppress(ActiveRecord::StatementInvalid) { User.connection.execute("SELECT 1 / 0") } if request.path.end_with?("swallowed")
+  end
+  [request.path.end_with?("failed") ? 500 : 200, {}, []]
+end
+
+look_ups = [
+  { column: "users.email", path: %r{^/users$}, field: "email" },
+  { column: "users.token", path: %r{^/by/(.+)} },
+  { column: "users.token", header: "Authorization" }
+]
+options = { group: "g", sign_up: %r{^/users$}, look_ups: look_ups, atomic: ENV.key?("ATOMIC") }
+site = Rack::Session::Cookie.new(Foreshard::Middleware.new(shop, options), secret: "t" * 64)
+require "rackup" if Rack.release >= "3"
+(defined?(Rackup) ? Rackup : Rack)::Handler.get("webrick").run(site, Host: "127.0.0.1", Port: ARGV[0])
