@@ -41,8 +41,35 @@ final class Scripts {
             $$;
             """;
 
+    /** Runs a script, and revokes what default privileges have granted on those objects of a query that it has created. Earlier objects keep their rights. */
+    private static final String WITHOUT_DEFAULT_PRIVILEGES = """
+            DO $private$
+            DECLARE
+                v_earlier oid[] := ARRAY(SELECT oid FROM (%1$s) o);
+                v_revoke text;
+            BEGIN
+            EXECUTE $creation$
+            %2$s
+            $creation$;
+            FOR v_revoke IN SELECT DISTINCT format('REVOKE ALL ON %%s FROM %%s', name, coalesce(nullif(grantee, 0)::regrole::text, 'PUBLIC'))
+                FROM (%1$s) o (oid, name, owner, acl), aclexplode(acl) WHERE oid <> ALL (v_earlier) AND grantee <> owner
+            LOOP
+                EXECUTE v_revoke;
+            END LOOP;
+            END $private$;
+            """;
+
+    /** The tables of the steps that hold customers' rows or their keys. {@code batches.sql} protects the relations that it creates. */
+    private static final String TABLES_WITH_ROWS = """
+            SELECT oid, oid::regclass AS name, relowner, relacl FROM pg_class
+            WHERE relnamespace = to_regnamespace('foreshard_tables') AND relname IN ('old_row', 'old_batch', 'staged', 'touched')""";
+
+    private static final String FUNCTIONS_WITH_OWNER_RIGHTS = """
+            SELECT oid, 'ROUTINE ' || oid::regprocedure, proowner, proacl FROM pg_proc
+            WHERE pronamespace = to_regnamespace('foreshard_tables') AND prosecdef""";
+
     /** Raise this with every change of a function. */
-    private static final int REVISION = 4;
+    private static final int REVISION = 5;
 
     /** The first revision that sets old copies aside, advances sequences and records the options of a group. */
     private static final int KEEPS_MEANING = 3;
@@ -61,6 +88,14 @@ final class Scripts {
             functions());
 
     private Scripts() {}
+
+    static String stepsScript() {
+        return WITHOUT_DEFAULT_PRIVILEGES.formatted(TABLES_WITH_ROWS, SQL.stepsScript());
+    }
+
+    static String functionsScript() {
+        return WITHOUT_DEFAULT_PRIVILEGES.formatted(FUNCTIONS_WITH_OWNER_RIGHTS, SQL.functionsScript());
+    }
 
     /** Executors are upgraded before the installation is, so they ask this before they call a function of that revision. */
     static boolean keepsMeaning(Connection connection) throws SQLException {

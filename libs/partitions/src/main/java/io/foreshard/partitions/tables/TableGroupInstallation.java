@@ -142,8 +142,8 @@ public final class TableGroupInstallation implements AutoCloseable {
                 home.map(PartitionId::name).map(Scripts::literal).orElse("NULL"),
                 Scripts.literal(pool.read(this::settings)));
         return List.of(
-                ONE_AT_A_TIME + Scripts.SQL.stepsScript(),
-                AFTER_COPIES + ONE_AT_A_TIME + Scripts.SQL.functionsScript() + "SELECT foreshard_tables.install("
+                ONE_AT_A_TIME + Scripts.stepsScript(),
+                AFTER_COPIES + ONE_AT_A_TIME + Scripts.functionsScript() + "SELECT foreshard_tables.install("
                         + arguments + ");\n"
                         + RECORD_TRIGGERS.formatted(
                                 Scripts.literal(truncateGuard()), Scripts.SQL.revisionExpression()));

@@ -21,6 +21,17 @@ WITH member AS (
         AND NOT EXISTS (SELECT FROM pg_attribute a WHERE a.attrelid = t.id AND CASE WHEN a.attrelid = t.id AND a.attnum = ANY (k.numbers)
             THEN a.atttypid = 'uuid'::regtype OR a.attidentity <> '' OR pg_get_serial_sequence(t.id::text, a.attname) IS NOT NULL END)
         AND coalesce(obj_description(i.indexrelid, 'pg_class'), '') !~* 'unique across regions'
+), aside AS (
+    SELECT oid, relname, relowner, relrowsecurity FROM pg_class
+    WHERE relnamespace = to_regnamespace('foreshard_tables') AND relname IN ('old_row', 'old_batch', 'unpacked_row')
+), reader (name) AS (
+    -- The owner, the partition's role and their members can read all rows anyway.
+    SELECT CASE WHEN has_any_column_privilege('public', t.oid, 'SELECT') THEN 'PUBLIC' ELSE r.oid::regrole::text END COLLATE "C"
+    FROM aside t JOIN pg_roles r ON r.rolname !~ '^pg_' AND has_any_column_privilege(r.oid, t.oid, 'SELECT')
+    WHERE NOT pg_has_role(r.oid, t.relowner, 'USAGE') AND NOT EXISTS (SELECT FROM pg_roles m WHERE m.rolname = $1 ->> 'mover' AND pg_has_role(r.oid, m.oid, 'USAGE'))
+        AND (NOT t.relrowsecurity OR r.rolbypassrls OR EXISTS (
+            SELECT FROM pg_policy p, unnest(p.polroles) named WHERE p.polrelid = t.oid AND (named = 0 OR pg_has_role(r.oid, named, 'USAGE'))))
+    GROUP BY 1
 ), finding (severity, problem, remedy) AS (
     SELECT 'BLOCKS', format('table %s belongs to %s, and %s is no member of that role', id, relowner::regrole, current_user),
         format('run this with --user %s', relowner::regrole)
@@ -90,6 +101,15 @@ UNION ALL
     FROM pg_class t JOIN pg_depend d ON (d.refclassid, d.refobjid) = (t.tableoid, t.oid) JOIN pg_rewrite r ON (r.tableoid, r.oid) = (d.classid, d.objid)
     JOIN pg_class v ON v.oid = r.ev_class AND v.relnamespace <> t.relnamespace
     WHERE t.relname = 'unpacked_row' AND t.relnamespace = to_regnamespace('foreshard_tables')
+UNION ALL
+    SELECT 'WARNING', 'these roles can read the rows that are set aside, without your tables'' rights and row-level security: ' || names,
+        format('unless they should, end any membership in pg_read_all_data, and run: REVOKE ALL ON %s FROM %s CASCADE;',
+            (SELECT string_agg(oid::regclass::text, ', ' ORDER BY relname) FROM aside), names)
+    FROM (SELECT string_agg(name, ', ' ORDER BY name) COLLATE "default" FROM reader) r (names) WHERE names IS NOT NULL
+UNION ALL
+    SELECT 'WARNING', 'foreshard_tables.old_row has row-level security, and the installation replaces it with a view that has neither its policies nor its grants',
+        'afterwards, grant the view to the roles that may read all its rows; members of pg_read_all_data need no grant, so check them first'
+    FROM aside WHERE relname = 'old_row' AND relrowsecurity
 UNION ALL
     SELECT 'WARNING', format('prepared transaction %s of %s keeps its customers from being migrated', gid, prepared), format('ROLLBACK PREPARED %L;', gid)
     FROM pg_prepared_xacts WHERE database = current_database() AND prepared < now() - interval '1 minute'

@@ -8,30 +8,53 @@ BEGIN
 END
 $$;
 
+-- Leaves a relation to its owner alone, whatever default privileges have granted.
+CREATE OR REPLACE FUNCTION foreshard_tables.revoke_rights(p_relation regclass) RETURNS void LANGUAGE plpgsql AS $$
+DECLARE
+    v_role text;
+BEGIN
+    FOR v_role IN SELECT DISTINCT coalesce(nullif(grantee, 0)::regrole::text, 'PUBLIC') FROM pg_class, aclexplode(relacl) WHERE oid = p_relation AND grantee <> relowner LOOP
+        EXECUTE format('REVOKE ALL ON %s FROM %s CASCADE', p_relation, v_role);
+    END LOOP;
+END
+$$;
+
 -- The table old_row of release 0.4 becomes unpacked_row, and keeps its rows. This is no numbered step, because it has to commit together with the functions
 -- that stop inserting into it. A subscriber keeps the table as long as its publisher may send changes of it.
 DO $$
 DECLARE
     v_table pg_class := (SELECT c FROM pg_class c WHERE oid = 'foreshard_tables.old_row'::regclass);
-    v_grant record;
+    -- The view gets exactly the rights of the table. Policies cannot follow, so a table with row-level security passes on none; advice.sql announces that.
+    v_grants text[] := ARRAY(
+        SELECT format('GRANT %s %s TO %s %s', privilege_type, target, coalesce(nullif(grantee, 0)::regrole::text, 'PUBLIC'),
+            CASE WHEN is_grantable THEN 'WITH GRANT OPTION' END)
+        FROM (SELECT 'ON foreshard_tables.old_row, foreshard_tables.old_batch', v_table.relacl
+            UNION ALL SELECT format('(%I) ON foreshard_tables.old_row', attname), attacl FROM pg_attribute
+            WHERE attrelid = v_table.oid AND attname IN ('table_group', 'customer', 'name', 'number', 'content')) g (target, acl), aclexplode(acl)
+        WHERE NOT v_table.relrowsecurity);
+    v_grant text;
     v_views text[] := '{}';
     v_view text;
 BEGIN
     IF v_table.relkind = 'v' THEN
         RETURN;
     ELSIF EXISTS (SELECT FROM pg_subscription_rel WHERE srrelid = v_table.oid) THEN
-        CREATE TABLE IF NOT EXISTS foreshard_tables.unpacked_row (LIKE foreshard_tables.old_row INCLUDING ALL);
+        IF to_regclass('foreshard_tables.unpacked_row') IS NULL THEN
+            CREATE TABLE foreshard_tables.unpacked_row (LIKE foreshard_tables.old_row INCLUDING ALL);
+            PERFORM foreshard_tables.revoke_rights('foreshard_tables.unpacked_row');
+        END IF;
         RETURN;
     ELSIF to_regclass('foreshard_tables.unpacked_row') IS NULL THEN
-        -- The application's views would follow the table to its new name, and miss the batches.
+        -- The application's views would follow the table to its new name, and miss the batches. They have to if forced policies filter what they show.
         v_views := ARRAY(
             SELECT format('CREATE OR REPLACE VIEW %s %s AS %s', c.oid::regclass, 'WITH (' || array_to_string(c.reloptions, ', ') || ')', pg_get_viewdef(c.oid))
-            FROM pg_class c WHERE c.relkind = 'v' AND c.relpersistence <> 't' AND c.oid IN (
+            FROM pg_class c WHERE c.relkind = 'v' AND c.relpersistence <> 't' AND NOT (v_table.relrowsecurity AND v_table.relforcerowsecurity) AND c.oid IN (
                 SELECT ev_class FROM pg_rewrite r JOIN pg_depend ON (classid, objid) = (r.tableoid, r.oid)
                 WHERE refclassid = 'pg_class'::regclass AND refobjid = v_table.oid));
         ALTER TABLE foreshard_tables.old_row RENAME TO unpacked_row;
     ELSE
         -- A former subscriber has got these rows under the new name, unless its subscription was never refreshed.
+        PERFORM foreshard_tables.revoke_rights('foreshard_tables.unpacked_row');
         INSERT INTO foreshard_tables.unpacked_row
         SELECT r.* FROM foreshard_tables.old_row r JOIN foreshard_tables.old_copy c USING (table_group, customer)
         WHERE c.due IS NULL AND (table_group, customer) NOT IN (
@@ -45,8 +68,9 @@ BEGIN
     FROM foreshard_tables.old_batch b, unnest(b.packed) WITH ORDINALITY r (texts, place);
     EXECUTE format('ALTER TABLE foreshard_tables.old_batch OWNER TO %1$s; ALTER TABLE foreshard_tables.unpacked_row OWNER TO %1$s;'
         ' ALTER VIEW foreshard_tables.old_row OWNER TO %1$s', v_table.relowner::regrole);
-    FOR v_grant IN SELECT privilege_type, coalesce(nullif(grantee, 0)::regrole::text, 'PUBLIC') AS role FROM aclexplode(v_table.relacl) LOOP
-        EXECUTE format('GRANT %s ON foreshard_tables.old_row, foreshard_tables.old_batch TO %s', v_grant.privilege_type, v_grant.role);
+    PERFORM foreshard_tables.revoke_rights('foreshard_tables.old_row'), foreshard_tables.revoke_rights('foreshard_tables.old_batch');
+    FOREACH v_grant IN ARRAY v_grants LOOP
+        EXECUTE v_grant;
     END LOOP;
     FOREACH v_view IN ARRAY v_views LOOP
         BEGIN

@@ -10,7 +10,7 @@ class ScriptsTest {
     @Test
     void changedFunctionsHaveANewRevision() {
         assertEquals(
-                "4 7928cde870b308d4",
+                "5 93fd39168742d0de",
                 Scripts.SQL.revision() + " " + Scripts.SQL.checksum(),
                 "raise Scripts.REVISION, and then record both here");
     }

@@ -65,6 +65,8 @@ class UpgradeIT {
     private static final String SET_ASIDE_AGAIN =
             "SELECT foreshard_tables.note_departure('shop', '42'); SELECT foreshard_tables.set_aside('shop', '42', 0)";
     private static final String BATCHES = "SELECT count(*) FROM foreshard_tables.old_batch";
+    private static final String IS_PUBLIC =
+            "SELECT bool_or(has_table_privilege('public', oid, 'SELECT')) FROM pg_class WHERE relname IN ('old_row', 'old_batch', 'unpacked_row')";
     private static final String ROWS = """
             SELECT concat_ws(' ', c, (SELECT string_agg(o::text || l, ' ' ORDER BY o.id, l.number) FROM orders o JOIN order_lines l ON l.order_id = o.id
                 WHERE o.customer_id = c.id)) FROM customers c WHERE id = '%s'""";
@@ -161,9 +163,11 @@ class UpgradeIT {
                 Released publisher = new Released(server, US, DUMP_0_4, SHOP_0_4);
                 Released subscriber = new Released(server, EU, DUMP_0_4, SHOP_0_4)) {
             subscribe(server, publisher, subscriber);
+            subscriber.run("ALTER DEFAULT PRIVILEGES GRANT SELECT ON TABLES TO PUBLIC");
             try (var installation = new TableGroupInstallation(subscriber.options, SHOP_0_4, subscriber.name)) {
                 installation.install(Optional.of(US));
             }
+            assertEquals("f", subscriber.run(IS_PUBLIC));
             publisher.run(BRING_BACK);
             publisher.install();
             publisher.run(SET_ASIDE_AGAIN);
@@ -183,6 +187,7 @@ class UpgradeIT {
             String rows = "SELECT array_agg(r ORDER BY r) FROM foreshard_tables.old_row r";
             assertEquals(publisher.run(rows), subscriber.run(rows));
             assertEquals("4", subscriber.run(BATCHES));
+            assertEquals("f", subscriber.run(IS_PUBLIC));
         }
     }
 
