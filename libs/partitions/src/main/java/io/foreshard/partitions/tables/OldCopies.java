@@ -113,16 +113,30 @@ final class OldCopies {
 
     /** Puts the rows that were set aside back, in a transaction that has locked the customer's record. */
     static void bringBack(Connection connection, ItemId item) throws SQLException {
-        if (exists(connection, item)
-                && Statements.one(
-                        connection,
-                        "SELECT foreshard_tables.bring_back(?, ?)",
-                        row -> row.getBoolean(1),
-                        item.itemId(),
-                        item.customerId())) {
-            LOG.warn(
-                    "the rows of {} were set aside before the latest schema migrations; repeat for this customer what those have changed in the rows of others",
-                    item);
+        if (!exists(connection, item)) {
+            return;
         }
+        String changes = columnChanges(connection, item);
+        if (Statements.one(
+                connection,
+                "SELECT foreshard_tables.bring_back(?, ?)",
+                row -> row.getBoolean(1),
+                item.itemId(),
+                item.customerId())) {
+            LOG.warn(
+                    "the rows of {} were set aside before the latest schema migrations; repeat for this customer what those have changed in the rows of others{}",
+                    item,
+                    changes);
+        }
+    }
+
+    private static String columnChanges(Connection connection, ItemId item) throws SQLException {
+        if (!Scripts.knowsColumnChanges(connection)) {
+            return "";
+        }
+        return Statements.text(
+                        connection, "SELECT foreshard_tables.column_changes(?, ?)", item.itemId(), item.customerId())
+                .map(changes -> ": " + changes)
+                .orElse("");
     }
 }

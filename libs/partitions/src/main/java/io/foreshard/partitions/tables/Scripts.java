@@ -80,6 +80,9 @@ final class Scripts {
     /** The first revision that finds what an erasure leaves, and can erase without the mark of a move. */
     private static final int KNOWS_ERASURES = 4;
 
+    /** The first revision that names the columns which have changed since rows were set aside. */
+    private static final int KNOWS_COLUMN_CHANGES = 5;
+
     /** The first step only adds what is missing, so it also completes the tables of the releases that have recorded no steps. */
     static final VersionedSql SQL = new VersionedSql(
             new VersionedSql.Schema("foreshard_tables", "table_group", 0, "close_group"),
@@ -109,6 +112,10 @@ final class Scripts {
 
     static boolean knowsErasures(Connection connection) throws SQLException {
         return SQL.hasRevision(connection, KNOWS_ERASURES);
+    }
+
+    static boolean knowsColumnChanges(Connection connection) throws SQLException {
+        return SQL.hasRevision(connection, KNOWS_COLUMN_CHANGES);
     }
 
     /** Creates or replaces all functions of the schema {@code foreshard_tables}. */

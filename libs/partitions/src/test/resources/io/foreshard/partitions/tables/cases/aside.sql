@@ -171,3 +171,42 @@ SELECT count(content ->> 'body') FROM foreshard_tables.old_row;
 --! back a
 --! expect a (2,1,0)
 SELECT (count(*), count(title), count(body)) FROM notes;
+
+--! case a repair warns of a column that has another type or was replaced
+--! group owner_id bills
+--! both
+CREATE TABLE bills (owner_id int PRIMARY KEY, due timestamp, cents int, twice int GENERATED ALWAYS AS (2 * owner_id) STORED);
+--! a
+INSERT INTO bills VALUES (1, '2026-06-01 12:00', 1999);
+--! install
+--! commit b
+--! aside a
+--! expect a f
+BEGIN; SELECT foreshard_tables.bring_back('g', '1'); ROLLBACK;
+--! expect a t
+BEGIN; ALTER TABLE bills ALTER due TYPE timestamptz USING due AT TIME ZONE 'America/New_York'; SELECT foreshard_tables.bring_back('g', '1'); ROLLBACK;
+--! expect a t
+BEGIN; ALTER TABLE bills DROP cents, ADD cents int; SELECT foreshard_tables.bring_back('g', '1'); ROLLBACK;
+--! expect a amount of public.bills has changed from integer to bigint
+ALTER TABLE bills ALTER cents TYPE bigint; ALTER TABLE bills RENAME cents TO amount; SELECT foreshard_tables.column_changes('g', '1');
+--! back a
+--! expect a 1999
+SELECT amount FROM bills;
+
+--! case a repair waits for the values of a column that is no longer generated
+--! group owner_id bills
+--! both
+CREATE TABLE bills (owner_id int PRIMARY KEY, twice int GENERATED ALWAYS AS (2 * owner_id) STORED);
+--! a
+INSERT INTO bills VALUES (1);
+--! install
+--! commit b
+--! aside a
+--! a
+ALTER TABLE bills ALTER twice DROP EXPRESSION; ALTER TABLE bills RENAME twice TO doubled;
+--! back a: no value for the column doubled of public.bills
+--! a
+UPDATE foreshard_tables.old_row SET content = content || '{"doubled": "2"}';
+--! back a
+--! expect a 2
+SELECT doubled FROM bills;
