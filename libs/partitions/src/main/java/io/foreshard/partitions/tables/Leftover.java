@@ -3,6 +3,7 @@ package io.foreshard.partitions.tables;
 import io.foreshard.core.PartitionId;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -27,6 +28,7 @@ public record Leftover(String what, List<String> statements) {
     public static Map<PartitionId, List<Leftover>> of(Map<PartitionId, TableGroupInstallation> partitions) {
         List<Sequence> sequences = partitions.values().stream()
                 .flatMap(one -> one.sequences().values().stream())
+                .filter(Sequence::isReadable)
                 .toList();
         Map<PartitionId, List<Leftover>> all = new LinkedHashMap<>();
         partitions.forEach((id, installation) -> {
@@ -62,7 +64,8 @@ public record Leftover(String what, List<String> statements) {
     /** Customers have brought the ids of other partitions along, also of those that are no longer configured. The sequence would now run into them. */
     private static String passAllIds(Sequence one, Collection<Sequence> all) {
         long highest = all.stream()
-                .filter(other -> other.name().equals(one.name()))
+                .filter(other -> other.name().equals(one.name())
+                        || !Collections.disjoint(other.filledColumns(), one.filledColumns()))
                 .mapToLong(Sequence::last)
                 .reduce(one.last(), Math::max);
         List<String> ids = new ArrayList<>(List.of("last_value", Long.toString(one.signed(highest))));

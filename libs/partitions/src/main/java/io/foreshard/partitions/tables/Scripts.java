@@ -153,8 +153,8 @@ final class Scripts {
                         "name text, definition jsonb, position_query text",
                         onCounters("sequence-definitions.sql"))
                 + QUERY_FUNCTION.formatted(
-                        "sequence_rule",
-                        "name text, verdict text, block_use text, is_copy boolean, follows boolean, boundary bigint",
+                        "sequence_verdicts",
+                        "name text, partner text, verdict text, block_use text, is_copy boolean, follows boolean, boundary bigint",
                         resource("sequence-rule.sql"))
                 + QUERY_FUNCTION.formatted("derived_views", "id regclass", resource("derived-views.sql"))
                 + TIME_ZONE.formatted(resource("time-zone.sql"));

@@ -3,7 +3,9 @@ package io.foreshard.partitions.tables;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.math.LongMath;
 import io.foreshard.core.PartitionId;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 
 /**
  * A sequence in one partition. All numbers of a descending sequence are negated here, so that every sequence counts upwards; {@link #signed} converts
@@ -20,6 +22,18 @@ record Sequence(PartitionId partition, String name, JsonNode facts, List<IdColum
      * @param isSearchable whether this role can read all its values from an index
      */
     record IdColumn(String table, String name, long max, boolean isGuess, boolean isSearchable) {}
+
+    /** Whether this role can see its position. If not, only its name and its columns may be used. */
+    boolean isReadable() {
+        return facts.path("is_readable").asBoolean();
+    }
+
+    /** Returns the columns whose default or identity draws from it, each with its table. */
+    Set<String> filledColumns() {
+        Set<String> filled = new HashSet<>();
+        facts.path("columns").forEach(column -> filled.add(column.asText()));
+        return filled;
+    }
 
     boolean ascends() {
         return facts.path("increment").asLong() > 0;

@@ -4,16 +4,12 @@ import static com.google.common.math.LongMath.saturatedAdd;
 import static com.google.common.math.LongMath.saturatedMultiply;
 import static com.google.common.math.LongMath.saturatedSubtract;
 
-import com.google.common.collect.ArrayListMultimap;
-import com.google.common.collect.ListMultimap;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.store.StoreException;
 import io.foreshard.partitions.postgres.Statements;
 import io.foreshard.partitions.tables.Sequence.IdColumn;
 import io.foreshard.partitions.tables.SequenceRelation.BlockUse;
 import io.foreshard.partitions.tables.SequenceRelation.Parting;
-import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -25,7 +21,7 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
- * One sequence in all partitions that have it, with the rule's verdict on each pair. The check, the separation and the catch-up all work from this.
+ * A sequence and its counterparts in other partitions, with the rule's verdict on each pair. The check, the separation and the catch-up all work from this.
  * Methods that look at rows query the partitions, which have to be open. Numbers are those of {@link Sequence}. For one thread.
  *
  * @param members the most advanced first
@@ -44,35 +40,25 @@ record SequenceFamily(
     /** JPA takes blocks of this size by default, for primary keys that have no default. */
     private static final long JPA_STEP = 50;
 
-    /** Reads all sequences of the group, in the order of their names. */
+    /** Reads the sequences of the group that this role can read, in the order of their names. */
     static List<SequenceFamily> read(Map<PartitionId, TableGroupInstallation> partitions) {
-        Map<PartitionId, Map<String, Sequence>> all = new LinkedHashMap<>();
-        partitions.forEach((id, installation) -> all.put(id, installation.sequences()));
-        ListMultimap<String, SequenceRelation> relations = relate(all, partitions);
-        ListMultimap<String, Sequence> members = ArrayListMultimap.create();
-        all.values().stream()
-                .flatMap(sequences -> sequences.values().stream())
-                .sorted(Comparator.comparingLong(Sequence::last)
-                        .thenComparing(Sequence::isUsed)
-                        .reversed())
-                .forEachOrdered(one -> members.put(one.name(), one));
-        return members.keySet().stream()
-                .sorted()
-                .map(name -> new SequenceFamily(members.get(name), relations.get(name), partitions))
-                .toList();
+        return SequencePairing.read(partitions).families();
     }
 
-    private static ListMultimap<String, SequenceRelation> relate(
-            Map<PartitionId, Map<String, Sequence>> all, Map<PartitionId, TableGroupInstallation> partitions) {
-        ListMultimap<String, SequenceRelation> relations = ArrayListMultimap.create();
-        all.forEach((id, here) -> all.forEach((other, there) -> {
-            if (!id.equals(other) && !here.isEmpty()) {
-                Objects.requireNonNull(partitions.get(id))
-                        .read(connection -> SequenceQueries.relate(connection, here, there))
-                        .forEach(relation -> relations.put(relation.here().name(), relation));
-            }
-        }));
-        return relations;
+    /** Whether every partition has a member that was compared with all others, and no two members fill different columns. */
+    boolean isComplete() {
+        return members.size() == partitions.size()
+                && relations.size() == members.size() * (members.size() - 1)
+                && members.stream()
+                                .map(Sequence::filledColumns)
+                                .filter(columns -> !columns.isEmpty())
+                                .distinct()
+                                .count()
+                        <= 1;
+    }
+
+    boolean fillsColumns() {
+        return members.stream().anyMatch(one -> !one.filledColumns().isEmpty());
     }
 
     Sequence leader() {
@@ -113,7 +99,7 @@ record SequenceFamily(
                 || relations.stream().anyMatch(pair -> pair.verdict() == Parting.UNPROVEN_RANGES && lags(pair.here()));
     }
 
-    /** Whether ranges or remainders part all partitions beyond doubt. */
+    /** Whether ranges or remainders part all members beyond doubt. */
     boolean isSeparate() {
         return relations.stream().allMatch(pair -> pair.hasRanges() || pair.verdict() == Parting.REMAINDERS);
     }

@@ -54,7 +54,7 @@ final class SequenceQueries {
                                 row.getBoolean(6)))));
     }
 
-    /** Returns a relation for each sequence that both partitions have. */
+    /** Returns a relation for each sequence here and its counterpart there. All of them have to be readable. */
     static List<SequenceRelation> relate(Connection connection, Map<String, Sequence> here, Map<String, Sequence> there)
             throws SQLException {
         ObjectNode both = JSON.createObjectNode();
@@ -66,7 +66,7 @@ final class SequenceQueries {
                 row -> relation(
                         row,
                         Objects.requireNonNull(here.get(row.getString("name"))),
-                        Objects.requireNonNull(there.get(row.getString("name")))));
+                        Objects.requireNonNull(there.get(row.getString("partner")))));
     }
 
     private static SequenceRelation relation(ResultSet row, Sequence here, Sequence there) throws SQLException {

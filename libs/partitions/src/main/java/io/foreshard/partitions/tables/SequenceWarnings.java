@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** Finds the sequences of a group that can give an id twice, or soon none. */
 public final class SequenceWarnings {
@@ -21,6 +22,10 @@ public final class SequenceWarnings {
                     SequenceFamily::repeatsNumbers,
                     "gives the same numbers in several partitions, so moves are refused, or inserts fail after one",
                     "run foreshard tables sequences"),
+            new Trouble(
+                    family -> !family.isComplete(),
+                    "lacks a counterpart for the same columns in some partition, so nothing shows that the ids are separate",
+                    "give all partitions the same sequences and defaults, and run foreshard tables sequences; list one that the group does not use under stay:"),
             new Trouble(
                     family -> family.has(Parting.DOUBTFUL),
                     "differs between partitions only in its remainder, so ids overlap if the application takes a block of ids for each number",
@@ -47,18 +52,29 @@ public final class SequenceWarnings {
 
     /** Returns one warning for each kind of trouble, which names all sequences that have it. */
     public static List<Finding> of(Map<PartitionId, TableGroupInstallation> partitions) {
-        List<SequenceFamily> families = SequenceFamily.read(partitions);
-        return TROUBLES.stream()
-                .flatMap(trouble -> warning(trouble, families).stream())
+        SequencePairing pairing = SequencePairing.read(partitions);
+        Optional<Finding> unreadable = warning(
+                pairing.unreadable().stream().map(Sequence::name),
+                "cannot be read by this role in some partition, so it may give the same numbers as in another",
+                "give it to the tables' owner with ALTER SEQUENCE … OWNER TO, grant that role USAGE of its schema, and run foreshard tables sequences");
+        return Stream.concat(
+                        unreadable.stream(),
+                        TROUBLES.stream().flatMap(trouble -> warning(trouble, pairing.families()).stream()))
                 .toList();
     }
 
-    /** Returns the names of the sequences that are not known to give each id only once. */
+    /** Returns the names of the sequences that are not known to give each id only once. One that was not compared counts if it fills a column. */
     public static List<String> unseparated(Map<PartitionId, TableGroupInstallation> partitions) {
-        return SequenceFamily.read(partitions).stream()
-                .filter(family -> !family.isSeparate() || !family.lagging().isEmpty())
-                .map(SequenceFamily::name)
-                .toList();
+        SequencePairing pairing = SequencePairing.read(partitions);
+        Stream<String> unreadable = pairing.unreadable().stream()
+                .filter(one -> !one.filledColumns().isEmpty())
+                .map(Sequence::name);
+        Stream<String> unproven = pairing.families().stream()
+                .filter(family -> !family.isSeparate()
+                        || !family.lagging().isEmpty()
+                        || (!family.isComplete() && family.fillsColumns()))
+                .map(SequenceFamily::name);
+        return Stream.concat(unreadable, unproven).distinct().sorted().toList();
     }
 
     private static boolean runsOut(SequenceFamily family, Sequence one) {
@@ -67,13 +83,17 @@ public final class SequenceWarnings {
     }
 
     private static Optional<Finding> warning(Trouble trouble, List<SequenceFamily> families) {
-        List<String> names = families.stream()
-                .filter(trouble.applies())
-                .map(SequenceFamily::name)
-                .toList();
+        return warning(
+                families.stream().filter(trouble.applies()).map(SequenceFamily::name),
+                trouble.problem(),
+                trouble.remedy());
+    }
+
+    private static Optional<Finding> warning(Stream<String> sequences, String problem, String remedy) {
+        List<String> names = sequences.distinct().sorted().toList();
         String subject = (names.size() == 1 ? "sequence " : "each of the sequences ") + String.join(", ", names);
         return names.isEmpty()
                 ? Optional.empty()
-                : Optional.of(new Finding(Severity.WARNING, subject + " " + trouble.problem(), trouble.remedy()));
+                : Optional.of(new Finding(Severity.WARNING, subject + " " + problem, remedy));
     }
 }

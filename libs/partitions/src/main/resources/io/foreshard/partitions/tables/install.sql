@@ -91,7 +91,7 @@ BEGIN
     -- Only the options of release 0.4 lack is_strict. With each arrival, it has advanced all sequences whose remainders differ. An application that takes
     -- blocks would have failed then, and the others may rely on growing ids.
     UPDATE foreshard_tables.group_options SET options = options || jsonb_build_object('advanced', ARRAY(
-        SELECT foreshard_tables.qualified(sequence::regclass::text) FROM foreshard_tables.counters(p_settings)))
+        SELECT format('%s.%I', relnamespace::regnamespace, relname) FROM foreshard_tables.counters(p_settings) JOIN pg_class ON oid = sequence))
     WHERE table_group = p_group AND options -> 'is_strict' IS NULL
         AND EXISTS (SELECT FROM foreshard_tables.owner WHERE table_group = p_group AND arrived IS NOT NULL AND fence_claim > 0);
     UPDATE foreshard_tables.group_options SET options = options || foreshard_tables.configured_options(p_settings) || v_origin WHERE table_group = p_group;

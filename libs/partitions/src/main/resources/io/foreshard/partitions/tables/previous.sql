@@ -59,7 +59,7 @@ $$;
 DROP FUNCTION IF EXISTS foreshard_tables.selection, foreshard_tables.changes, foreshard_tables.columns_of, foreshard_tables.delete_batch,
     foreshard_tables.guard_keyed, foreshard_tables.guard_through, foreshard_tables.insert_batch, foreshard_tables.is_owned, foreshard_tables.look_up,
     foreshard_tables.take_rows, foreshard_tables.upsert_batch, foreshard_tables.install(text, text, text, text, jsonb),
-    foreshard_tables.reference_checksum(text), foreshard_tables.type_facts(regclass[]);
+    foreshard_tables.reference_checksum(text), foreshard_tables.type_facts(regclass[]), foreshard_tables.sequence_rule;
 
 -- Release 0.2 fills reference and parent_id only. This is no numbered step, because that release may install a group again after the steps have run.
 UPDATE foreshard_tables.member SET link_columns = ARRAY[reference], parent_columns = ARRAY[parent_id] WHERE reference IS NOT NULL AND link_columns IS NULL;

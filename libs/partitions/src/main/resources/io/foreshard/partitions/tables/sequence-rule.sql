@@ -1,9 +1,11 @@
 -- The one rule for whether two partitions can give out the same id, and how far a sequence may be advanced. Moves call it as a function, and commands
 -- run it as a query, also before anything is installed. Its parameter holds a result of sequences() under "here", and one under "there".
 --
+-- partner     the sequence there that fills one of the same columns. The name decides if one of the two lists no columns, and release 0.5 lists none.
 -- verdict     RANGES: each counts in numbers of its own. REMAINDERS: they count through the same numbers and never meet.
 --             DOUBTFUL: the remainders differ, which does not help if the application takes a block of ids for each number. OVERLAP: nothing parts them.
 --             UNPROVEN_RANGES: the starts declare ranges, and one stands outside its own but away from the other. It may have been set there on purpose.
+--             UNKNOWN: a position cannot be read, and the definitions alone show no overlap. Commands leave such sequences out of the parameter.
 -- block_use   whether the application takes such blocks: UNLIKELY, POSSIBLE or LIKELY. 16 is Foreshard's own step, and 50 is the default of JPA.
 -- is_copy     whether the sequence here stands unused where the other one began, as it does after a dump of the schema.
 -- follows     whether a move advances the sequence here to the position there.
@@ -13,12 +15,22 @@ WITH side AS (
         numrange(CASE WHEN s.increment > 0 THEN o.origin ELSE s.min END, CASE WHEN s.increment > 0 THEN s.max ELSE o.origin END, '[]') AS reach
     FROM jsonb_each($1) p, jsonb_each(p.value) e,
         jsonb_to_record(e.value) s (start numeric, increment numeric, min numeric, max numeric, last numeric, used boolean,
-            is_free boolean, is_unique boolean, was_advanced boolean, comment text),
+            is_free boolean, is_unique boolean, was_advanced boolean, comment text, columns text[], is_readable boolean),
         LATERAL (SELECT greatest(s.min, least(s.max, s.last + s.increment * s.used::integer))) n (next),
         -- A sequence may have given any number between its origin and its position. START WITH does not move it, so a start counts only once it is reached.
         LATERAL (SELECT CASE WHEN (n.next - s.start) * s.increment >= 0 THEN s.start WHEN s.increment > 0 THEN s.min ELSE s.max END) o (origin)
+), partners (name, partner) AS (
+    -- Several sequences can fill one column. Those that do so under the same name in both partitions are compared only with their namesakes.
+    SELECT h.name, t.name FROM (
+        SELECT array_agg(name) FILTER (WHERE side = 'here'), array_agg(name) FILTER (WHERE side = 'there') FROM side, unnest(columns) filled GROUP BY filled) c (here, there),
+        unnest(c.here) h (name), unnest(c.there) t (name)
+    WHERE h.name = t.name OR h.name <> ALL (c.there) AND t.name <> ALL (c.here)
+    UNION
+    SELECT name, name FROM side WHERE coalesce(columns, '{}') = '{}'
 ), pair AS (
-    SELECT a.name, (a.high < b.low OR b.high < a.low) AND (NOT a.reach && b.reach OR abs(a.origin - b.origin) >= 1e8) AS has_ranges,
+    SELECT a.name, b.name AS partner, (a.is_readable AND b.is_readable) IS NOT FALSE AS is_readable,
+        a.start = b.start AND a.increment = b.increment AND abs(a.increment) = 1 AS must_overlap,
+        (a.high < b.low OR b.high < a.low) AND (NOT a.reach && b.reach OR abs(a.origin - b.origin) >= 1e8) AS has_ranges,
         (a.last - b.last) % gcd(a.increment, b.increment) <> 0 AS has_remainders,
         concat(a.comment, b.comment) ILIKE '%one id per number%' OR abs(a.increment) IN (1, 16) AND abs(b.increment) IN (1, 16) AS gives_single_ids,
         50 IN (a.increment, b.increment) AS has_jpa_step, a.is_free, a.was_advanced IS TRUE AS was_advanced,
@@ -33,22 +45,24 @@ WITH side AS (
         -- The first block of a range can end at its first number.
         CASE WHEN a.increment > 0 THEN greatest(a.next, b.low - abs(b.increment)) ELSE least(a.next, b.high + abs(b.increment)) END AS edge,
         div(a.next + b.next, 2) AS halfway
-    FROM side a JOIN side b ON a.name = b.name AND a.side = 'here' AND b.side = 'there'
+    FROM partners p JOIN side a ON a.name = p.name AND a.side = 'here' JOIN side b ON b.name = p.partner AND b.side = 'there'
 ), usage AS (
     -- Remainders in steps of 50 can be deliberate. They are taken for chance only if the application calls the sequence itself and nothing points to a separation.
     SELECT *, CASE WHEN gives_single_ids THEN 'UNLIKELY'
         WHEN has_jpa_step AND (NOT has_remainders OR is_free AND (is_far OR NOT looks_separated)) THEN 'LIKELY' ELSE 'POSSIBLE' END AS block_use
     FROM pair
 ), judged AS (
-    SELECT *, CASE WHEN has_ranges THEN 'RANGES'
+    SELECT *, CASE WHEN NOT is_readable THEN CASE WHEN must_overlap THEN 'OVERLAP' ELSE 'UNKNOWN' END
+            WHEN has_ranges THEN 'RANGES'
             WHEN has_remainders AND gives_single_ids AND NOT is_copy AND NOT is_copied THEN 'REMAINDERS'
             WHEN declares_ranges AND NOT is_near AND NOT lacks_restart THEN 'UNPROVEN_RANGES'
             WHEN NOT has_remainders OR is_copy OR is_copied THEN 'OVERLAP' ELSE 'DOUBTFUL' END AS verdict,
         has_remainders AND (gives_single_ids OR block_use = 'POSSIBLE' AND (NOT is_far OR looks_separated AND NOT is_free)) AS interleaves
     FROM usage
 )
-SELECT name, verdict, block_use, is_copy,
-    verdict NOT IN ('RANGES', 'UNPROVEN_RANGES') AND is_parallel AND ((interleaves OR was_advanced AND has_remainders AND NOT declares_ranges) AND NOT is_copy OR may_repeat) AS follows,
+SELECT name, partner, verdict, block_use, is_copy,
+    is_readable AND verdict NOT IN ('RANGES', 'UNPROVEN_RANGES') AND is_parallel
+        AND ((interleaves OR was_advanced AND has_remainders AND NOT declares_ranges) AND NOT is_copy OR may_repeat) AS follows,
     CASE WHEN NOT is_behind THEN NULL WHEN has_ranges THEN edge WHEN verdict = 'UNPROVEN_RANGES' THEN halfway
         WHEN interleaves AND verdict <> 'DOUBTFUL' OR may_repeat AND NOT is_far THEN NULL ELSE halfway END::bigint AS boundary
 FROM judged

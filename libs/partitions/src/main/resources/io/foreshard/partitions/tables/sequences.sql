@@ -14,7 +14,7 @@ DECLARE
 BEGIN
     FOR v_sequence IN SELECT * FROM foreshard_tables.sequence_definitions(v_settings) LOOP
         EXECUTE v_sequence.position_query INTO v_position;
-        IF v_sequence.definition -> 'is_free' = 'true' THEN
+        IF v_sequence.definition @> '{"is_free": true, "is_readable": true}' THEN
             v_sequence.definition := v_sequence.definition
                 || jsonb_build_object('is_unique', (v_settings -> 'known' ? v_sequence.name) IS FALSE AND NOT foreshard_tables.is_lenient(p_group));
         END IF;
@@ -24,6 +24,23 @@ BEGIN
         v_all := v_all || jsonb_build_object(v_sequence.name, v_sequence.definition || v_position);
     END LOOP;
     RETURN v_all;
+END
+$$;
+
+-- Refuses if a sequence fills a required column at the source, and here neither a default, a trigger nor a sequence of that name can.
+CREATE OR REPLACE FUNCTION foreshard_tables.require_filled_columns(p_group text, p_here jsonb, p_source jsonb) RETURNS void LANGUAGE plpgsql AS $$
+DECLARE
+    s record;
+BEGIN
+    FOR s IN SELECT key AS name, value -> 'columns' AS columns FROM jsonb_each(p_source) WHERE value -> 'used' = 'true' AND NOT p_here ? key LOOP
+        PERFORM foreshard_tables.refuse(min(format('nothing fills %s at the target, as sequence %s does at the source, so inserts would fail after the move; '
+            'give the column the same default, and run foreshard tables sequences %s', c.name, s.name, p_group)))
+        FROM unnest(foreshard_tables.written_tables(p_group)) t (id) JOIN pg_attribute a ON a.attrelid = t.id,
+            format('%s.%I', foreshard_tables.qualified(t.id::text), a.attname) c (name)
+        WHERE s.columns ? c.name AND a.attnotnull AND NOT a.atthasdef AND a.attidentity = '' AND (SELECT typdefault IS NULL FROM pg_type WHERE oid = a.atttypid)
+            -- The bits of tgtype stand for BEFORE INSERT FOR EACH ROW.
+            AND NOT EXISTS (SELECT FROM pg_trigger WHERE tgrelid = t.id AND tgtype & 7 = 7 AND tgname !~ '^zz_foreshard');
+    END LOOP;
 END
 $$;
 
@@ -37,20 +54,21 @@ BEGIN
         RETURN;
     END IF;
     v_here := foreshard_tables.sequences(p_group);
+    PERFORM foreshard_tables.require_filled_columns(p_group, v_here, p_source);
     PERFORM foreshard_tables.refuse(min(format(CASE r.verdict
         WHEN 'OVERLAP' THEN 'sequence %s gives the same numbers in both partitions, so inserts would fail after the move; run foreshard tables sequences %s%s'
         WHEN 'UNPROVEN_RANGES' THEN 'sequence %s stands outside the range that its start declares; foreshard tables check %s shows what to do%s'
         ELSE 'sequence %s may give blocks of ids that overlap between the partitions; foreshard tables check %s shows what to do%s' END,
         r.name, p_group, CASE WHEN v_here -> r.name -> 'is_free' = 'true' THEN '; list it under stay: if the group does not use it' END)))
-    FROM foreshard_tables.sequence_rule(jsonb_build_object('here', v_here, 'there', p_source)) r
-    WHERE v_here -> r.name -> 'is_unique' = 'true' AND 'true' IN (v_here -> r.name -> 'used', p_source -> r.name -> 'used')
+    FROM foreshard_tables.sequence_verdicts(jsonb_build_object('here', v_here, 'there', p_source)) r
+    WHERE v_here -> r.name -> 'is_unique' = 'true' AND 'true' IN (v_here -> r.name -> 'used', p_source -> r.partner -> 'used')
         AND (r.verdict = 'OVERLAP' OR r.verdict IN ('DOUBTFUL', 'UNPROVEN_RANGES')
             AND EXISTS (SELECT FROM foreshard_tables.group_options WHERE table_group = p_group AND options @> '{"is_strict": true}'));
 END
 $$;
 
 -- Advances each sequence here past the source's, so that the customer's next id is above its earlier ones. The remainder that sets this partition apart stays.
--- sequence_rule() decides which sequences follow the source. None is advanced to its end, where it would fail or start over.
+-- sequence_verdicts() decides which sequences follow the source. None is advanced to its end, where it would fail or start over.
 -- setval() could undo the nextval() of another session, so it needs a lock until the transaction ends. A short way is therefore walked with nextval(),
 -- and so is every way unless p_may_lock is set.
 CREATE OR REPLACE FUNCTION foreshard_tables.advance_sequences(p_group text, p_source jsonb, p_may_lock boolean) RETURNS void
@@ -64,9 +82,9 @@ BEGIN
     END IF;
     v_here := foreshard_tables.sequences(p_group);
     FOR s IN SELECT r.name::regclass AS id, a.increment::bigint, b.last::bigint AS goal, (b.last - a.last) / a.increment AS steps
-        FROM foreshard_tables.sequence_rule(jsonb_build_object('here', v_here, 'there', p_source)) r,
+        FROM foreshard_tables.sequence_verdicts(jsonb_build_object('here', v_here, 'there', p_source)) r,
             jsonb_to_record(v_here -> r.name) a (increment numeric, min numeric, max numeric, last numeric, used boolean),
-            jsonb_to_record(p_source -> r.name) b (last numeric, used boolean)
+            jsonb_to_record(p_source -> r.partner) b (last numeric, used boolean)
         WHERE r.follows AND b.used AND (b.last - a.last) / a.increment >= a.used::integer AND b.last + 2 * a.increment BETWEEN a.min + 1 AND a.max - 1
         ORDER BY r.name
     LOOP
