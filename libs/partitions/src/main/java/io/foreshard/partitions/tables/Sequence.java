@@ -20,8 +20,9 @@ record Sequence(PartitionId partition, String name, JsonNode facts, List<IdColum
      * @param max the highest number of its type
      * @param isGuess whether the application may as well fill it from elsewhere
      * @param isSearchable whether this role can read all its values from an index
+     * @param isEntityId whether it is a guess that looks like the id of a JPA entity
      */
-    record IdColumn(String table, String name, long max, boolean isGuess, boolean isSearchable) {}
+    record IdColumn(String table, String name, long max, boolean isGuess, boolean isSearchable, boolean isEntityId) {}
 
     /** Whether this role can see its position. If not, only its name and its columns may be used. */
     boolean isReadable() {

@@ -76,12 +76,17 @@ public final class SequenceCatchUp {
 
     private static long highest(SequenceFamily family, Sequence one, long upTo) {
         long known = family.highest(one, upTo);
-        if (!family.mayGiveBlocks()) {
+        if (!searchesGuessedColumns(family, one)) {
             return known;
         }
         long leap = Math.min(MAX_GUESSED_LEAP, new SequenceRoom(known, upTo).size() / 2);
         return Math.max(
                 known, family.highestId(one, known + leap, IdColumn::isGuess).orElse(known));
+    }
+
+    /** The positions of other partitions do not show how far such a sequence has counted, so only the rows can. */
+    private static boolean searchesGuessedColumns(SequenceFamily family, Sequence one) {
+        return family.mayGiveBlocks() || (family.givesSingleEntityIds() && family.hasOwnRange(one));
     }
 
     private static Safety safety(SequenceFamily family, Sequence one) {
@@ -93,7 +98,8 @@ public final class SequenceCatchUp {
         }
         boolean wasSearched = family.members().stream()
                 .allMatch(member -> member.columns().stream()
-                        .anyMatch(column -> column.isSearchable() && (!column.isGuess() || family.mayGiveBlocks())));
+                        .anyMatch(column ->
+                                column.isSearchable() && (!column.isGuess() || searchesGuessedColumns(family, one))));
         return wasSearched ? Safety.ADVANCED : Safety.UNVERIFIED;
     }
 }

@@ -104,6 +104,12 @@ record SequenceFamily(
         return relations.stream().allMatch(pair -> pair.hasRanges() || pair.verdict() == Parting.REMAINDERS);
     }
 
+    /** Whether it seems to serve entities with an {@code allocationSize} of 1. Hibernate's validation of the schema fails if that step changes. */
+    boolean givesSingleEntityIds() {
+        return members.stream().allMatch(one -> one.ascends() && one.step() == 1)
+                && members.stream().flatMap(one -> one.columns().stream()).anyMatch(IdColumn::isEntityId);
+    }
+
     boolean mayGiveBlocks() {
         return relations.stream().anyMatch(relation -> relation.blockUse() != BlockUse.UNLIKELY);
     }

@@ -51,7 +51,8 @@ final class SequenceQueries {
                                 row.getString(3),
                                 row.getLong(4),
                                 row.getBoolean(5),
-                                row.getBoolean(6)))));
+                                row.getBoolean(6),
+                                row.getBoolean(7)))));
     }
 
     /** Returns a relation for each sequence here and its counterpart there. All of them have to be readable. */

@@ -66,6 +66,7 @@ public record SequenceSeparation(
                 || family.members().stream()
                         .anyMatch(one ->
                                 one.cycles() && new SequenceRoom(one.last(), one.max()).size() < SequenceRoom.AMPLE)
+                || family.givesSingleEntityIds()
                 || family.givesBlocks()
                 || (family.mayGiveBlocks() && !hadRemainders(family));
     }

@@ -88,6 +88,17 @@ UNION ALL
         format('give %s the column %s, if the policies can hide such rows', m.id, $1 ->> 'key')
     FROM member m JOIN pg_class c ON c.oid = m.parent WHERE c.relforcerowsecurity AND row_security_active(c.oid)
 UNION ALL
+    -- Nothing shows whether an entity names the sequence of a serial column, so only a group's first installation mentions it. A range has another maximum.
+    SELECT 'WARNING', 'separation changes the step of these sequences, so Hibernate''s ddl-auto=validate fails if a @SequenceGenerator names one of them: '
+            || string_agg(DISTINCT s.seqrelid::regclass::text, ', '),
+        'if one does, run foreshard tables sequences with --ranges before set-up; after it, use GenerationType.IDENTITY for that id'
+    FROM (SELECT id FROM member UNION SELECT id FROM shared) t JOIN pg_constraint k ON k.conrelid = t.id AND k.contype = 'p'
+    JOIN pg_attrdef f ON f.adrelid = t.id AND f.adnum = ANY (k.conkey) JOIN pg_depend d ON (d.classid, d.objid) = (f.tableoid, f.oid)
+    JOIN pg_sequence s ON d.refclassid = 'pg_class'::regclass AND s.seqrelid = d.refobjid
+    WHERE $1 -> 'installed' IS NULL AND s.seqincrement BETWEEN 1 AND 16 AND s.seqmax IN (32767, 2147483647, 9223372036854775807)
+        AND EXISTS (SELECT FROM pg_class WHERE relname IN ('flyway_schema_history', 'databasechangelog'))
+    HAVING count(*) > 0
+UNION ALL
     SELECT 'WARNING', 'the database has large objects, which stay behind when a customer moves or is erased',
         'if rows of the group hold their numbers, as for @Lob in Hibernate, keep the content in a column of type bytea or text instead'
     WHERE EXISTS (SELECT FROM pg_largeobject_metadata)

@@ -1,6 +1,6 @@
 -- Follows counters.sql as fed, and has its parameter. It returns the columns that hold the numbers of each sequence, with the highest number of their types.
 -- Nothing shows which column the application fills from a free sequence. The candidates are the group's primary keys that nothing else fills, or only the one
--- after whose table the sequence is named.
+-- after whose table the sequence is named. The last result says whether that name, or a migration tool for Java, suggests that Hibernate fills the candidate.
 , filled (sequence, relation, number) AS (
     SELECT sequence, relation, number FROM fed WHERE relation IS NOT NULL
     UNION
@@ -10,9 +10,9 @@
     SELECT sequence, attrelid, attnum FROM fed JOIN pg_depend ON refclassid = 'pg_class'::regclass AND refobjid = sequence AND classid = 'pg_type'::regclass
     JOIN pg_attribute ON atttypid = objid AND NOT atthasdef
 ), candidate AS (
-    SELECT sequence, attrelid, attnum,
-        rank() OVER (PARTITION BY sequence ORDER BY s.relname::text IN (t.relname || '_seq', t.relname || '_' || attname || '_seq') DESC) AS place
-    FROM fed JOIN pg_class s ON s.oid = sequence, pg_constraint k JOIN pg_class t ON t.oid = k.conrelid JOIN pg_attribute ON attrelid = t.oid AND k.conkey = ARRAY[attnum]
+    SELECT sequence, attrelid, attnum, is_named, rank() OVER (PARTITION BY sequence ORDER BY is_named DESC) AS place
+    FROM fed JOIN pg_class s ON s.oid = sequence, pg_constraint k JOIN pg_class t ON t.oid = k.conrelid JOIN pg_attribute ON attrelid = t.oid AND k.conkey = ARRAY[attnum],
+        LATERAL (SELECT s.relname::text IN (t.relname || '_seq', t.relname || '_' || attname || '_seq', 'hibernate_sequence')) n (is_named)
     WHERE sequence NOT IN (SELECT sequence FROM filled) AND k.contype = 'p' AND NOT atthasdef AND attidentity = ''
         AND t.oid IN (SELECT to_regclass(value ->> 'name') FROM jsonb_array_elements($1 -> 'tables')
             UNION SELECT to_regclass(value) FROM jsonb_array_elements_text($1 -> 'shared'))
@@ -36,6 +36,8 @@ SELECT sequence::regclass::text, relation::regclass::text, quote_ident(name),
         WHEN modifier > 0 THEN 10::numeric ^ nullif(greatest(0, ((modifier - 4) >> 16) - ((modifier - 4) & 65535)), 0) - 1 END)::bigint,
     is_guess,
     NOT is_reference AND has_schema_privilege(relnamespace, 'USAGE') AND has_table_privilege(relation, 'SELECT') AND NOT row_security_active(relation)
-        AND EXISTS (SELECT FROM pg_index WHERE indrelid = relation AND indkey[0] = number AND indisunique AND indisvalid AND indpred IS NULL)
+        AND EXISTS (SELECT FROM pg_index WHERE indrelid = relation AND indkey[0] = number AND indisunique AND indisvalid AND indpred IS NULL),
+    is_guess AND (sequence IN (SELECT sequence FROM candidate WHERE is_named)
+        OR EXISTS (SELECT FROM pg_class WHERE relname IN ('flyway_schema_history', 'databasechangelog')))
 FROM typed JOIN pg_class c ON c.oid = relation AND relkind IN ('r', 'p')
 WHERE type = ANY ('{int2, int4, int8, numeric}'::regtype[]) AND NOT (is_guess AND type = 'int2'::regtype)

@@ -243,3 +243,21 @@ SELECT setval('tickets', 9000);
 --! move b
 --! expect b 9025
 SELECT nextval('tickets');
+
+--! case a sequence of entities keeps the step that Hibernate validates, and catches up with their ids
+--! group owner_id tickets notes
+--! both
+CREATE SEQUENCE tickets_seq; CREATE SEQUENCE receipts;
+CREATE TABLE tickets (id bigint PRIMARY KEY, owner_id int NOT NULL); CREATE TABLE notes (id bigserial PRIMARY KEY, owner_id int NOT NULL);
+--! sequences
+--! both
+CREATE TABLE flyway_schema_history (version text); CREATE SEQUENCE ids;
+--! sequences
+--! expect b ids 1, notes_id_seq 16, receipts 16, tickets_seq 1
+SELECT string_agg(sequencename || ' ' || increment_by, ', ' ORDER BY sequencename) FROM pg_sequences WHERE schemaname = 'public';
+--! warnings: @SequenceGenerator names one of them: notes_id_seq
+--! b
+INSERT INTO tickets VALUES (nextval('tickets_seq') + 500, 1);
+--! catchUp
+--! expect b t
+SELECT nextval('tickets_seq') > max(id) FROM tickets;
