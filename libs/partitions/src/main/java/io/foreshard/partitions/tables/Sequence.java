@@ -20,7 +20,7 @@ record Sequence(PartitionId partition, String name, JsonNode facts, List<IdColum
      * @param max the highest number of its type
      * @param isGuess whether the application may as well fill it from elsewhere
      * @param isSearchable whether this role can read all its values from an index
-     * @param isEntityId whether it is a guess that looks like the id of a JPA entity
+     * @param isEntityId whether it looks like the id of a JPA entity
      */
     record IdColumn(String table, String name, long max, boolean isGuess, boolean isSearchable, boolean isEntityId) {}
 
@@ -29,7 +29,12 @@ record Sequence(PartitionId partition, String name, JsonNode facts, List<IdColum
         return facts.path("is_readable").asBoolean();
     }
 
-    /** Returns the columns whose default or identity draws from it, each with its table. */
+    /** Whether a column's default or identity draws from it. */
+    boolean isDefault() {
+        return !facts.path("defaults").isEmpty();
+    }
+
+    /** Returns the columns that draw from it, or that own it and have no default, each with its table. */
     Set<String> filledColumns() {
         Set<String> filled = new HashSet<>();
         facts.path("columns").forEach(column -> filled.add(column.asText()));

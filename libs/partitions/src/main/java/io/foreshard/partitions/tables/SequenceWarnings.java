@@ -27,6 +27,14 @@ public final class SequenceWarnings {
                     "lacks a counterpart for the same columns in some partition, so nothing shows that the ids are separate",
                     "give all partitions the same sequences and defaults, and run foreshard tables sequences; list one that the group does not use under stay:"),
             new Trouble(
+                    family -> family.members().stream()
+                                    .map(Sequence::isDefault)
+                                    .distinct()
+                                    .count()
+                            > 1,
+                    "is a column's default in only some partitions, so inserts that rely on that fail after a move",
+                    "give all partitions the same defaults"),
+            new Trouble(
                     family -> family.has(Parting.DOUBTFUL),
                     "differs between partitions only in its remainder, so ids overlap if the application takes a block of ids for each number",
                     "if it does, as Hibernate does, run foreshard tables sequences with --ranges; otherwise: COMMENT ON SEQUENCE … IS '"

@@ -100,7 +100,7 @@ UNION ALL
     HAVING count(*) > 0
 UNION ALL
     SELECT 'WARNING', 'the database has large objects, which stay behind when a customer moves or is erased',
-        'if rows of the group hold their numbers, as for @Lob in Hibernate, keep the content in a column of type bytea or text instead'
+        'a number in a moved row could name another customer''s object, so keep the content of a column with @Lob in the row, as bytea or text'
     WHERE EXISTS (SELECT FROM pg_largeobject_metadata)
 UNION ALL
     SELECT 'WARNING', format('the foreign table %s has the column %s, and its rows are neither moved nor erased', f.ftrelid::regclass, a.attname),

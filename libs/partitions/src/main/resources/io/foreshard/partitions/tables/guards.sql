@@ -130,10 +130,13 @@ $$;
 -- Creates a trigger function that runs with the rights of its owner, so that writers need none in this schema. Only the table's owner may use it for
 -- a trigger, which PostgreSQL asks for when a partition is created.
 CREATE OR REPLACE FUNCTION foreshard_tables.create_guard(p_name text, p_body text, p_tables regclass[]) RETURNS void LANGUAGE plpgsql AS $$
+DECLARE
+    v_default_grantees text := concat_ws(', ', 'PUBLIC', (SELECT string_agg(DISTINCT grantee::regrole::text, ', ') FROM pg_default_acl, aclexplode(defaclacl)
+        WHERE defaclobjtype = 'f' AND pg_get_userbyid(defaclrole) = current_user AND grantee NOT IN (0, defaclrole)));
 BEGIN
     EXECUTE format('CREATE FUNCTION foreshard_tables.%1$I() RETURNS trigger LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS %2$L;'
-        ' REVOKE ALL ON FUNCTION foreshard_tables.%1$I FROM PUBLIC; GRANT EXECUTE ON FUNCTION foreshard_tables.%1$I TO %3$s',
-        p_name, p_body, (SELECT string_agg(DISTINCT relowner::regrole::text, ', ') FROM pg_class WHERE oid = ANY (p_tables)));
+        ' REVOKE ALL ON FUNCTION foreshard_tables.%1$I FROM %4$s; GRANT EXECUTE ON FUNCTION foreshard_tables.%1$I TO %3$s',
+        p_name, p_body, (SELECT string_agg(DISTINCT relowner::regrole::text, ', ') FROM pg_class WHERE oid = ANY (p_tables)), v_default_grantees);
 END
 $$;
 

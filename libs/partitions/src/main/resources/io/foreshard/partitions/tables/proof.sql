@@ -121,6 +121,32 @@ CREATE OR REPLACE FUNCTION foreshard_tables.require_safe(p_group text, p_deletes
     SELECT foreshard_tables.require_safe(p_group, p_deletes, false)
 $$;
 
+-- Hibernate can keep the number of a large object in a text column. At the target, that number would name nothing, or another customer's object.
+-- A single number can match by chance, so every value in a sample of the customer's rows and of the whole table has to name an object.
+CREATE OR REPLACE FUNCTION foreshard_tables.require_no_large_objects(p_group text, p_customer text) RETURNS void LANGUAGE plpgsql AS $$
+DECLARE
+    v_column record;
+    v_names_objects boolean;
+BEGIN
+    IF NOT EXISTS (SELECT FROM pg_largeobject_metadata) OR foreshard_tables.spelling(p_group, p_customer) IS DISTINCT FROM p_customer THEN
+        RETURN;
+    END IF;
+    FOR v_column IN SELECT s.key AS table_name, s.value AS condition, c.name
+        FROM jsonb_each_text(foreshard_tables.all_rows(p_group, p_customer)) s, foreshard_tables.table_columns(s.key) c
+        WHERE foreshard_tables.base_type(to_regclass(s.key), c.name) = 'text'::regtype
+    LOOP
+        EXECUTE format($q$
+            SELECT bool_or(is_own) AND bool_and(CASE WHEN value COLLATE "C" ~ '^[1-9][0-9]{0,9}$'
+                THEN EXISTS (SELECT FROM pg_largeobject_metadata WHERE oid = least(value::bigint, 4294967295)::oid) ELSE false END)
+            FROM ((SELECT left(t.%1$I, 11), true FROM %2$s t WHERE %3$s LIMIT 1000) UNION ALL (SELECT left(t.%1$I, 11), false FROM %2$s t LIMIT 100)) s (value, is_own)
+            WHERE value IS NOT NULL$q$, v_column.name, v_column.table_name, v_column.condition) INTO v_names_objects;
+        PERFORM foreshard_tables.refuse(format('column %s of %s holds the numbers of large objects, whose content would stay behind; '
+            'keep the content itself in the column, or give it the type varchar if the numbers mean something else', v_column.name, v_column.table_name))
+        WHERE v_names_objects;
+    END LOOP;
+END
+$$;
+
 -- A customer whose rows are hidden must not look like one without rows.
 CREATE OR REPLACE FUNCTION foreshard_tables.require_visible(p_group text) RETURNS void LANGUAGE sql AS $$
     SELECT foreshard_tables.require_safe(p_group, true)

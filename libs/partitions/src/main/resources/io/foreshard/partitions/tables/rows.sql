@@ -227,6 +227,7 @@ DECLARE
     v_export jsonb;
 BEGIN
     PERFORM foreshard_tables.require_safe(p_group, false, (foreshard_tables.state(p_group, p_customer, 1)).held_rows = 0);
+    PERFORM foreshard_tables.require_no_large_objects(p_group, p_customer);
     v_export := foreshard_tables.snapshot(p_group, p_customer, p_limit, p_bytes);
     IF v_frozen THEN
         PERFORM foreshard_tables.record_copied(p_group, p_customer, v_export -> 'manifest');

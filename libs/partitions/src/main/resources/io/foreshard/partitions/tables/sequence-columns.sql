@@ -1,6 +1,7 @@
 -- Follows counters.sql as fed, and has its parameter. It returns the columns that hold the numbers of each sequence, with the highest number of their types.
 -- Nothing shows which column the application fills from a free sequence. The candidates are the group's primary keys that nothing else fills, or only the one
--- after whose table the sequence is named. The last result says whether that name, or a migration tool for Java, suggests that Hibernate fills the candidate.
+-- after whose table the sequence is named. The last result says whether Hibernate seems to fill the column: by that name, by a migration tool for Java, or because a
+-- primary key owns the sequence and has no default. With the tool as the only sign, the sequence may as well fill an integer, so its ranges have to fit one.
 , filled (sequence, relation, number) AS (
     SELECT sequence, relation, number FROM fed WHERE relation IS NOT NULL
     UNION
@@ -32,12 +33,16 @@
     SELECT sequence, relation, number, is_guess, is_reference, name, typbasetype, typtypmod FROM typed JOIN pg_type t ON t.oid = type AND typtype = 'd'
 )
 SELECT sequence::regclass::text, relation::regclass::text, quote_ident(name),
-    least(9223372036854775807, CASE WHEN type = 'int2'::regtype THEN 32767 WHEN type = 'int4'::regtype THEN 2147483647
+    least(9223372036854775807, CASE WHEN has_tool AND NOT has_name AND (SELECT seqincrement = 1 FROM pg_sequence WHERE seqrelid = sequence) THEN 2147483647 END,
+        CASE WHEN type = 'int2'::regtype THEN 32767 WHEN type = 'int4'::regtype THEN 2147483647
         WHEN modifier > 0 THEN 10::numeric ^ nullif(greatest(0, ((modifier - 4) >> 16) - ((modifier - 4) & 65535)), 0) - 1 END)::bigint,
     is_guess,
     NOT is_reference AND has_schema_privilege(relnamespace, 'USAGE') AND has_table_privilege(relation, 'SELECT') AND NOT row_security_active(relation)
         AND EXISTS (SELECT FROM pg_index WHERE indrelid = relation AND indkey[0] = number AND indisunique AND indisvalid AND indpred IS NULL),
-    is_guess AND (sequence IN (SELECT sequence FROM candidate WHERE is_named)
-        OR EXISTS (SELECT FROM pg_class WHERE relname IN ('flyway_schema_history', 'databasechangelog')))
-FROM typed JOIN pg_class c ON c.oid = relation AND relkind IN ('r', 'p')
+    has_name OR has_tool OR NOT is_guess AND NOT is_reference AND EXISTS (
+        SELECT FROM pg_constraint k JOIN pg_attribute a ON a.attrelid = k.conrelid AND k.conkey = ARRAY[a.attnum]
+        WHERE k.conrelid = relation AND k.contype = 'p' AND a.attnum = number AND a.atttypid = type AND NOT a.atthasdef AND a.attidentity = '')
+FROM typed JOIN pg_class c ON c.oid = relation AND relkind IN ('r', 'p'),
+    LATERAL (SELECT is_guess AND sequence IN (SELECT sequence FROM candidate WHERE is_named),
+        is_guess AND EXISTS (SELECT FROM pg_class WHERE relname IN ('flyway_schema_history', 'databasechangelog'))) sign (has_name, has_tool)
 WHERE type = ANY ('{int2, int4, int8, numeric}'::regtype[]) AND NOT (is_guess AND type = 'int2'::regtype)

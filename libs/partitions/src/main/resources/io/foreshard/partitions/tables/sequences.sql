@@ -32,7 +32,7 @@ CREATE OR REPLACE FUNCTION foreshard_tables.require_filled_columns(p_group text,
 DECLARE
     s record;
 BEGIN
-    FOR s IN SELECT key AS name, value -> 'columns' AS columns FROM jsonb_each(p_source) WHERE value -> 'used' = 'true' AND NOT p_here ? key LOOP
+    FOR s IN SELECT key AS name, value -> 'defaults' AS columns FROM jsonb_each(p_source) WHERE value -> 'used' = 'true' AND NOT p_here ? key LOOP
         PERFORM foreshard_tables.refuse(min(format('nothing fills %s at the target, as sequence %s does at the source, so inserts would fail after the move; '
             'give the column the same default, and run foreshard tables sequences %s', c.name, s.name, p_group)))
         FROM unnest(foreshard_tables.written_tables(p_group)) t (id) JOIN pg_attribute a ON a.attrelid = t.id,
@@ -59,7 +59,9 @@ BEGIN
         WHEN 'OVERLAP' THEN 'sequence %s gives the same numbers in both partitions, so inserts would fail after the move; run foreshard tables sequences %s%s'
         WHEN 'UNPROVEN_RANGES' THEN 'sequence %s stands outside the range that its start declares; foreshard tables check %s shows what to do%s'
         ELSE 'sequence %s may give blocks of ids that overlap between the partitions; foreshard tables check %s shows what to do%s' END,
-        r.name, p_group, CASE WHEN v_here -> r.name -> 'is_free' = 'true' THEN '; list it under stay: if the group does not use it' END)))
+        r.name, p_group, CASE WHEN 'false' IN (v_here -> r.name -> 'is_readable', p_source -> r.partner -> 'is_readable')
+            THEN '; first give it to the tables'' owner with ALTER SEQUENCE … OWNER TO, or draw a number in each partition if you have restarted it elsewhere'
+            WHEN v_here -> r.name -> 'is_free' = 'true' THEN '; list it under stay: if the group does not use it' END)))
     FROM foreshard_tables.sequence_verdicts(jsonb_build_object('here', v_here, 'there', p_source)) r
     WHERE v_here -> r.name -> 'is_unique' = 'true' AND 'true' IN (v_here -> r.name -> 'used', p_source -> r.partner -> 'used')
         AND (r.verdict = 'OVERLAP' OR r.verdict IN ('DOUBTFUL', 'UNPROVEN_RANGES')

@@ -5,6 +5,7 @@ CREATE OR REPLACE FUNCTION foreshard_tables.begin_log(p_group text, p_customer t
 LANGUAGE plpgsql SET lock_timeout = '1s' AS $$
 BEGIN
     PERFORM foreshard_tables.require_safe(p_group, false);
+    PERFORM foreshard_tables.require_no_large_objects(p_group, p_customer);
     PERFORM foreshard_tables.drain(p_customer);
     INSERT INTO foreshard_tables.owner (table_group, customer, log) VALUES (p_group, p_customer, p_log)
     ON CONFLICT (table_group, customer) DO UPDATE SET log = p_log;

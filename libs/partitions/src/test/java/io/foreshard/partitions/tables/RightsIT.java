@@ -56,7 +56,7 @@ class RightsIT {
                 AND has_schema_privilege(name, relnamespace, 'USAGE') AND has_any_column_privilege(name, c.oid, privilege)
             UNION
             SELECT name || ' EXECUTE ' || proname FROM other, pg_proc p
-            WHERE prosecdef AND prorettype <> 'trigger'::regtype AND has_function_privilege(name, p.oid, 'EXECUTE')
+            WHERE prosecdef AND has_function_privilege(name, p.oid, 'EXECUTE')
                 AND proname NOT IN ('enter', 'is_home', 'hold', 'release_hold', 'holds_of')""";
 
     private static final String GRANTS_OF_OLD_ROW = """

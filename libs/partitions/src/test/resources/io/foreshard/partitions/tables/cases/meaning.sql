@@ -206,3 +206,19 @@ CREATE TABLE notes (owner_id int PRIMARY KEY);
 --! a
 CREATE MATERIALIZED VIEW departed AS SELECT customer FROM foreshard_tables.unpacked_row;
 --! warnings: departed reads foreshard_tables.unpacked_row
+
+--! case a text column with the numbers of large objects stops a move, unless they match by chance
+--! group owner_id notes
+--! both
+CREATE TABLE notes (owner_id int PRIMARY KEY, body text, zip text);
+--! install
+--! a
+INSERT INTO notes VALUES (1, lo_from_bytea(90001, 'of customer 1')::text, '90001'), (2, NULL, '90002');
+--! move b: column body of public.notes holds the numbers of large objects
+--! large
+--! move b: column body of public.notes holds the numbers of large objects
+--! a
+UPDATE notes SET body = convert_from(lo_get(body::oid), 'UTF8');
+--! move b
+--! a
+SELECT lo_unlink(90001);

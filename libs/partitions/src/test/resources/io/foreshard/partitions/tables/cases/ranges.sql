@@ -255,6 +255,8 @@ CREATE TABLE flyway_schema_history (version text); CREATE SEQUENCE ids;
 --! sequences
 --! expect b ids 1, notes_id_seq 16, receipts 16, tickets_seq 1
 SELECT string_agg(sequencename || ' ' || increment_by, ', ' ORDER BY sequencename) FROM pg_sequences WHERE schemaname = 'public';
+--! expect b t
+SELECT max_value <= 2147483647 FROM pg_sequences WHERE sequencename = 'ids';
 --! warnings: @SequenceGenerator names one of them: notes_id_seq
 --! b
 INSERT INTO tickets VALUES (nextval('tickets_seq') + 500, 1);

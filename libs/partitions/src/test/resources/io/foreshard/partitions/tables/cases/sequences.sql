@@ -148,3 +148,37 @@ ALTER TABLE notes ALTER number SET DEFAULT nextval('notes_line_seq');
 --! both
 ALTER TABLE notes ALTER number SET DEFAULT nextval('notes_id_seq'), ALTER line SET DEFAULT nextval('notes_id_seq');
 --! warnings
+
+--! case counterparts are found by the key that owns them, and keep the step of its entity
+--! group owner_id notes
+--! both
+CREATE TABLE notes (id bigint PRIMARY KEY, owner_id int NOT NULL);
+--! a
+CREATE SEQUENCE memos_seq OWNED BY notes.id; INSERT INTO notes VALUES (nextval('memos_seq'), 1);
+--! b
+CREATE SEQUENCE notes_seq OWNED BY notes.id;
+--! install
+--! move b: sequence public.notes_seq gives the same numbers
+--! sequences
+--! move b
+--! expect b 1
+SELECT increment_by FROM pg_sequences WHERE sequencename = 'notes_seq';
+--! b
+ALTER TABLE notes ALTER id SET DEFAULT nextval('notes_seq');
+--! warnings: default in only some partitions
+
+--! case counterparts of another role are judged by the numbers that they have given
+--! group owner_id notes
+--! both postgres
+CREATE SEQUENCE public.ids INCREMENT 20; GRANT USAGE ON SEQUENCE public.ids TO app;
+--! both
+CREATE TABLE notes (id bigint PRIMARY KEY DEFAULT nextval('ids'), owner_id int NOT NULL); SELECT nextval('ids');
+--! a
+INSERT INTO notes (owner_id) VALUES (1);
+--! install
+--! move b: OWNER TO
+--! both postgres
+ALTER SEQUENCE public.ids INCREMENT 1;
+--! b postgres
+SELECT setval('public.ids', 1000000000);
+--! move b
