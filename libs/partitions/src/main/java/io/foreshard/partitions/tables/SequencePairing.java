@@ -23,7 +23,7 @@ import java.util.Set;
  */
 record SequencePairing(List<SequenceFamily> families, List<Sequence> unreadable) {
 
-    private static final Comparator<Sequence> MOST_ADVANCED_FIRST = Comparator.comparingLong(Sequence::last)
+    private static final Comparator<Sequence> LEADER_FIRST = Comparator.comparingLong(Sequence::last)
             .thenComparing(Sequence::isUsed)
             .reversed();
 
@@ -80,7 +80,7 @@ record SequencePairing(List<SequenceFamily> families, List<Sequence> unreadable)
             ListMultimap<Sequence, SequenceRelation> relations,
             Map<PartitionId, TableGroupInstallation> partitions) {
         return new SequenceFamily(
-                members.stream().sorted(MOST_ADVANCED_FIRST).toList(),
+                members.stream().sorted(LEADER_FIRST).toList(),
                 members.stream()
                         .flatMap(one -> relations.get(one).stream())
                         .filter(pair -> members.contains(pair.there()))
