@@ -1,9 +1,12 @@
 package io.foreshard.spring.desk;
 
+import jakarta.servlet.Filter;
+import jakarta.servlet.http.HttpServletRequest;
 import javax.sql.DataSource;
 import net.javacrumbs.shedlock.core.LockProvider;
 import net.javacrumbs.shedlock.provider.jdbctemplate.JdbcTemplateLockProvider;
 import net.javacrumbs.shedlock.spring.annotation.EnableSchedulerLock;
+import org.slf4j.MDC;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
@@ -11,7 +14,6 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.core.task.TaskDecorator;
 import org.springframework.scheduling.annotation.EnableAsync;
 import org.springframework.scheduling.annotation.EnableScheduling;
-import org.springframework.security.concurrent.DelegatingSecurityContextRunnable;
 import org.springframework.security.config.Customizer;
 import org.springframework.security.config.annotation.web.builders.HttpSecurity;
 import org.springframework.security.core.userdetails.User;
@@ -23,6 +25,7 @@ import org.springframework.security.web.SecurityFilterChain;
 @EnableAsync
 @EnableScheduling
 @EnableSchedulerLock(defaultLockAtMostFor = "10s")
+@SuppressWarnings("try") // a log context only has to be open
 public class DeskApplication {
 
     public static void main(String[] arguments) {
@@ -43,8 +46,25 @@ public class DeskApplication {
     }
 
     @Bean
-    TaskDecorator keepsTheLogin() {
-        return DelegatingSecurityContextRunnable::new;
+    Filter namesTheTenant() {
+        return (request, response, chain) -> {
+            try (var context =
+                    MDC.putCloseable(TenantDataSource.TENANT, ((HttpServletRequest) request).getRemoteUser())) {
+                chain.doFilter(request, response);
+            }
+        };
+    }
+
+    @Bean
+    TaskDecorator keepsTheTenant() {
+        return task -> {
+            String tenant = TenantDataSource.currentTenant();
+            return () -> {
+                try (var context = MDC.putCloseable(TenantDataSource.TENANT, tenant)) {
+                    task.run();
+                }
+            };
+        };
     }
 
     @Bean

@@ -3,21 +3,23 @@ package io.foreshard.spring.desk;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
+import java.util.Objects;
 import javax.sql.DataSource;
+import org.slf4j.MDC;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
-import org.springframework.security.core.Authentication;
-import org.springframework.security.core.context.SecurityContextHolder;
 
 /** Names the tenant for row-level security whenever a connection is taken. */
 final class TenantDataSource extends DelegatingDataSource {
+
+    static final String TENANT = "tenant";
 
     TenantDataSource(DataSource source) {
         super(source);
     }
 
+    /** Asking Spring Security here would load the session, which needs a connection itself. */
     static String currentTenant() {
-        Authentication login = SecurityContextHolder.getContext().getAuthentication();
-        return login == null ? "" : login.getName();
+        return Objects.toString(MDC.get(TENANT), "");
     }
 
     @Override
