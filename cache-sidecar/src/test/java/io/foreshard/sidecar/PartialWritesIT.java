@@ -42,7 +42,11 @@ class PartialWritesIT {
     }
 
     private List<String> send(String commands) throws IOException {
-        return client.pipeline(Arrays.stream(commands.split(";", -1))
+        return send(client, commands);
+    }
+
+    private static List<String> send(RawConnection connection, String commands) throws IOException {
+        return connection.pipeline(Arrays.stream(commands.split(";", -1))
                 .map(command -> List.of(command.split(" ", -1)))
                 .toList());
     }
@@ -153,18 +157,26 @@ class PartialWritesIT {
         assertEquals(List.of("-TRYAGAIN later\r\n", ":2\r\n"), replies);
     }
 
-    /** In turn they would wait for over 20 seconds, and a client that times out may send the pipeline again. */
+    /** In turn they would wait for over 30 seconds, and a client that times out may send the pipeline again. */
     @ParameterizedTest
     @CsvSource({"READWRITE", "READONLY"})
     void the_commands_of_a_frozen_key_wait_together(String mode) throws IOException {
-        assertEquals("done", codesOf(mode));
-        sidecar.freeze(new ItemId("a", "uncached"));
-        long began = System.nanoTime();
-        List<String> replies = send("INCR a:uncached;EXPIRE a:uncached 9;TTL a:uncached;".repeat(200) + "PING");
+        try (ModelSidecar patient = new ModelSidecar(
+                        List.of(ModelSidecar.EU_1),
+                        Map.of("sidecar.freezeWaitBound", "1s", "sidecar.requestTimeout", "30s"));
+                RawConnection connection = new RawConnection(patient.port())) {
+            assertEquals("+OK\r\n", connection.call(mode));
+            patient.freeze(new ItemId("a", "frozen"));
+            long began = System.nanoTime();
+            List<String> replies =
+                    send(connection, "INCR a:frozen;EXPIRE a:frozen 9;TTL a:frozen;".repeat(200) + "PING");
 
-        assertEquals(
-                600,
-                replies.stream().filter(reply -> reply.contains("is changing")).count());
-        assertTrue(System.nanoTime() - began < 20e9);
+            assertEquals(
+                    600,
+                    replies.stream()
+                            .filter(reply -> reply.contains("is changing"))
+                            .count());
+            assertTrue(System.nanoTime() - began < 20e9);
+        }
     }
 }
