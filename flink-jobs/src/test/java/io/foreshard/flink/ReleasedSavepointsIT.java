@@ -190,14 +190,14 @@ class ReleasedSavepointsIT {
         assertEquals(1, stay.getAccesses());
     }
 
-    /** The release's own ledger has this stay as open, with its beginning and three accesses. */
+    /** The release's own ledger has this stay as open, with its beginning and one access. */
     @Test
     void thePlannerOfRelease05KnowsWhatTheItemsStayHasBrought() throws Exception {
-        LedgerEntry stay = stayAfterMove(release05, new ItemId("41", "shop"), "eu-west");
-        assertEquals("s:41:shop:1798850230042", stay.getId());
+        LedgerEntry stay = stayAfterMove(release05, new ItemId("again", "new"), "eu-west");
+        assertEquals("s:again:new:1798850219582", stay.getId());
         assertEquals(LedgerKind.STAY, stay.getKind());
         assertEquals("us-east", stay.getRegion());
-        assertEquals(3, stay.getAccesses());
+        assertEquals(1, stay.getAccesses());
     }
 
     /** Dashboards and alerts name these metrics. Only running jobs show that a name in the source also reaches a reporter. */
@@ -254,7 +254,10 @@ class ReleasedSavepointsIT {
         }
     }
 
-    /** Restores the planner, reports an item at a new home in a region, and returns the ledger's entry for its former home. */
+    /**
+     * Restores the planner, reports an item at a new home in a region, and returns the ledger's entry for its former home. The planner also reads what the
+     * analyzer's test of that release has published, so the two tests need different customers.
+     */
     private static LedgerEntry stayAfterMove(Deployment deployment, ItemId item, String region) throws Exception {
         long now = System.currentTimeMillis();
         AccessRun elsewhere = AccessRun.newBuilder()
@@ -276,7 +279,10 @@ class ReleasedSavepointsIT {
                             Topic.ACCESS_RUNS,
                             item.customerId(),
                             RecordCodec.of(AccessRun.class).encode(elsewhere));
-            LedgerEntry stay = await(ledger, found -> found.getCustomerId().equals(item.customerId()));
+            LedgerEntry stay = await(
+                    ledger,
+                    found -> found.getCustomerId().equals(item.customerId())
+                            && found.getItemId().equals(item.itemId()));
             stopWithSavepoint(job);
             return stay;
         }
