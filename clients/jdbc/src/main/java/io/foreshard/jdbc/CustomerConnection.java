@@ -139,6 +139,7 @@ final class CustomerConnection implements Proxies.Handler {
             end(false);
         } else {
             var unused = savepoint(call);
+            sessions.state().rolledBack();
         }
     }
 

@@ -27,6 +27,13 @@ final class SessionState {
             WHERE (lower(p.proname) = ANY (called) OR cardinality(called) >= %s)
                 AND p.pronamespace::regnamespace::text NOT IN ('pg_catalog', 'information_schema', 'foreshard', 'foreshard_tables')""".formatted(SessionChanges.MAX_NAMES);
 
+    /** Any statement may have fired a trigger. These read as calls, so that their bodies are searched like those of other functions. */
+    private static final String TRIGGER_CALLS = """
+            SELECT DISTINCT p.proname || '()' FROM pg_catalog.pg_trigger t JOIN pg_catalog.pg_proc p ON p.oid = t.tgfoid
+            WHERE p.pronamespace::regnamespace::text <> ALL (?::text[])""";
+
+    private static final List<String> SYSTEM_SCHEMAS = List.of("pg_catalog", "foreshard", "foreshard_tables");
+
     private static final String READ = """
             SELECT name || '=' || value FROM unnest(?::text[]) name, pg_catalog.current_setting(name, true) value WHERE value IS NOT NULL
             ORDER BY name = 'role', name = 'session_authorization'""";
@@ -44,6 +51,8 @@ final class SessionState {
 
     private static final Pattern NAMES_A_TABLE = Pattern.compile("(?i)\\b(?:from|into|update|table)\\b");
 
+    private static final Pattern ROLLS_BACK = Pattern.compile("(?im)(?:^|;|\\*/)\\s*+(?:rollback|abort)\\b");
+
     private enum LostTables {
         NONE,
         EMPTY,
@@ -53,6 +62,9 @@ final class SessionState {
     private final String customer;
     private final SessionChanges changes = new SessionChanges();
     private final Set<String> lostSettings = new HashSet<>();
+
+    /** The lost settings that the open transaction has made again. */
+    private final Set<String> uncommittedSettings = new HashSet<>();
 
     /** The settings of the session that was left last, each as {@code name=value}. */
     private List<String> saved = List.of();
@@ -80,9 +92,23 @@ final class SessionState {
             requireTables(next);
             requireSettings(next, sql);
         }
+        if (!uncommittedSettings.isEmpty()
+                && (session.hasFailedTransaction() || sql.stream().anyMatch(ROLLS_BACK.asPredicate()))) {
+            rolledBack();
+        }
         sql.forEach(changes::add);
         hasWorked = true;
         isSaved = false;
+    }
+
+    void committed() {
+        uncommittedSettings.clear();
+    }
+
+    /** A rollback, also one to a savepoint, may have undone what the application has made again. */
+    void rolledBack() {
+        lostSettings.addAll(uncommittedSettings);
+        uncommittedSettings.clear();
     }
 
     boolean hasWorked() {
@@ -102,7 +128,9 @@ final class SessionState {
         try {
             var unused = former.within(PartitionSession.ANSWER_MILLIS, session -> {
                 addCalledFunctions(session, changes);
-                saved = ArrayQuery.run(session.driver(), READ, changes.settings());
+                Set<String> names = new HashSet<>(changes.settings());
+                names.addAll(settingsOfTriggers(session));
+                saved = ArrayQuery.run(session.driver(), READ, names);
                 if (changes.hasTemporaryTables() && lostTables == LostTables.NONE) {
                     lostTables = temporaryTablesOf(session);
                 }
@@ -151,6 +179,7 @@ final class SessionState {
                             + "; nothing was done, so try again on a new connection",
                     "08006");
         }
+        next.settings().stream().filter(lostSettings::contains).forEach(uncommittedSettings::add);
         lostSettings.removeAll(next.settings());
     }
 
@@ -172,6 +201,13 @@ final class SessionState {
         while (read.addAll(changes.calls())) {
             ArrayQuery.run(session.driver(), FUNCTION_BODIES, read).forEach(changes::add);
         }
+    }
+
+    private static Set<String> settingsOfTriggers(PartitionSession session) throws SQLException {
+        SessionChanges possible = new SessionChanges();
+        ArrayQuery.run(session.driver(), TRIGGER_CALLS, SYSTEM_SCHEMAS).forEach(possible::add);
+        addCalledFunctions(session, possible);
+        return possible.settings();
     }
 
     private static LostTables temporaryTablesOf(PartitionSession session) throws SQLException {

@@ -138,6 +138,11 @@ final class TransactionControl {
                     .ifPresent(
                             reports -> reports.add(shared.homes().itemOf(customer), wrote && committed, databaseNanos));
         }
+        if (committed) {
+            sessions.state().committed();
+        } else {
+            sessions.state().rolledBack();
+        }
         var unused = guard.takeRefusal(false);
         entered = null;
         implicit = false;
@@ -208,6 +213,9 @@ final class TransactionControl {
 
     /** As with the driver alone, a statement is committed if only the driver objects to it, for instance to a missing result. */
     void statementFailed(SQLException failure) {
+        if (entered != null && entered.isIdle()) {
+            sessions.state().rolledBack(); // The application's own COMMIT has failed.
+        }
         try {
             statementEnded();
         } catch (SQLException e) {

@@ -42,7 +42,11 @@ class SessionStateIT {
                         GRANT USAGE ON SCHEMA tenancy TO PUBLIC; GRANT SELECT ON tenancy.secrets TO PUBLIC;
                         CREATE FUNCTION tenancy."Choose"(id text) RETURNS text LANGUAGE sql AS $$SELECT set_config('app.tenant', id, false)$$;
                         CREATE FUNCTION tenancy.log_in(id text) RETURNS void LANGUAGE plpgsql
-                            AS $$BEGIN SET ROLE tenant; PERFORM tenancy."Choose"(id); END$$""");
+                            AS $$BEGIN SET ROLE tenant; PERFORM tenancy."Choose"(id); END$$;
+                        CREATE VIEW tenancy.logins AS SELECT '' AS id;
+                        CREATE FUNCTION tenancy.on_login() RETURNS trigger LANGUAGE plpgsql
+                            AS $$BEGIN PERFORM tenancy."Choose"(NEW.id); RETURN NULL; END$$;
+                        CREATE TRIGGER choose INSTEAD OF INSERT ON tenancy.logins FOR EACH ROW EXECUTE FUNCTION tenancy.on_login()""");
             }
         }
     }
@@ -81,6 +85,7 @@ class SessionStateIT {
                 "SET ROLE tenant; SET app.tenant = 5",
                 "SET ROLE tenant; SELECT set_config('app.tenant', '5', false)",
                 "SELECT tenancy.log_in('5')",
+                "INSERT INTO tenancy.logins VALUES ('5')",
                 "DO $$BEGIN EXECUTE 'SET app.tenant = ''a=b'''; END$$",
                 "SET log_statement = ddl; SET SESSION AUTHORIZATION tenant",
                 "SET SCHEMA 'tenancy'; SET TIME ZONE 'Asia/Tokyo'",
@@ -159,6 +164,29 @@ class SessionStateIT {
             execute(connection, "SET app.tenant = 5");
             assertKeepsFailing(connection);
             execute(connection, sql);
+            assertEquals("secret of 5", text(connection, "SELECT body FROM tenancy.secrets"));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"method", "statement", "savepoint"})
+    void a_lost_setting_is_lost_again_after_a_rollback(String way) throws SQLException {
+        try (Connection connection = connect()) {
+            execute(connection, "SELECT tenancy.log_in('5')");
+            breakSession(connection);
+            connection.setAutoCommit(false);
+            execute(connection, "SET app.tenant = 5");
+            execute(connection, "SAVEPOINT early; SET ROLE tenant");
+            switch (way) {
+                case "method" -> connection.rollback();
+                case "statement" -> execute(connection, "ROLLBACK");
+                default -> execute(connection, "ROLLBACK TO early");
+            }
+            assertKeepsFailing(connection);
+            execute(connection, "SELECT tenancy.log_in('5')");
+            connection.commit();
+            execute(connection, "SELECT 1");
+            connection.rollback();
             assertEquals("secret of 5", text(connection, "SELECT body FROM tenancy.secrets"));
         }
     }
