@@ -21,7 +21,8 @@ from django.apps import apps
 from django.conf import settings
 from django.core.exceptions import ImproperlyConfigured, PermissionDenied, SuspiciousOperation
 from django.core.handlers.asgi import ASGIHandler
-from django.db import Error, close_old_connections, connection, transaction
+from django.db import DEFAULT_DB_ALIAS, Error, close_old_connections, connection, connections, transaction
+from django.db.backends.signals import connection_created
 from django.db.models import Model
 from django.db.models.signals import pre_save
 from django.http import HttpRequest, HttpResponse
@@ -36,9 +37,19 @@ HOME_CHECK_SECONDS = 1
 REFUSALS = ("FS001", "FS002", "40001")
 IMPOSSIBLE_CUSTOMER = "22P02"
 NOT_INSTALLED = ("3F000", "42883")
+SETS_TENANT = re.compile(r"(^|;|\*/)\s*set\s+(session\s+)?\"?(role\b|schema\b|search_path\b|\w+\.)|set_config\s*\([^;]{0,1000}?,\s*false\s*\)", re.IGNORECASE)
+ATOMIC_NOT_SET = (
+    'the option "atomic" is not set in FORESHARD, so the middleware begins no transaction. '
+    "Set it to True if your application relies on it for one transaction per request, as with release 0.4, and otherwise to False."
+)
+SET_IN_TRANSACTION = (
+    'with the option "atomic", a request has changed a setting of its session, so code could run with the value of the previous request. '
+    "If the setting names the tenant, use SET LOCAL in the request, or set it in a middleware before Foreshard's."
+)
 
 logger = logging.getLogger("foreshard")
 new_customer: contextvars.ContextVar[str | None] = contextvars.ContextVar("foreshard_new_customer", default=None)
+deferred_signals: contextvars.ContextVar[list[Callable[[], object]]] = contextvars.ContextVar("foreshard_deferred_signals")
 asgi_holds: contextvars.ContextVar[list[Hold]] = contextvars.ContextVar("foreshard_asgi_holds")
 
 
@@ -53,8 +64,9 @@ class Middleware:
         self.find_customer: Callable[[HttpRequest], object] = import_string(function) if isinstance(function, str) else function
         pre_save.connect(give_drawn_id, sender=self.model)
         wrap_asgi_handler()
+        wrap_connection_created()
         if self.options.get("atomic") is None:
-            warn_about_atomic()
+            warn_once(ATOMIC_NOT_SET)
 
     def __call__(self, request: HttpRequest) -> HttpResponse:
         signs_up = request.method == "POST" and re.search(self.options.get("sign_up", "(?!)"), request.path)
@@ -111,7 +123,7 @@ class Middleware:
         return response
 
     def serve_atomically(self, request: HttpRequest) -> HttpResponse:
-        with transaction.atomic():
+        with watching_settings(), transaction.atomic():
             response = self.get_response(request)
             if response.status_code >= 500:
                 transaction.set_rollback(True)
@@ -188,12 +200,75 @@ class Hold:
 
 
 @functools.lru_cache(maxsize=None)
-def warn_about_atomic() -> None:
+def warn_once(text: str) -> None:
     """Warns once per process, because Django creates the middleware again for each client of a test."""
-    logger.warning(
-        'Foreshard: the option "atomic" is not set in FORESHARD, so the middleware begins no transaction. '
-        "Set it to True if your application relies on it for one transaction per request, as with release 0.4, and otherwise to False."
-    )
+    logger.warning("Foreshard: %s", text)
+
+
+@contextlib.contextmanager
+def watching_settings() -> Iterator[None]:
+    """Warns of a SET that a rollback would replace with the previous request's value. Making it again could keep a role that has to end."""
+
+    def watch(execute: Callable[..., object], sql: object, *others: object) -> object:
+        if isinstance(sql, str) and SETS_TENANT.search(sql):
+            warn_once(SET_IN_TRANSACTION)
+        return execute(sql, *others)
+
+    # Django's own context manager would remove a wrapper that the application has added meanwhile.
+    connection.execute_wrappers.insert(0, watch)
+    try:
+        yield
+    finally:
+        with contextlib.suppress(ValueError):
+            connection.execute_wrappers.remove(watch)
+
+
+@functools.lru_cache(maxsize=None)
+def wrap_connection_created() -> None:
+    send = connection_created.send
+
+    def send_or_defer(sender: object, **named: object) -> object:
+        deferred = deferred_signals.get(None)
+        # A connection that outlives its request cannot get its tenant from a receiver.
+        if deferred is None or connection.settings_dict["CONN_MAX_AGE"] != 0:
+            return send(sender, **named)
+        deferred.append(lambda: send(sender, **named))
+        return []
+
+    connection_created.send = send_or_defer
+
+
+@contextlib.contextmanager
+def deferring_connection_created() -> Iterator[None]:
+    """Delays the signal until the application uses the connection, where it comes without Foreshard. A receiver may set a tenant that is not known yet."""
+    deferred: list[Callable[[], object]] = []
+    token = deferred_signals.set(deferred)
+    try:
+        yield
+    finally:
+        deferred_signals.reset(token)
+        if deferred:
+            before_next_use(deferred[-1])
+
+
+def before_next_use(step: Callable[[], object]) -> None:
+    """Takes the step before the application uses the open connection, unless it is closed first."""
+    database = connections[DEFAULT_DB_ALIAS]
+    opened = database.connection
+
+    def remove_hooks() -> None:
+        del database.ensure_connection, database.close_if_unusable_or_obsolete
+
+    def ensure_connection() -> None:
+        if deferred_signals.get(None) is None:
+            remove_hooks()
+            if database.connection is opened:
+                step()
+        type(database).ensure_connection(database)
+
+    database.ensure_connection = ensure_connection
+    # The connection ends with its request, and Django's check before that would count as a use.
+    database.close_if_unusable_or_obsolete = in_order(remove_hooks, database.close)
 
 
 @functools.lru_cache(maxsize=None)
@@ -236,7 +311,7 @@ def in_order(*steps: Callable[[], object]) -> Callable[[], None]:
 
 
 def select(expression: str, *parameters: object) -> object:
-    with connection.cursor() as cursor:
+    with deferring_connection_created(), connection.cursor() as cursor:
         cursor.execute("SELECT " + expression, parameters)
         return cursor.fetchone()[0]
 

@@ -162,6 +162,27 @@ module Foreshard
     end
   end
 
+  # Warns once of a SET that a rollback would replace with the previous request's value. Making it again could keep a role that has to end.
+  class SettingWatcher
+    SETS_TENANT = %r{(\A|;|\*/)\s*set\s+(session\s+)?"?(role\b|schema\b|search_path\b|\w+\.)|set_config\s*\([^;]{0,1000}?,\s*false\s*\)}i
+    WARNING = 'Foreshard: with the option "atomic", a request has changed a setting of its session, so code could run with the value of the previous ' \
+              "request. If the setting names the tenant, use SET LOCAL in the request, or set it in a middleware before Foreshard's."
+
+    def initialize
+      @subscription = ActiveSupport::Notifications.subscribe("sql.active_record") { |*, statement| check(statement) }
+    end
+
+    private
+
+    # Only a held request has a value for the new customer.
+    def check(statement)
+      return unless Thread.current[:foreshard_new_customer] && SETS_TENANT.match?(statement[:sql].to_s.b)
+
+      ActiveSupport::Notifications.unsubscribe(@subscription)
+      warn WARNING
+    end
+  end
+
   # Names the customer to the proxy in a request's first pass, and holds the customer during the second.
   class Middleware
     MAX_BODY_BYTES = 1 << 32
@@ -175,6 +196,7 @@ module Foreshard
       @options = DEFAULTS.merge(options)
       @look_ups = LookUps.new(@options[:look_ups])
       warn ATOMIC_NOT_SET if @options[:atomic].nil?
+      SettingWatcher.new if @options[:atomic]
     end
 
     def call(env)

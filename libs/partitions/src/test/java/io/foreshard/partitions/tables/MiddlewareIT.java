@@ -222,6 +222,39 @@ class MiddlewareIT {
         }
     }
 
+    @Test
+    void aReceiverOfNewConnectionsFindsTheTenantOfItsOwnRequest() throws Exception {
+        try (ChildProcess process =
+                start(Framework.DJANGO, regions.server(TwoRegions.A).port(), "foreshard", Map.of("RECEIVER", "1"))) {
+            awaitStart(process);
+            assertEquals(
+                    200, post("/without-queries", FOUND, "true", CUSTOMER, "1").statusCode());
+            for (String tenant : List.of("2", "5")) {
+                assertEquals(
+                        tenant,
+                        post("/tenant/" + tenant, FOUND, "true", CUSTOMER, tenant)
+                                .body());
+            }
+            awaitNoHolds();
+            assertEquals(2, linesWith(process, "the receiver runs"));
+        }
+    }
+
+    /** In Express, no query can follow the rollback. */
+    @ParameterizedTest
+    @EnumSource(names = {"DJANGO", "RAILS"})
+    void anAtomicRequestThatSetsItsTenantForTheSessionIsWarnedOnce(Framework framework) throws Exception {
+        try (ChildProcess process =
+                start(framework, regions.server(TwoRegions.A).port(), "foreshard", Map.of("ATOMIC", "1"))) {
+            awaitStart(process);
+            assertEquals(200, post("/set/local", FOUND, "true", CUSTOMER, "7").statusCode());
+            assertEquals(0, linesWith(process, "use SET LOCAL"));
+            assertEquals(200, post("/set/session", FOUND, "true", CUSTOMER, "7").statusCode());
+            assertEquals(200, post("/set/session", FOUND, "true", CUSTOMER, "7").statusCode());
+            assertEquals(1, linesWith(process, "use SET LOCAL"));
+        }
+    }
+
     /** The request waits until the returned file is deleted, and then writes. */
     private Path sendToTheGate(String moment) {
         var unused = http.sendAsync(
@@ -311,8 +344,12 @@ class MiddlewareIT {
     }
 
     private static long warningsAboutAtomic(ChildProcess process) throws IOException {
+        return linesWith(process, "\"atomic\" is not set");
+    }
+
+    private static long linesWith(ChildProcess process, String text) throws IOException {
         return Files.readAllLines(process.log()).stream()
-                .filter(line -> line.contains("\"atomic\" is not set"))
+                .filter(line -> line.contains(text))
                 .count();
     }
 

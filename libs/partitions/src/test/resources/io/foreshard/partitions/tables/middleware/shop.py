@@ -12,6 +12,7 @@ import django
 from django.conf import settings
 from django.core.wsgi import get_wsgi_application
 from django.db import DatabaseError, connection, models
+from django.db.backends.signals import connection_created
 from django.http import HttpRequest, HttpResponse, StreamingHttpResponse
 from django.urls import re_path
 
@@ -63,9 +64,24 @@ def gated(request: HttpRequest, moment: str) -> HttpResponse:
     return (StreamingHttpResponse if moment == "stream" else HttpResponse)(visit_behind_the_gate())
 
 
+def choose_tenant(**_: object) -> None:
+    logging.warning("the receiver runs")
+    connection.cursor().execute("SET app.tenant = %s", [tenants[-1]])
+
+
+def tenant(request: HttpRequest, name: str) -> HttpResponse:
+    """Leaves it to a receiver to set the tenant, which is safe without Foreshard because each request opens its connection."""
+    tenants.append(name)
+    with connection.cursor() as cursor:
+        cursor.execute("SHOW app.tenant")
+        return HttpResponse(cursor.fetchone()[0])
+
+
 def view(request: HttpRequest) -> HttpResponse:
     if request.path in ("/users", "/invite"):
         request.session["_auth_user_id"] = User.objects.create(email=request.POST["email"]).pk
+    elif request.path.startswith("/set/"):
+        connection.cursor().execute(f"SET {os.path.basename(request.path)} app.tenant = 5")
     elif request.path.startswith("/visit"):
         connection.cursor().execute("UPDATE users SET visits = visits + 1 WHERE id = %s", [request.session["_auth_user_id"]])
         if request.path.endswith("swallowed"):
@@ -74,5 +90,8 @@ def view(request: HttpRequest) -> HttpResponse:
     return HttpResponse(status=500 if request.path.endswith("failed") else 200)
 
 
-urlpatterns = [re_path("^gated/(.+)", gated), re_path("", view)]
+tenants = ["nobody"]
+if os.getenv("RECEIVER"):
+    connection_created.connect(choose_tenant)
+urlpatterns = [re_path("^tenant/(.+)", tenant), re_path("^gated/(.+)", gated), re_path("", view)]
 make_server("127.0.0.1", int(sys.argv[1]), get_wsgi_application()).serve_forever()

@@ -30,6 +30,8 @@ shop = lambda do |env|
 
   if %w[/users /invite].include?(request.path)
     request.session["user_id"] = User.create!(email: request.params["email"]).id
+  elsif request.path.start_with?("/set/")
+    User.connection.execute("SET #{File.basename(request.path)} app.tenant = 5")
   elsif request.path.start_with?("/visit")
     User.where(id: request.session["user_id"]).update_all("visits = visits + 1")
     suppress(ActiveRecord::StatementInvalid) { User.connection.execute("SELECT 1 / 0") } if request.path.end_with?("swallowed")
