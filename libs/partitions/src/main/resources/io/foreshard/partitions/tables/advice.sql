@@ -22,7 +22,7 @@ WITH member AS (
             THEN a.atttypid = 'uuid'::regtype OR a.attidentity <> '' OR pg_get_serial_sequence(t.id::text, a.attname) IS NOT NULL END)
         AND coalesce(obj_description(i.indexrelid, 'pg_class'), '') !~* 'unique across regions'
 ), aside AS (
-    SELECT oid, relname, relowner, relrowsecurity FROM pg_class
+    SELECT oid, relname, relowner, relrowsecurity, relacl, relkind FROM pg_class
     WHERE relnamespace = to_regnamespace('foreshard_tables') AND relname IN ('old_row', 'old_batch', 'unpacked_row')
 ), reader (name) AS (
     -- The owner, the partition's role and their members can read all rows anyway.
@@ -31,6 +31,10 @@ WITH member AS (
     WHERE NOT pg_has_role(r.oid, t.relowner, 'USAGE') AND NOT EXISTS (SELECT FROM pg_roles m WHERE m.rolname = $1 ->> 'mover' AND pg_has_role(r.oid, m.oid, 'USAGE'))
         AND (NOT t.relrowsecurity OR r.rolbypassrls OR EXISTS (
             SELECT FROM pg_policy p, unnest(p.polroles) named WHERE p.polrelid = t.oid AND (named = 0 OR pg_has_role(r.oid, named, 'USAGE'))))
+        AND (r.rolbypassrls OR NOT EXISTS (
+            SELECT FROM pg_policy p JOIN aside b ON b.oid = p.polrelid WHERE p.polname = 'by_grant_only' AND (b.oid = t.oid OR t.relkind = 'v')
+                AND pg_has_role(r.oid, to_regrole('pg_read_all_data'), 'USAGE')
+                AND NOT EXISTS (SELECT FROM aside g, aclexplode(g.relacl) a WHERE g.relname = 'old_batch' AND pg_has_role(r.oid, nullif(a.grantee, 0), 'USAGE'))))
     GROUP BY 1
 ), finding (severity, problem, remedy) AS (
     SELECT 'BLOCKS', format('table %s belongs to %s, and %s is no member of that role', id, relowner::regrole, current_user),
@@ -91,7 +95,7 @@ UNION ALL
     -- Nothing shows whether an entity names the sequence of a serial column, so only a group's first installation mentions it. A range has another maximum.
     SELECT 'WARNING', 'separation changes the step of these sequences, so Hibernate''s ddl-auto=validate fails if a @SequenceGenerator names one of them: '
             || string_agg(DISTINCT s.seqrelid::regclass::text, ', '),
-        'if one does, run foreshard tables sequences with --ranges before set-up; after it, use GenerationType.IDENTITY for that id'
+        'if one does, run foreshard tables set-up with --ranges; once the step has changed, use GenerationType.IDENTITY for that id'
     FROM (SELECT id FROM member UNION SELECT id FROM shared) t JOIN pg_constraint k ON k.conrelid = t.id AND k.contype = 'p'
     JOIN pg_attrdef f ON f.adrelid = t.id AND f.adnum = ANY (k.conkey) JOIN pg_depend d ON (d.classid, d.objid) = (f.tableoid, f.oid)
     JOIN pg_sequence s ON d.refclassid = 'pg_class'::regclass AND s.seqrelid = d.refobjid
@@ -119,7 +123,7 @@ UNION ALL
     FROM (SELECT string_agg(name, ', ' ORDER BY name) COLLATE "default" FROM reader) r (names) WHERE names IS NOT NULL
 UNION ALL
     SELECT 'WARNING', 'foreshard_tables.old_row has row-level security, and the installation replaces it with a view that has neither its policies nor its grants',
-        'afterwards, grant the view to the roles that may read all its rows; members of pg_read_all_data need no grant, so check them first'
+        'afterwards, grant the view to the roles that may read all its rows; members of pg_read_all_data see none without BYPASSRLS'
     FROM aside WHERE relname = 'old_row' AND relrowsecurity
 UNION ALL
     SELECT 'WARNING', format('prepared transaction %s of %s keeps its customers from being migrated', gid, prepared), format('ROLLBACK PREPARED %L;', gid)

@@ -32,17 +32,28 @@ DECLARE
             UNION ALL SELECT format('(%I) ON foreshard_tables.old_row', attname), attacl FROM pg_attribute
             WHERE attrelid = v_table.oid AND attname IN ('table_group', 'customer', 'name', 'number', 'content')) g (target, acl), aclexplode(acl)
         WHERE NOT v_table.relrowsecurity);
+    -- Members of pg_read_all_data need no grant, so only a condition can go on hiding the rows from them.
+    v_is_admitted text := $c$pg_has_role(to_regrole('pg_read_all_data'), 'USAGE') IS NOT TRUE OR EXISTS (
+        SELECT FROM pg_class c, aclexplode(c.relacl) a WHERE c.oid = 'foreshard_tables.old_batch'::regclass AND pg_has_role(nullif(a.grantee, 0), 'USAGE'))$c$;
+    v_is_subscribed boolean := EXISTS (SELECT FROM pg_subscription_rel WHERE srrelid = v_table.oid);
+    v_heir regclass;
     v_grant text;
     v_views text[] := '{}';
     v_view text;
 BEGIN
     IF v_table.relkind = 'v' THEN
         RETURN;
-    ELSIF EXISTS (SELECT FROM pg_subscription_rel WHERE srrelid = v_table.oid) THEN
-        IF to_regclass('foreshard_tables.unpacked_row') IS NULL THEN
-            CREATE TABLE foreshard_tables.unpacked_row (LIKE foreshard_tables.old_row INCLUDING ALL);
-            PERFORM foreshard_tables.revoke_rights('foreshard_tables.unpacked_row');
-        END IF;
+    ELSIF v_is_subscribed AND to_regclass('foreshard_tables.unpacked_row') IS NULL THEN
+        CREATE TABLE foreshard_tables.unpacked_row (LIKE foreshard_tables.old_row INCLUDING ALL);
+        PERFORM foreshard_tables.revoke_rights('foreshard_tables.unpacked_row');
+    END IF;
+    FOR v_heir IN SELECT oid FROM pg_class
+        WHERE v_table.relrowsecurity AND NOT relrowsecurity AND relnamespace = v_table.relnamespace AND relname IN ('old_batch', 'unpacked_row')
+    LOOP
+        EXECUTE format('ALTER TABLE %1$s ENABLE ROW LEVEL SECURITY; DROP POLICY IF EXISTS by_grant_only ON %1$s; CREATE POLICY by_grant_only ON %1$s USING (%2$s)',
+            v_heir, v_is_admitted);
+    END LOOP;
+    IF v_is_subscribed THEN
         RETURN;
     ELSIF to_regclass('foreshard_tables.unpacked_row') IS NULL THEN
         -- The application's views would follow the table to its new name, and miss the batches. They have to if forced policies filter what they show.
@@ -66,6 +77,10 @@ BEGIN
     UNION ALL
     SELECT b.table_group, b.customer, b.name, b.rows_before + r.place, foreshard_tables.unpack_row(b.columns, r.texts)
     FROM foreshard_tables.old_batch b, unnest(b.packed) WITH ORDINALITY r (texts, place);
+    IF v_table.relrowsecurity THEN
+        EXECUTE format('CREATE OR REPLACE VIEW foreshard_tables.old_row AS SELECT * FROM (%s) r WHERE %s OR NOT row_security_active(%L::regclass)',
+            rtrim(pg_get_viewdef('foreshard_tables.old_row'), ';'), v_is_admitted, 'foreshard_tables.old_batch');
+    END IF;
     EXECUTE format('ALTER TABLE foreshard_tables.old_batch OWNER TO %1$s; ALTER TABLE foreshard_tables.unpacked_row OWNER TO %1$s;'
         ' ALTER VIEW foreshard_tables.old_row OWNER TO %1$s', v_table.relowner::regrole);
     PERFORM foreshard_tables.revoke_rights('foreshard_tables.old_row'), foreshard_tables.revoke_rights('foreshard_tables.old_batch');

@@ -130,6 +130,29 @@ class RightsIT {
     }
 
     @Test
+    void rowLevelSecurityStillHidesTheRowsFromReadersOfAllData() throws SQLException {
+        restore("0.4");
+        server.execute("CREATE USER analyst IN ROLE pg_read_all_data, pg_write_all_data;");
+        try {
+            run("app", "ALTER TABLE foreshard_tables.old_row ENABLE ROW LEVEL SECURITY");
+            String count = "SELECT count(*) FROM foreshard_tables.old_row";
+            String rows = run("app", count);
+            assertEquals("0", run("analyst", count));
+
+            installWithoutNewRights();
+
+            assertEquals(rows, run("app", count));
+            assertEquals("0", run("analyst", count));
+            assertEquals("t", run("analyst", "SELECT row_security_active('foreshard_tables.old_batch')"));
+            assertFalse(warnings().contains("analyst"));
+            server.execute("ALTER USER analyst BYPASSRLS;");
+            assertEquals(rows, run("analyst", count));
+        } finally {
+            server.execute("DROP USER analyst;");
+        }
+    }
+
+    @Test
     void theCheckNamesTheReadersThatRelease05HasLeft() throws SQLException {
         restore("0.5");
         run("app", "GRANT SELECT ON foreshard_tables.old_batch TO reports");
