@@ -156,8 +156,11 @@ class TableCommandsIT {
             assertEquals(0, executor.frozen());
             assertThatUnreadableRowsAreNotTakenForNoData();
         }
-        Outcome setUp = run("tables", "set-up", "shop", "--partition", "eu-1");
+        sql(servers.eu, "CREATE SEQUENCE public.numbers");
+        sql(servers.us, "CREATE SEQUENCE public.numbers");
+        Outcome setUp = run("tables", "set-up", "shop", "--partition", "eu-1", "--ranges");
         assertEquals(0, setUp.code(), setUp.out() + setUp.err());
+        assertTrue(setUp.out().contains("sequence numbers keeps its step of 1"), setUp.out());
         assertFalse(run("tables", "check", "shop").out().contains("CREATE INDEX"));
         assertThatAnInstallationOutlastsATransaction();
         assertThatASilentPartitionIsUnknown();

@@ -16,10 +16,10 @@ import io.foreshard.runtime.VisibleText;
 import io.foreshard.workflows.recovery.OnDemandGuard.Tolerance;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -55,10 +55,10 @@ abstract class OwnerCommand extends DeploymentCommand {
     }
 
     /** Separates the sequences as the planner says, or only prints the statements, and warns of what remains. */
-    void separateSequences(
-            Function<Map<PartitionId, TableGroupInstallation>, List<SequenceSeparation>> planner, boolean dryRun) {
+    void separateSequences(boolean ranges, OptionalInt step, boolean dryRun) {
         withPartitions(partitions -> {
-            List<SequenceSeparation> plan = planner.apply(partitions);
+            List<SequenceSeparation> plan =
+                    ranges ? SequenceSeparation.planRanges(partitions) : SequenceSeparation.plan(partitions, step);
             plan.forEach(OwnerCommand::requireRoom);
             for (SequenceSeparation separation : plan) {
                 if (dryRun) {

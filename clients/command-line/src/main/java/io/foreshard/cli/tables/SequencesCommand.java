@@ -36,11 +36,7 @@ final class SequencesCommand extends OwnerCommand {
             throw wrongUse("--ranges keeps the increment, so it cannot be combined with --step");
         }
         OptionalInt wantedStep = step == null ? OptionalInt.empty() : OptionalInt.of(step);
-        separateSequences(
-                partitions -> ranges
-                        ? SequenceSeparation.planRanges(partitions)
-                        : SequenceSeparation.plan(partitions, wantedStep),
-                dryRun);
+        separateSequences(ranges, wantedStep, dryRun);
         return 0;
     }
 }

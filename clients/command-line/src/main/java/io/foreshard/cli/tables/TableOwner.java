@@ -119,6 +119,9 @@ public final class TableOwner {
             case EXHAUSTED ->
                 "WARNING " + subject + " has no room " + past
                         + " and is unchanged; give it a new range, or make it and its columns bigint";
+            case UNREADABLE ->
+                "WARNING " + subject + " cannot be read by this role and is unchanged, so it may give an id twice"
+                        + "; as its owner, set it past the highest id in any partition";
         };
     }
 

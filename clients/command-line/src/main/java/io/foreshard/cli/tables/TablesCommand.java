@@ -15,7 +15,6 @@ import io.foreshard.core.store.StoreException;
 import io.foreshard.partitions.BusyRetry;
 import io.foreshard.partitions.PartitionOptions;
 import io.foreshard.partitions.tables.Leftover;
-import io.foreshard.partitions.tables.SequenceSeparation;
 import io.foreshard.partitions.tables.SequenceWarnings;
 import io.foreshard.partitions.tables.TableGroupInstallation;
 import io.foreshard.runtime.Backoff;
@@ -164,6 +163,12 @@ public final class TablesCommand extends CommandGroup {
                 description = "Where most customers are, and new ones unless they sign up")
         private String partition = "";
 
+        @Option(
+                names = "--ranges",
+                description =
+                        "Gives each partition a range of every sequence and keeps its increment, which Hibernate's ddl-auto=validate checks")
+        private boolean ranges;
+
         @Override
         protected int run() {
             PartitionId home = Deployment.known(deployment.configuration(), partition);
@@ -171,7 +176,7 @@ public final class TablesCommand extends CommandGroup {
                 out().println("running " + id + ": " + VisibleText.of(statement));
                 out().flush();
             }));
-            separateSequences(partitions -> SequenceSeparation.plan(partitions, OptionalInt.empty()), false);
+            separateSequences(ranges, OptionalInt.empty(), false);
             installEverywhere(false);
             new GroupAdoption(deployment, groupName(), out()).adoptAt(home.name());
             return 0;

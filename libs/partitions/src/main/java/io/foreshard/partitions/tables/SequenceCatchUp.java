@@ -28,10 +28,12 @@ public final class SequenceCatchUp {
         /** It has a range of its own, and no index shows which of its numbers the rows have. */
         UNVERIFIED,
         /** It is unchanged, because its range or its type ends there. */
-        EXHAUSTED
+        EXHAUSTED,
+        /** It is unchanged, because this role cannot see its position. */
+        UNREADABLE
     }
 
-    /** @param after the number after which it has to continue */
+    /** @param after the number after which it has to continue, or 0 if it is unreadable */
     public record Outcome(PartitionId partition, String sequence, Safety safety, long after, boolean ascends) {}
 
     /**
@@ -41,7 +43,13 @@ public final class SequenceCatchUp {
     public static List<Outcome> advance(
             Map<PartitionId, TableGroupInstallation> partitions, Set<PartitionId> behind, long headroom) {
         List<Outcome> outcomes = new ArrayList<>();
-        for (SequenceFamily family : SequenceFamily.read(partitions)) {
+        SequencePairing pairing = SequencePairing.read(partitions);
+        for (Sequence one : pairing.unreadable()) {
+            if (behind.contains(one.partition())) {
+                outcomes.add(new Outcome(one.partition(), one.name(), Safety.UNREADABLE, 0, true));
+            }
+        }
+        for (SequenceFamily family : pairing.families()) {
             for (Sequence one : family.members()) {
                 if (behind.contains(one.partition())) {
                     outcomes.add(advanceOne(family, one, headroom));

@@ -117,6 +117,7 @@ INSERT INTO notes (owner_id) VALUES (1), (1);
 --! both postgres
 ALTER SEQUENCE public.ids INCREMENT 16; REVOKE ALL ON public.ids FROM app;
 --! warnings: sequence ids cannot be read
+--! catchUp: UNREADABLE
 --! move b
 --! both postgres
 ALTER SEQUENCE public.ids OWNER TO app;
