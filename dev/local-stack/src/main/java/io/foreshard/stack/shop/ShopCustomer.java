@@ -7,6 +7,7 @@ import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.sql.SQLTransientException;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Consumer;
@@ -16,6 +17,9 @@ import javax.sql.DataSource;
 public final class ShopCustomer {
 
     private static final int CENTS = 250;
+
+    /** The demo reads all customers at once through new pools, which may fill too slowly on an overloaded machine. */
+    private static final int READ_ATTEMPTS = 5;
 
     private final String id;
     private final ForeshardDataSource shop;
@@ -122,6 +126,18 @@ public final class ShopCustomer {
 
     /** How many orders of so many cents the customer's balance has paid for, then the orders, with semicolons between them. */
     public String books(int cents) {
+        for (int attempt = 1; ; attempt++) {
+            try {
+                return readBooks(cents);
+            } catch (SQLException e) {
+                if (attempt == READ_ATTEMPTS || !(e instanceof SQLTransientException)) {
+                    throw new StackException("the orders of customer " + id + " cannot be read: " + e.getMessage(), e);
+                }
+            }
+        }
+    }
+
+    private String readBooks(int cents) throws SQLException {
         try (Connection connection = rows.getConnection();
                 PreparedStatement statement = connection.prepareStatement(
                         "SELECT concat_ws(';', -balance / ?,"
@@ -131,8 +147,6 @@ public final class ShopCustomer {
             try (ResultSet row = statement.executeQuery()) {
                 return row.next() ? row.getString(1) : "";
             }
-        } catch (SQLException e) {
-            throw new StackException("the orders of customer " + id + " cannot be read: " + e.getMessage(), e);
         }
     }
 
