@@ -258,12 +258,19 @@ public final class LocalStack implements AutoCloseable {
         try {
             stages.expect(servers.size() + services.size());
             stages.start(servers);
+            if (plan.options.startsWithoutDelays) {
+                proxy().removeDelays();
+            }
             initialize();
+            plan.options.setUp.accept(this);
             stages.start(services);
             if (plan.options.submitsJobs) {
                 startJobs(Map.of());
             }
             requireAllAlive();
+            if (plan.options.startsWithoutDelays) {
+                proxy().restoreDelays();
+            }
             record(state().with(StackState.Phase.RUNNING, ""));
         } catch (RuntimeException | InterruptedException e) {
             progress.note("stopping the components that were started");

@@ -26,6 +26,16 @@ public record ProxyClient(int controlPort) {
         change("name=" + encoded(link) + "&roundTripMillis=" + millis);
     }
 
+    /** Lets every link deliver immediately, for work that is not measured. */
+    public void removeDelays() {
+        change("roundTripMillis=0");
+    }
+
+    /** Gives every link the round trip with which the proxy was started. */
+    public void restoreDelays() {
+        change("roundTripMillis=configured");
+    }
+
     /** Lets an address lead to another port; its connections end. */
     void setTargetPort(String link, int port) {
         change("name=" + encoded(link) + "&targetPort=" + port);

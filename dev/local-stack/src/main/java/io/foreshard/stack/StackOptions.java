@@ -22,6 +22,15 @@ public final class StackOptions {
     /** One direction of each pair suffices. */
     public Map<Region, Map<Region, Duration>> roundTrips = RegionDistances.between(regions, Map.of());
 
+    /**
+     * Whether the round trips take effect only once the stack is ready. Setting up a store takes dozens of them, one after the other. Tests leave this off,
+     * to show that a deployment starts across distant regions.
+     */
+    public boolean startsWithoutDelays;
+
+    /** Runs after {@code foreshard init}, before the services start and compete for the CPUs. */
+    public Consumer<LocalStack> setUp = stack -> {};
+
     /** Whether clients log in to Kafka, services as a user of their own. */
     public boolean kafkaLogin;
 

@@ -68,6 +68,7 @@ class StackIT {
     @Test
     void aStackComesUpWithItsDistancesAndLeavesNothing() throws Exception {
         List<ComponentRecord> components;
+        options.startsWithoutDelays = true;
         try (LocalStack stack = LocalStack.start(options, Progress.SILENT)) {
             components = stack.state().components();
             assertEquals(

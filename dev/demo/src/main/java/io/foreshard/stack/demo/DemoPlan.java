@@ -50,6 +50,7 @@ record DemoPlan(Workload workload, double factor, StackOptions stack) {
         StackOptions stackOptions = StackOptions.defaults(runFolder).with(stack -> {
             stack.regions = regions;
             stack.roundTrips = RegionDistances.between(regions, options.roundTrips.given(), DemoPlan::assumed);
+            stack.startsWithoutDelays = true;
             stack.store = options.store;
             stack.flink = options.flink;
             // Items move several times as often as the customers of the shop.
@@ -58,7 +59,10 @@ record DemoPlan(Workload workload, double factor, StackOptions stack) {
             stack.timeScale = ReplayStart.timeScale(Instant.now(), factor);
             stack.skipsTime = true;
             stack.settings.putAll(settings(options, policy, factor));
-            stack.settings.putAll(options.tables ? Shop.SETTINGS : Map.of());
+            if (options.tables) {
+                stack.settings.putAll(Shop.SETTINGS);
+                stack.setUp = Shop::open;
+            }
             stack.settings.putAll(options.settings);
         });
         return new DemoPlan(options.tables ? workload.withItems(DemoPlan::inShop) : workload, factor, stackOptions);

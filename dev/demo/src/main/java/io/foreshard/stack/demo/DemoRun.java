@@ -92,16 +92,26 @@ final class DemoRun {
             long end = timeScale.toEventTime(Instant.now()).toEpochMilli();
             Thread.sleep(SETTLE.toMillis());
             out.println("Reading back every acknowledged write");
-            Region reader = configuration.regions().get(0);
-            Writes writes = replayer.verify(reader, this::isCompared);
-            Writes wishlists = replayer.verify(reader, Predicate.not(this::isCompared));
-            Owners owners = OwnerAudit.check(configuration, replayer.written());
+            // Later moves have no distance to cover, so their pauses must not be counted.
+            List<MoveObserved> moves = collector.moves();
+            Checks checks = readBack(replayer);
             long from = timeScale.toEventTime(start).toEpochMilli();
             List<ServedAccess> served = collector.served(from, end);
-            DemoEvidence evidence = new DemoEvidence(
-                    options.seed, from, end, served, observations, collector.moves(), prefetches.samples());
-            return result(evidence, collector.activity(evidence), new Checks(writes, wishlists, owners), compared);
+            DemoEvidence evidence =
+                    new DemoEvidence(options.seed, from, end, served, observations, moves, prefetches.samples());
+            return result(evidence, collector.activity(evidence), checks, compared);
         }
+    }
+
+    /** Nothing is timed here, so the checks need not wait for distant regions. */
+    private Checks readBack(Replayer replayer) throws InterruptedException {
+        stack.proxy().removeDelays();
+        Region reader = configuration.regions().get(0);
+        Writes writes = replayer.verify(reader, this::isCompared);
+        Writes wishlists = replayer.verify(reader, Predicate.not(this::isCompared));
+        Owners owners = OwnerAudit.check(configuration, replayer.written());
+        stack.proxy().restoreDelays();
+        return new Checks(writes, wishlists, owners);
     }
 
     /** In the shop, placements are compared by the customers' rows: a page that uses them takes several round trips, and a wishlist one at most. */
@@ -111,7 +121,7 @@ final class DemoRun {
 
     /** A sign-up mostly waits for other regions, so the customers get their homes while the shop starts, and before the replay's start is fixed. */
     private ShopPages startShop(Resources open) throws InterruptedException {
-        Shop shop = Shop.open(stack);
+        Shop shop = Shop.of(stack);
         Map<Region, ForeshardDataSource> rows = new HashMap<>();
         configuration.regions().forEach(region -> rows.put(region, open.add(shop.dataSource(region))));
         Tasks signUps = open.add(new Tasks("sign-up", ShopPages.SIGN_UPS_AT_ONCE));

@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * HTTP on loopback to see and change the links while the proxy runs: {@code GET /links} lists them; {@code POST
  * /links?from=us-east&to=eu-west&state=cut&roundTripMillis=300&targetPort=5433} changes those selected ({@code from}, {@code to} and
- * {@code name} may be left out; {@code both=true} also selects the way back). Thread-safe.
+ * {@code name} may be left out; {@code both=true} also selects the way back). {@code roundTripMillis=configured} gives each link its
+ * first round trip again. Thread-safe.
  */
 final class ProxyControl implements AutoCloseable {
 
@@ -73,7 +74,9 @@ final class ProxyControl implements AutoCloseable {
             throw new IllegalArgumentException("nothing to change: give state, roundTripMillis or targetPort");
         }
         List<Link> links = proxy.select(selection(parameters));
-        if (roundTrip != null) {
+        if ("configured".equals(roundTrip)) {
+            links.forEach(link -> link.setRoundTripMillis(link.spec().roundTripMillis()));
+        } else if (roundTrip != null) {
             double millis = millis(roundTrip);
             links.forEach(link -> link.setRoundTripMillis(millis));
         }

@@ -49,6 +49,11 @@ public final class Shop {
         this.stack = stack;
     }
 
+    /** Returns the shop that was {@linkplain #open opened} on this stack before. */
+    public static Shop of(LocalStack stack) {
+        return new Shop(stack);
+    }
+
     /** It has no customers yet. */
     public static Shop open(LocalStack stack) {
         return open(

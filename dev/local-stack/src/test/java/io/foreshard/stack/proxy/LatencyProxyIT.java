@@ -205,6 +205,18 @@ class LatencyProxyIT {
         }
     }
 
+    @Test
+    void oneRequestUndoesACutAndAChangedRoundTrip() throws Exception {
+        try (ProxyControl control = new ProxyControl(proxy, 0);
+                Socket socket = connect()) {
+            assertEquals(200, post(control, "state=cut&roundTripMillis=500").statusCode());
+            assertEquals(
+                    200, post(control, "state=open&roundTripMillis=configured").statusCode());
+            assertEquals(ROUND_TRIP_MILLIS, proxy.report().get(0).roundTripMillis());
+            assertTookAtLeast(ROUND_TRIP_MILLIS, () -> exchange(socket));
+        }
+    }
+
     private int setState(Predicate<LinkSpec> selected, LinkState state) {
         List<Link> links = proxy.select(selected);
         links.forEach(link -> link.setState(state));
