@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /** Starts the supervisor as a process of its own that outlives this one, and shows its progress until it is ready. */
@@ -26,7 +27,8 @@ final class Detached {
      *
      * @param arguments of the command line
      */
-    static int start(Path runFolder, List<String> arguments) throws InterruptedException {
+    static int start(Path runFolder, List<String> arguments, Consumer<StackState> onRunning)
+            throws InterruptedException {
         Path log = runFolder.resolveSibling(runFolder.getFileName() + ".log");
         try {
             Files.createDirectories(log.getParent());
@@ -39,7 +41,7 @@ final class Detached {
             // A Ctrl-C at this terminal does not reach the supervisor in its session: while it starts it is handed on.
             Thread forward = new Thread(() -> StackCleanup.stopSupervisor(supervisor.toHandle()), "stop-supervisor");
             Runtime.getRuntime().addShutdownHook(forward);
-            int code = follow(supervisor, log, runFolder);
+            int code = follow(supervisor, log, runFolder, onRunning);
             Runtime.getRuntime().removeShutdownHook(forward);
             return code;
         } catch (IOException e) {
@@ -56,7 +58,8 @@ final class Detached {
         return command;
     }
 
-    private static int follow(Process supervisor, Path log, Path runFolder) throws IOException, InterruptedException {
+    private static int follow(Process supervisor, Path log, Path runFolder, Consumer<StackState> onRunning)
+            throws IOException, InterruptedException {
         long shown = 0;
         for (int poll = 0; poll < MAX_POLLS; poll++) {
             boolean ended = supervisor.waitFor(POLL_MILLIS, TimeUnit.MILLISECONDS);
@@ -69,7 +72,7 @@ final class Detached {
                             found.supervisor().pid() == supervisor.pid() && found.phase() == StackState.Phase.RUNNING)
                     .isPresent()) {
                 show(log, shown);
-                System.out.println(StatusText.table(state.get()));
+                onRunning.accept(state.get());
                 System.out.println("Running. Stop it with: " + Launcher.command("down", runFolder));
                 return 0;
             }

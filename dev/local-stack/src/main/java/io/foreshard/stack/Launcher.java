@@ -25,11 +25,19 @@ final class Launcher {
                 : command + " --run-folder " + shellWord(runFolder.toString());
     }
 
+    /** Returns what the user has to type for {@code foreshard}, which need not be on the path. */
+    static String foreshard() {
+        Path project = Release.CURRENT.project();
+        Path program = Path.of(sandbox().isPresent() ? "bin" : "scripts", "foreshard");
+        boolean inProject = Path.of("").toAbsolutePath().equals(project);
+        return shellWord((inProject ? program : project.resolve(program)).toString());
+    }
+
     static String quoted(String value) {
         return "'" + value.replace("'", "'\\''") + "'";
     }
 
-    private static String shellWord(String value) {
+    static String shellWord(String value) {
         return value.matches("[\\w./-]+") ? value : quoted(value);
     }
 }

@@ -31,6 +31,22 @@ final class StatusText {
         return table.toString();
     }
 
+    /**
+     * Returns three commands to begin with. They only read, since a present access would put the analyzer ahead of an old log that is yet to be sent.
+     *
+     * @param complete whether jobs, executors and sidecars run; {@code foreshard status} fails if one of them is missing
+     */
+    static String nextSteps(String configuration, boolean complete) {
+        return """
+
+                These commands select this stack, show whether it works, and look up the home of an item:
+
+                  export FORESHARD_CONFIG=%1$s
+                  %2$s %3$s
+                  %2$s map get alice:profile
+                """.formatted(Launcher.shellWord(configuration), Launcher.foreshard(), complete ? "status" : "check");
+    }
+
     static String phase(StackState state) {
         boolean lost = !state.isSupervised()
                 && state.phase() != StackState.Phase.STOPPED

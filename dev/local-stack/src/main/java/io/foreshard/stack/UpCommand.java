@@ -93,12 +93,12 @@ final class UpCommand extends FolderCommand {
     public Integer call() throws InterruptedException {
         if (detach) {
             return Detached.start(
-                    folder(), spec.root().commandLine().getParseResult().originalArgs());
+                    folder(), spec.root().commandLine().getParseResult().originalArgs(), this::show);
         }
         Progress progress = new TerminalProgress(System.out);
         try (LocalStack stack = LocalStack.start(options(), progress)) {
             if (!detached) {
-                System.out.println(StatusText.table(stack.state()));
+                show(stack.state());
                 System.out.println(
                         "Running. Stop it with Ctrl-C, or from elsewhere with: " + Launcher.command("down", folder()));
             }
@@ -107,11 +107,18 @@ final class UpCommand extends FolderCommand {
         return 0;
     }
 
+    private void show(StackState state) {
+        boolean complete = flink != FlinkMode.NONE && !withoutJobs && executors > 0 && !withoutSidecars;
+        System.out.println(StatusText.table(state));
+        System.out.println(StatusText.nextSteps(state.configuration(), complete));
+    }
+
     private StackOptions options() {
         List<Region> all = regions.stream().map(Region::new).toList();
         return StackOptions.defaults(folder()).with(stack -> {
             stack.regions = all;
             stack.roundTrips = RegionDistances.between(all, roundTrips.given());
+            stack.startsWithoutDelays = true;
             stack.store = store;
             stack.flink = flink;
             stack.submitsJobs = !withoutJobs;
