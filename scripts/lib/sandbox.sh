@@ -16,6 +16,11 @@ pack_sandbox() {
     mkdir -p "$folder/sandbox/lib" "$folder/sandbox/licenses"
     cp -R "$dist/." "$folder"
     cp -R "$project/distribution/src/main/sandbox/." "$folder"
+    # With these links, the manual's commands are the same as in a checkout.
+    ln -s ../bin/foreshard-sandbox "$folder/scripts/stack"
+    ln -s ../bin/foreshard "$folder/scripts/foreshard"
+    cp "$project/dev/local-stack/src/main/resources/io/foreshard/stack/stack-log4j2.xml" "$folder/sandbox"
+    chmod +x "$folder"/examples/{tutorial/access-log,forwarding/run-region,analyze/generate}
     add_class_path "$folder" dev/demo "foreshard-demo-$version.jar"
     add_class_path "$folder" examples/shop "foreshard-example-shop-$version.jar"
     add_class_path "$folder" dev/flink-runtime

@@ -76,6 +76,39 @@ class SandboxIT {
     }
 
     @Test
+    void theCommandsThatUpPrintsWorkAndSoDoesTheTutorialsJob() throws IOException {
+        String tutorial = Files.readString(home.resolve("docs/start/tutorial.md"));
+        String output =
+                shell("""
+                set -e
+                cd '%s'
+                trap 'scripts/stack down' EXIT
+                printed=$(scripts/stack up --detach --regions us-east,eu-west --store redis --executors 0 --no-sidecars \\
+                    --flink cluster --no-jobs --log-mapping examples/tutorial/mapping.yaml)
+                eval "$(echo "$printed" | grep -A 2 '^  export ')"
+                eval "$(scripts/stack status --shell)"
+                examples/tutorial/access-log | tail -n 1
+                %s
+                """.formatted(home, tutorial.substring(tutorial.indexOf("JOBS="), tutorial.indexOf("\nuntil "))));
+        assertTrue(output.contains("alice:profile\t"), output);
+        assertTrue(output.contains("GET /tenants/bob/profile"), output);
+        assertTrue(output.contains("Job has been submitted"), output);
+    }
+
+    @Test
+    void theArchiveHasTheTryItOfTheProjectsReadme() throws IOException {
+        String readme = Files.readString(Tool.PROJECT.resolve("README.md"));
+        int start = readme.indexOf("scripts/stack up");
+        String commands = readme.substring(start, readme.indexOf("```", start));
+        assertTrue(Files.readString(home.resolve("README.md")).contains(commands), commands);
+    }
+
+    @Test
+    void theManualHasNoDeadLink() throws IOException {
+        assertEquals(List.of(), ManualIT.deadLinks(home));
+    }
+
+    @Test
     void theSampleLogIsAnalyzed() throws IOException {
         String output = shell("foreshard analyze '" + home + "/examples/analyze/access.csv'");
         assertTrue(output.contains("2,974 accesses of 5 items"), output);
