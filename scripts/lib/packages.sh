@@ -9,20 +9,43 @@ has_program() {
     command -v "$1" >/dev/null || [ -x "/usr/sbin/$1" ] || [ -x "/sbin/$1" ]
 }
 
+has_apt() {
+    command -v apt-get >/dev/null
+}
+
+# fail_if_missing [PROGRAM...]: other systems have other names for their packages, so without apt the user gets the names of the programs.
+fail_if_missing() {
+    [ $# -gt 0 ] || return 0
+    say "scripts/${0##*/} needs these programs, and cannot install them without apt-get: $*"
+    [[ " $* " != *" javac "* ]] || say "javac must be of a JDK 17 or later, on the PATH or in JAVA_HOME."
+    [[ " $* " != *" initdb "* ]] || say "If PostgreSQL is installed outside the PATH, name its folder of programs in FORESHARD_POSTGRES_BIN."
+    [ "$needs_only_java" = yes ] || say "$docker_advice"
+    exit 1
+}
+
+# The Maven wrapper loads Maven with curl or wget.
+can_get_maven() {
+    has_program mvn || has_program curl || has_program wget
+}
+
+missing_programs_to_build() {
+    find_java >/dev/null || echo javac
+    can_get_maven || echo curl
+}
+
 # The packages that are missing to build, one a line.
 missing_to_build() {
     find_java >/dev/null || first_available openjdk-17-jdk-headless openjdk-21-jdk-headless
     has_program flock || echo util-linux
     has_program ps || echo procps
-    # The Maven wrapper loads Maven with one of them.
-    has_program mvn || has_program curl || has_program wget || echo curl
+    can_get_maven || echo curl
 }
 
 # first_available PACKAGE...: prints the first of these that this release of Debian or Ubuntu offers, or else the last.
 first_available() {
     local package
     # A new container has no lists of packages yet.
-    if command -v apt-get >/dev/null && ! is_available "$@"; then
+    if has_apt && ! is_available "$@"; then
         as_root apt-get -qq update >&2
     fi
     for package in "$@"; do
@@ -49,7 +72,7 @@ is_installed() {
 # next boot, and on Ubuntu be confined to the system's own configuration and logs.
 unpack_rsyslog() {
     local folder=$rsyslog_folder package
-    command -v apt-get >/dev/null || fail "please put rsyslog with its Kafka module into $folder, laid out as in Debian's packages"
+    has_apt || fail "please put rsyslog with its Kafka module into $folder, laid out as in Debian's packages"
     say "Unpacking into $folder: rsyslog rsyslog-kafka"
     rm -rf "$folder" "$folder.new"
     mkdir -p "$folder.new"
@@ -92,7 +115,7 @@ is_available() {
 # Installs the packages named, if any; services that they bring are not started: we run our own on free ports.
 install_packages() {
     [ $# -gt 0 ] || return 0
-    command -v apt-get >/dev/null || fail "please install what is missing: $*"
+    has_apt || fail_if_missing "$@"
     say "Installing with apt-get: $*"
     refresh_lists_for "$@"
     without_services apt_install "$@" || {
@@ -131,7 +154,11 @@ without_services() {
 
 install_missing_to_build() {
     # shellcheck disable=SC2046
-    install_packages $(missing_to_build | sort -u)
+    if has_apt; then
+        install_packages $(missing_to_build | sort -u)
+    else
+        fail_if_missing $(missing_programs_to_build)
+    fi
 }
 
 # After install_missing_to_run, which knows by then what there is.

@@ -47,9 +47,24 @@ missing_packages() {
     done
 }
 
+# missing_programs LIST [PROGRAM...]: prints the list's programs that this machine lacks, or only those of the named ones. Tests can do without a browser
+# and conda-forge, and unpack_rsyslog has advice of its own.
+missing_programs() {
+    local package programs program wanted=" ${*:2} "
+    entries_of "$1" | while read -r package programs; do
+        case $package in chromium | conda-forge/* | rsyslog) continue ;; esac
+        for program in $programs; do
+            [[ $# -eq 1 || $wanted == *[[:space:]]"$program"[[:space:]]* ]] || continue
+            locate_program "$package" "$program" >/dev/null || echo "$program"
+        done
+    done
+}
+
 # install_programs LIST: a browser and the packages of conda-forge are not to be had on every machine, so they may still be missing afterwards.
 install_programs() {
     local package from_debian="" from_conda=""
+    # shellcheck disable=SC2046
+    has_apt || fail_if_missing $(missing_programs_to_build) $(missing_programs "$1")
     for package in $(missing_packages "$1"); do
         case $package in
             chromium) ! is_debian || from_debian+=" $package" ;;
@@ -61,7 +76,11 @@ install_programs() {
         esac
     done
     # shellcheck disable=SC2086
-    install_packages $from_debian
+    if has_apt; then
+        install_packages $from_debian
+    elif [ -n "$from_debian" ]; then
+        say "note: without apt-get, install yourself what Debian has in these packages:$from_debian"
+    fi
     # shellcheck disable=SC2086
     install_from_conda $from_conda
 }
@@ -75,8 +94,27 @@ install_from_conda() {
         || fail "micromamba could not install: $*"
 }
 
+# install_missing_to_run PROGRAM...: apt installs the packages of all servers. Without it, only the programs that the command needs are demanded.
 install_missing_to_run() {
-    install_programs first
+    # shellcheck disable=SC2046
+    if has_apt; then
+        install_programs first
+    else
+        fail_if_missing $(missing_programs_to_build) $(missing_programs first "$@")
+    fi
+}
+
+postgres_programs() {
+    echo postgres initdb psql
+    # PostgreSQL refuses to run as root.
+    [ "$(id -u)" != 0 ] || echo setpriv
+}
+
+# stack_programs [ARGUMENT...]: prints the programs of a stack that is started with these arguments.
+stack_programs() {
+    echo etcd redis-server
+    [[ " $* " != *" --detach "* ]] || echo setsid
+    [[ " $* " == *" --store"[\ =]"redis "* ]] || postgres_programs
 }
 
 # admit_programs LIST FOLDER: fills the folder with links to the list's programs. It becomes the whole PATH of the tests, some of which run as another user.
