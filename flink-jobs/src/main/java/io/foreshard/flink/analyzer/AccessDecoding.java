@@ -12,6 +12,8 @@ import io.foreshard.schemas.codec.Decoded;
 import io.foreshard.schemas.codec.SchemaRegistry;
 import io.foreshard.schemas.codec.SchemaSource;
 import java.time.InstantSource;
+import java.util.Optional;
+import java.util.function.Supplier;
 import org.apache.flink.util.function.SerializableSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -54,6 +56,11 @@ record AccessDecoding(
         @Override
         public void reject(Decoded<AccessEvent> rejection, Region region) {
             out.accept(rejection, region.name());
+        }
+
+        @Override
+        public void exclude(Supplier<Optional<Region>> region) {
+            out.exclude(region.get().map(Region::name).orElse(null));
         }
     }
 }

@@ -1,6 +1,7 @@
 package io.foreshard.flink.analyzer;
 
 import io.foreshard.core.Region;
+import io.foreshard.flink.wire.ExcludedRecords;
 import io.foreshard.flink.wire.LogCounts;
 import io.foreshard.flink.wire.RecordType;
 import io.foreshard.schemas.AccessLogReport;
@@ -90,6 +91,7 @@ final class LogWatch extends CoProcessFunction<CustomerReport, LogCounts, Custom
         for (RejectionReason reason : RejectionReason.values()) {
             rejected.put(reason.name(), group.addGroup("reason", reason.name()).counter("rejected"));
         }
+        rejected.put(ExcludedRecords.REASON, group.counter("excluded"));
         if (region != null) {
             Map<String, ToDoubleFunction<RegionLog>> gauges = Map.of(
                     "silenceSeconds",

@@ -6,7 +6,7 @@ import io.foreshard.core.TimeScale;
 import io.foreshard.flink.topics.JobWiring;
 import io.foreshard.flink.topics.RecordSink;
 import io.foreshard.flink.topics.RecordSource;
-import io.foreshard.flink.wire.Outgoing;
+import io.foreshard.flink.wire.ExcludedRecords;
 import io.foreshard.flink.wire.Received;
 import io.foreshard.flink.wire.RecordType;
 import io.foreshard.schemas.CustomerQuery;
@@ -66,7 +66,7 @@ public final class Queries {
                 StartOptions.of(ReportingJob.ANALYZER, wiring.configuration()).encode();
         String ofPlanner =
                 StartOptions.of(ReportingJob.PLANNER, wiring.configuration()).encode();
-        RecordSink.Packing<CustomerReport, CustomerReport> withOptions = report -> Outgoing.of(report)
+        RecordSink.Packing<CustomerReport, CustomerReport> withOptions = report -> ExcludedRecords.moveToHeader(report)
                 .withHeader(StartOptions.HEADER, report.getJob() == ReportingJob.ANALYZER ? ofAnalyzer : ofPlanner);
         wiring.writeAtOnce(
                 reports, new RecordSink<>(CustomerReport.class, Topic.CUSTOMER_REPORTS, byQuery), withOptions);

@@ -46,6 +46,10 @@ final class AcceptRecords<T extends SpecificRecord> extends ProcessFunction<Inco
 
     @Override
     public void processElement(Incoming<T> incoming, Context context, Collector<Received<T>> out) {
+        if (incoming.isExcluded()) {
+            tally.exclude(incoming.regionOrNull());
+            return;
+        }
         Incoming.Rejection rejection = incoming.rejectionOrNull();
         if (rejection == null) {
             rejection = tooLate(incoming.received(), context.timerService().currentWatermark());

@@ -1,6 +1,7 @@
 package io.foreshard.flink.topics;
 
 import io.foreshard.core.TimeScale;
+import io.foreshard.flink.wire.ExcludedRecords;
 import io.foreshard.flink.wire.LogCounts;
 import io.foreshard.schemas.codec.RejectionReason;
 import java.time.Instant;
@@ -41,6 +42,10 @@ final class LogTally {
 
     void reject(@Nullable String region, RejectionReason reason) {
         of(region).rejected.merge(reason.name(), 1L, Long::sum);
+    }
+
+    void exclude(@Nullable String region) {
+        of(region).rejected.merge(ExcludedRecords.REASON, 1L, Long::sum);
     }
 
     private Tally of(@Nullable String region) {

@@ -79,6 +79,11 @@ public final class RecordDeserialization<T extends SpecificRecord>
         }
 
         @Override
+        public void exclude(@Nullable String regionOrNull) {
+            out.collect(Incoming.excluded(origin, regionOrNull));
+        }
+
+        @Override
         public void accept(Decoded<T> decoded, @Nullable String regionOrNull) {
             if (decoded instanceof Decoded.Rejected<T> bad) {
                 out.collect(new Incoming<>(

@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
  * @param bytesOrNull the original value
  * @param rejectionOrNull null if the record is good
  * @param regionOrNull the region whose log it belongs to, if that is known
+ * @param isExcluded whether the mapping of its log excludes it, so that it is only counted
  */
 @SuppressWarnings("ArrayRecordComponent")
 public // passed through, never compared
@@ -17,7 +18,20 @@ record Incoming<T>(
         Received<T> received,
         byte @Nullable [] bytesOrNull,
         @Nullable Rejection rejectionOrNull,
-        @Nullable String regionOrNull) {
+        @Nullable String regionOrNull,
+        boolean isExcluded) {
+
+    public Incoming(
+            Received<T> received,
+            byte @Nullable [] bytesOrNull,
+            @Nullable Rejection rejectionOrNull,
+            @Nullable String regionOrNull) {
+        this(received, bytesOrNull, rejectionOrNull, regionOrNull, false);
+    }
+
+    public static <T> Incoming<T> excluded(RecordPosition origin, @Nullable String regionOrNull) {
+        return new Incoming<>(new Received<>(origin, null, null), null, null, regionOrNull, true);
+    }
 
     public static <T> Incoming<T> endOfBatch() {
         return new Incoming<>(Received.endOfBatch(), null, null, null);

@@ -22,13 +22,15 @@ public record IncomingCodec<T extends SpecificRecord>(ReceivedCodec<T> received)
             out.writeUTF(rejection.detail());
         }
         StringValue.writeString(incoming.regionOrNull(), out);
+        out.writeBoolean(incoming.isExcluded());
     }
 
     @Override
     public Incoming<T> read(DataInputView in) throws IOException {
         Received<T> read = received.read(in);
         byte[] bytes = WireBytes.readNullable(in);
-        return new Incoming<>(read, bytes, in.readBoolean() ? readRejection(in) : null, StringValue.readString(in));
+        return new Incoming<>(
+                read, bytes, in.readBoolean() ? readRejection(in) : null, StringValue.readString(in), in.readBoolean());
     }
 
     private static Incoming.@Nullable Rejection readRejection(DataInputView in) throws IOException {

@@ -1,15 +1,18 @@
 package io.foreshard.flink.analyzer;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.foreshard.core.Region;
+import io.foreshard.flink.wire.ExcludedRecords;
 import io.foreshard.flink.wire.LogCounts;
 import io.foreshard.flink.wire.RecordType;
 import io.foreshard.schemas.AccessLogReport;
 import io.foreshard.schemas.CustomerReport;
 import io.foreshard.schemas.RegionLog;
 import io.foreshard.schemas.ReportingJob;
+import io.foreshard.schemas.codec.ExcludedHeader;
 import java.time.Clock;
 import java.time.Instant;
 import java.time.ZoneOffset;
@@ -21,6 +24,7 @@ import org.apache.flink.runtime.checkpoint.OperatorSubtaskState;
 import org.apache.flink.streaming.api.operators.co.CoProcessOperator;
 import org.apache.flink.streaming.runtime.streamrecord.StreamRecord;
 import org.apache.flink.streaming.util.TwoInputStreamOperatorTestHarness;
+import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.junit.jupiter.api.Test;
 
 @SuppressWarnings("try") // closing may be interrupted: then the test ends all the same
@@ -79,6 +83,26 @@ class LogWatchHarnessTest {
                             new RegionLog("us", 0L, Map.of(), null, null, null, 0L),
                             new RegionLog(null, 0L, Map.of("EMPTY", 4L), null, null, null, 0L)),
                     ask(harness, START + 2 * MINUTE).getRegions());
+        }
+    }
+
+    @Test
+    void excludedRecordsArePublishedInAHeaderAndNotAsRejections() throws Exception {
+        try (var harness = harness(START, "eu", "us")) {
+            harness.open();
+            LogCounts counts = new LogCounts("eu", START, null, Map.of(ExcludedRecords.REASON, 6L, "EMPTY", 1L));
+            harness.processElement2(new StreamRecord<>(counts));
+            harness.processElement2(new StreamRecord<>(counts));
+            var unused = ask(harness, START);
+
+            var published =
+                    ExcludedRecords.moveToHeader(harness.extractOutputValues().get(0));
+            RecordHeaders headers = new RecordHeaders();
+            published.headers().forEach((name, text) -> headers.add(name, text.getBytes(UTF_8)));
+            assertEquals(Map.of("eu", 12L, "us", 0L, "_unknown", 0L), ExcludedHeader.read(headers));
+            assertEquals(
+                    Map.of("EMPTY", 2L),
+                    published.value().getLogs().getRegions().get(0).getRejected());
         }
     }
 

@@ -123,6 +123,19 @@ class AcceptRecordsHarnessTest {
     }
 
     @Test
+    void anExcludedRecordIsOnlyCounted() throws Exception {
+        harness.setProcessingTime(HOUR);
+        harness.processElement(new StreamRecord<>(Incoming.excluded(ORIGIN, "eu-west")));
+        assertEquals(List.of(), harness.extractOutputValues());
+        harness.processElement(new StreamRecord<>(Incoming.endOfBatch()));
+
+        assertEquals(List.of(), letters());
+        assertEquals(
+                new LogCounts("eu-west", HOUR, null, Map.of("EXCLUDED", 1L)),
+                harness.getSideOutput(LogCounts.OUTPUT).element().getValue());
+    }
+
+    @Test
     void aCompressedReplayIsCountedInClockTime() {
         LogTally tally = new LogTally(new TimeScale(Instant.EPOCH, Instant.EPOCH, 60));
         tally.accept("eu-west", HOUR);

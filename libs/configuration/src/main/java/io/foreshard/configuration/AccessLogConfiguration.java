@@ -38,9 +38,9 @@ public record AccessLogConfiguration(
 
         @Setting(
                 text =
-                        "Only records that have this field count, such as `status ~ ^[23]`; the others are dropped without a dead letter")
+                        "Only records that have this field count, such as `status ~ ^[23]`, or all fields of a list. The others are counted as excluded, and are no dead letters")
         @Nullable
-        LogField onlyOrNull,
+        List<LogField> onlyOrNull,
 
         @Setting(text = "Field that holds the customer. Without this option, only Foreshard's own records are read")
         @Nullable
@@ -48,6 +48,12 @@ public record AccessLogConfiguration(
 
         @Setting(text = "Field that holds the item; without it, the customer as a whole counts") @Nullable
         LogField itemOrNull,
+
+        @Setting(
+                text =
+                        "What becomes of a record in which `accessLogs.item` finds no item: `customer` counts it for the customer as a whole, and `reject` makes it a dead letter. Unless you choose, it counts, and `foreshard check` asks")
+        @Nullable
+        WithoutItem withoutItemOrNull,
 
         @Setting(
                 text =
@@ -99,6 +105,17 @@ public record AccessLogConfiguration(
     /** The name of this section in {@code foreshard.yaml}. */
     public static final String SECTION = "accessLogs";
 
+    /** What becomes of a record in which the mapping finds no item. */
+    public enum WithoutItem {
+        CUSTOMER,
+        REJECT;
+
+        @Override
+        public String toString() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
+
     /** A unit of the times and durations in a log. */
     public enum Unit {
         SECONDS,
@@ -124,8 +141,24 @@ public record AccessLogConfiguration(
 
     public AccessLogConfiguration {
         columns = List.copyOf(columns);
+        onlyOrNull = onlyOrNull == null ? null : List.copyOf(onlyOrNull);
         aliases = Collections.unmodifiableMap(new TreeMap<>(aliases));
         topics = Collections.unmodifiableMap(new TreeMap<>(topics));
+    }
+
+    /** Returns the fields that a record must have in order to count. */
+    public List<LogField> only() {
+        return onlyOrNull == null ? List.of() : onlyOrNull;
+    }
+
+    /** Whether records in which {@code item} finds nothing count for the customer as a whole, beside the records that name an item. */
+    public boolean countsRecordsWithoutItem() {
+        return itemOrNull != null && withoutItemOrNull != WithoutItem.REJECT;
+    }
+
+    /** Whether records may lack their item, and the user has neither chosen {@code withoutItem} nor excluded them with {@code only}. */
+    public boolean needsChoiceWithoutItem() {
+        return itemOrNull != null && withoutItemOrNull == null && !only().contains(itemOrNull);
     }
 
     /** Returns the names of the further topics of all regions. */
@@ -135,14 +168,10 @@ public record AccessLogConfiguration(
 
     /** Returns the names of the fields that the options read, without the envelope. */
     public List<String> fieldNames() {
-        return Stream.of(
-                        onlyOrNull,
-                        customerOrNull,
-                        itemOrNull,
-                        timeOrNull,
-                        regionOrNull,
-                        operationOrNull,
-                        durationOrNull)
+        return Stream.concat(
+                        only().stream(),
+                        Stream.of(
+                                customerOrNull, itemOrNull, timeOrNull, regionOrNull, operationOrNull, durationOrNull))
                 .filter(Objects::nonNull)
                 .map(LogField::name)
                 .toList();
@@ -187,7 +216,11 @@ public record AccessLogConfiguration(
             byRegion.forEach((region, list) -> byName.put(region.toString(), written(list)));
             return byName;
         }
-        return value instanceof List<?> list ? list.stream().toList() : value.toString();
+        return value instanceof List<?> list
+                ? SettingRecords.soleField(list)
+                        .<Object>map(LogField::toString)
+                        .orElseGet(() -> list.stream().map(String::valueOf).toList())
+                : value.toString();
     }
 
     /** Returns this section as it can be pasted into {@code foreshard.yaml}. */

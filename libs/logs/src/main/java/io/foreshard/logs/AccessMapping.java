@@ -9,6 +9,7 @@ import io.foreshard.schemas.Operation;
 import io.foreshard.schemas.codec.AccessEventDecoder;
 import io.foreshard.schemas.codec.Decoded;
 import io.foreshard.schemas.codec.RejectionReason;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
@@ -48,7 +49,8 @@ public final class AccessMapping {
 
     private final Fields mapped;
     private final @Nullable String envelope;
-    private final @Nullable LogField only;
+    private final List<LogField> only;
+    private final boolean rejectsWithoutItem;
     private final String defaultItem;
     private final LineFormat format;
     private final LogRecords records;
@@ -75,7 +77,8 @@ public final class AccessMapping {
                 mapping.durationOrNull(),
                 mapping.durationUnit());
         this.envelope = mapping.envelopeOrNull();
-        this.only = mapping.onlyOrNull();
+        this.only = mapping.only();
+        this.rejectsWithoutItem = mapping.withoutItemOrNull() == AccessLogConfiguration.WithoutItem.REJECT;
         this.defaultItem = Objects.requireNonNullElse(mapping.defaultItemOrNull(), ItemId.WHOLE_CUSTOMER);
         this.format = LineFormat.insideEnvelope(mapping);
         this.records = LogRecords.of(mapping, notes);
@@ -100,10 +103,8 @@ public final class AccessMapping {
      * Passes on the access in a record, or the reason why it holds none. An envelope may hold several.
      *
      * @param source the region that the record's topic or file stands for; null if a field of the record has it
-     * @param onExcluded runs for each record that {@code accessLogs.only} excludes
      */
-    public void map(
-            Map<String, String> record, @Nullable Region source, AccessRecords.Receiver out, Runnable onExcluded) {
+    public void map(Map<String, String> record, @Nullable Region source, AccessRecords.Receiver out) {
         boolean own = isOwn(record);
         if (own && (mapped.item() == null || value(record, mapped.customer()) == null)) {
             pass(access(record, OWN, ownTimes, source), record, source, out);
@@ -114,8 +115,8 @@ public final class AccessMapping {
                 pass(Decoded.rejected(rejected.reason(), rejected.detail()), record, source, out);
             } else if (own) {
                 pass(mappedOrOwn(record, inner.orElseThrow(), source), inner.orElseThrow(), source, out);
-            } else if (only != null && !passes(inner.orElseThrow(), only)) {
-                onExcluded.run();
+            } else if (!only.stream().allMatch(field -> passes(inner.orElseThrow(), field))) {
+                out.exclude(() -> source != null ? Optional.of(source) : regionOf(inner.orElseThrow()));
             } else {
                 pass(access(inner.orElseThrow(), mapped, times, source), inner.orElseThrow(), source, out);
             }
@@ -173,7 +174,7 @@ public final class AccessMapping {
         if (customer == null || (skipsPlaceholders && !fields.equals(OWN) && LogText.isNobody(customer))) {
             return missing("customer", fields.customer(), record);
         }
-        if (fields.equals(OWN) && fields.item() != null && value(record, fields.item()) == null) {
+        if (needsItem(fields) && fields.item() != null && value(record, fields.item()) == null) {
             return missing("item", fields.item(), record);
         }
         String time = time(record, fields.time());
@@ -229,6 +230,10 @@ public final class AccessMapping {
                 null));
     }
 
+    private boolean needsItem(Fields fields) {
+        return rejectsWithoutItem || fields.equals(OWN);
+    }
+
     /** The default item applies only to a mapping that names no field for the item. */
     private String item(Map<String, String> record, Fields fields, String customer) {
         if (fields.item() == null) {
@@ -236,7 +241,7 @@ public final class AccessMapping {
         }
         String item = value(record, fields.item());
         if (item != null
-                && (fields.equals(OWN) || ItemId.violation(customer, item).isEmpty())) {
+                && (needsItem(fields) || ItemId.violation(customer, item).isEmpty())) {
             return item;
         }
         notes.add(MappingNotes.Kind.NO_ITEM, fields.item().name());

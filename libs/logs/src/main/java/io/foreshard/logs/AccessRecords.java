@@ -12,6 +12,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -43,6 +44,13 @@ public final class AccessRecords {
         default void reject(Decoded<AccessEvent> rejection, Region region) {
             accept(rejection);
         }
+
+        /**
+         * Notes a record that {@code accessLogs.only} excludes.
+         *
+         * @param region looks up the region that its topic or one of its fields names
+         */
+        default void exclude(Supplier<Optional<Region>> region) {}
     }
 
     private final AccessEventDecoder own;
@@ -132,7 +140,7 @@ public final class AccessRecords {
     private void readLines(AccessMapping mapping, String text, @Nullable Region source, Receiver out) {
         for (Decoded<Map<String, String>> record : mapping.records().ofLines(format, text)) {
             record.ifDecodedOrElse(
-                    fields -> mapping.map(fields, source, out, () -> {}),
+                    fields -> mapping.map(fields, source, out),
                     rejected -> pass(Decoded.rejected(rejected.reason(), rejected.detail()), () -> source, out));
         }
     }

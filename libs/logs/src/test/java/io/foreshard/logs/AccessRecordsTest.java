@@ -155,6 +155,26 @@ class AccessRecordsTest {
     }
 
     @Test
+    void onlyTakesSeveralFieldsAndACommaSeparatesNone() throws IOException {
+        String yaml = NGINX + "  only: ['status ~ ^[23]', 'method ~ POST']";
+        assertEquals(ACCESS, read(yaml, LINE));
+        assertEquals("", read(yaml, LINE.replace(" 200 ", " 401 ")));
+        assertEquals("", read(yaml, LINE.replace("POST", "GET")));
+        assertEquals(ACCESS, read(NGINX + "  only: status ~ ^[2,3]", LINE));
+    }
+
+    @Test
+    void anOptionSaysWhatBecomesOfARecordWithoutAnItem() throws IOException {
+        String yaml = NGINX + "  item: path ~ /data/(.+)\n";
+        assertEquals(ACCESS, read(yaml, LINE));
+        assertEquals(ACCESS, read(yaml + "  withoutItem: customer", LINE));
+        assertTrue(read(yaml + "  withoutItem: reject", LINE).startsWith("MISSING_FIELD no item: the pattern"));
+        assertEquals(
+                ACCESS.replace("*", "cart"), read(yaml + "  withoutItem: reject", LINE.replace("/cart", "/data/cart")));
+        assertEquals(ACCESS, read(NGINX + "  withoutItem: reject", LINE), "a mapping that names no item");
+    }
+
+    @Test
     void theShippingExampleLeavesOutRefusedRequests() throws IOException {
         AccessRecords records = records(Files.readString(Path.of("../../examples/shipping/mapping.yaml")));
         assertEquals(ACCESS, read(records, "nginx-eu-west", LINE.getBytes(UTF_8)));

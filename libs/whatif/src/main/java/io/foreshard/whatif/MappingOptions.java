@@ -37,6 +37,13 @@ public final class MappingOptions {
     private @Nullable String item;
 
     @Option(
+            names = "--without-item",
+            paramLabel = "CHOICE",
+            description =
+                    "customer counts a record that lacks its item for the customer as a whole, and reject skips it (default: customer)")
+    private AccessLogConfiguration.@Nullable WithoutItem withoutItem;
+
+    @Option(
             names = "--alias",
             paramLabel = "REGION=VALUES",
             description = "What stands for a region, such as eu-west=IE,DUB,198.51.100.0/24; may be repeated")
@@ -55,8 +62,8 @@ public final class MappingOptions {
             names = "--only",
             paramLabel = "FIELD",
             description =
-                    "Count only the records that have this (default: an HTTP status below 400, if the log has one)")
-    private @Nullable String only;
+                    "Count only the records that have this; may be repeated (default: an HTTP status below 400, if the log has one)")
+    private List<String> only = List.of();
 
     @Option(names = "--count-refused", description = "Count requests whatever their HTTP status is")
     private boolean countsRefused;
@@ -85,15 +92,16 @@ public final class MappingOptions {
         put(fields, "region", region);
         put(fields, "item", item);
         put(fields, "operation", operation);
-        put(fields, "only", only);
         AccessLogConfiguration mapping = configured.with("aliases", withAliases(configured.aliases()));
+        mapping = withoutItem == null ? mapping : mapping.with("withoutItem", withoutItem);
         mapping = format == null ? mapping : mapping.with("format", format);
         mapping = timeFormat == null ? mapping : mapping.with("timeFormat", timeFormat);
         mapping = timeZone == null ? mapping : mapping.with("timeZone", zone(timeZone));
         mapping = addresses == null
                 ? mapping
                 : mapping.with("addressDatabase", addresses.toAbsolutePath().toString());
-        return new ReadOptions(mapping, fields, regions, countsRefused);
+        return new ReadOptions(
+                mapping, fields, only.stream().map(LogField::parse).toList(), regions, countsRefused);
     }
 
     private static void put(Map<String, LogField> fields, String option, @Nullable String text) {

@@ -71,7 +71,8 @@ class NestedLogsTest {
         List<String> found = new ArrayList<>();
         LogFile file =
                 LogFile.parse(Files.writeString(folder.resolve("log"), log).toString());
-        try (LogFiles files = new LogFiles(new ReadOptions(given, Map.of(), List.of(), false), new SkippedRows())) {
+        try (LogFiles files =
+                new LogFiles(new ReadOptions(given, Map.of(), List.of(), List.of(), false), new SkippedRows())) {
             files.read(List.of(file), mappings::add, access -> found.add(describe(access)));
             warnings = files.warnings();
         }

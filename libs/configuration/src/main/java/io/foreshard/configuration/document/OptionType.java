@@ -37,6 +37,13 @@ public record OptionType(String name, String expected, boolean list, Function<St
     /** The path of a file, as text; a relative one is looked for beside the configuration. */
     static final OptionType FILE = scalar("file", "the path of a file", text -> text);
 
+    /** A pattern may contain commas, so only a YAML list names several fields. */
+    static final OptionType FIELDS = new OptionType(
+            "field or list of fields",
+            "the name of a field, perhaps followed by ~ and a regular expression, or a list of such",
+            true,
+            LogField::parse);
+
     private static final OptionType INTEGER =
             scalar("whole number", "a whole number", text -> Integer.valueOf(text.replace("_", "")));
     private static final OptionType NUMBER = scalar("number", "a number", OptionType::parseNumber);
@@ -74,6 +81,8 @@ public record OptionType(String name, String expected, boolean list, Function<St
             Map.entry(Endpoint.class, scalar("host:port", "host:port", Endpoint::parse)));
 
     private static final Map<Type, OptionType> LISTS = Map.of(
+            LogField.class,
+            FIELDS,
             Endpoint.class,
             new OptionType("list of host:port", "a list of host:port", true, Endpoint::parse),
             GroupedTable.class,

@@ -1,6 +1,7 @@
 package io.foreshard.configuration.document;
 
 import io.foreshard.configuration.DurationText;
+import io.foreshard.configuration.LogField;
 import io.foreshard.configuration.Secret;
 import io.foreshard.core.Setting;
 import java.lang.reflect.ParameterizedType;
@@ -13,6 +14,7 @@ import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
@@ -43,7 +45,7 @@ public final class SettingRecords {
 
     /** The text of a list is separated by commas, except for those within braces. */
     static List<String> elements(Option option, String text) {
-        return !option.type().list()
+        return !option.type().list() || option.type().equals(OptionType.FIELDS)
                 ? List.of(text)
                 : SEPARATOR
                         .splitAsStream(text)
@@ -178,7 +180,15 @@ public final class SettingRecords {
         }
     }
 
+    /** Returns the field of a list that holds nothing else. It is written without brackets, which every release can read. */
+    public static Optional<LogField> soleField(List<?> list) {
+        return list.size() == 1 && list.get(0) instanceof LogField field ? Optional.of(field) : Optional.empty();
+    }
+
     private static String textOf(Object value) {
+        if (value instanceof List<?> list) {
+            return soleField(list).map(LogField::toString).orElseGet(list::toString);
+        }
         if (value instanceof Duration duration) {
             return DurationText.format(duration);
         }

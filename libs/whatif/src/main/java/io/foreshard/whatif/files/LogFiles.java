@@ -2,6 +2,7 @@ package io.foreshard.whatif.files;
 
 import io.foreshard.configuration.AccessLogConfiguration;
 import io.foreshard.configuration.LogField;
+import io.foreshard.core.Region;
 import io.foreshard.logs.AccessMapping;
 import io.foreshard.logs.AccessRecords;
 import io.foreshard.logs.AddressDatabase;
@@ -26,9 +27,11 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.ObjLongConsumer;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.zip.ZipException;
@@ -216,11 +219,19 @@ public final class LogFiles implements Closeable {
 
     private void readAccesses(LogFile file, AccessMapping mapping, Consumer<AccessEvent> onAccess) throws IOException {
         readRecords(file, mapping.records(), (record, line) -> {
-            AccessRecords.Receiver out =
-                    access -> access.ifDecodedOrElse(onAccess, why -> skipped.add(file.path(), line, why));
+            AccessRecords.Receiver out = new AccessRecords.Receiver() {
+                @Override
+                public void accept(Decoded<AccessEvent> access) {
+                    access.ifDecodedOrElse(onAccess, why -> skipped.add(file.path(), line, why));
+                }
+
+                @Override
+                public void exclude(Supplier<Optional<Region>> region) {
+                    skipped.addExcluded();
+                }
+            };
             record.ifDecodedOrElse(
-                    fields -> mapping.map(fields, file.region(), out, skipped::addExcluded),
-                    why -> skipped.add(file.path(), line, why));
+                    fields -> mapping.map(fields, file.region(), out), why -> skipped.add(file.path(), line, why));
         });
     }
 

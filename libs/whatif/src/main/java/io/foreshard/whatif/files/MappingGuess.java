@@ -84,12 +84,19 @@ final class MappingGuess {
         LogField given = mapping.customerOrNull();
         boolean fits = given != null && sample.names().contains(given.name());
         if (given != null && !fits) {
-            if (options.fields().isEmpty() && sample.records().stream().allMatch(AccessMapping::isOwn)) {
+            if (options.fields().isEmpty()
+                    && options.only().isEmpty()
+                    && sample.records().stream().allMatch(AccessMapping::isOwn)) {
                 return mapping; // a copy of access-logs, in which the lines of the mapped log may come later
             }
             forgetFields(); // foreshard.yaml describes another log than this file
         }
-        options.fields().forEach(this::take);
+        options.fields().forEach((option, field) -> mapping = mapping.with(option, inLog(option, field)));
+        if (!options.only().isEmpty()) {
+            mapping = mapping.with(
+                    "only",
+                    options.only().stream().map(field -> inLog("only", field)).toList());
+        }
         guessFields(outer, fits);
         if (!problems.isEmpty()) {
             problems.addAll(warnings);
@@ -149,13 +156,13 @@ final class MappingGuess {
         mapping = mapping.with("timeFormat", AccessLogConfiguration.NONE.timeFormat());
     }
 
-    /** Takes a field from the command line, under the name that it has in the log. */
-    private void take(String option, LogField field) {
+    /** Returns a field from the command line, under the name that it has in the log. */
+    private LogField inLog(String option, LogField field) {
         Optional<String> name = nameInLog(field);
         if (name.isEmpty()) {
             problems.add("--" + option + " names " + LogText.quoted(field.name()) + ", which is none of them.");
         }
-        mapping = mapping.with(option, new LogField(name.orElse(field.name()), field.pattern()));
+        return new LogField(name.orElse(field.name()), field.pattern());
     }
 
     /** The levels in front of a name may be left out, if only one field ends in it. */
@@ -217,7 +224,7 @@ final class MappingGuess {
     }
 
     private void guessOptionalFields(LogSample near, boolean configured) {
-        if (options.countsRefused() && !options.fields().containsKey("only")) {
+        if (options.countsRefused() && options.only().isEmpty()) {
             mapping = mapping.with("only", null);
         } else if (mapping.onlyOrNull() == null && !configured) {
             guessStatus(near);
@@ -294,7 +301,7 @@ final class MappingGuess {
                 .map(field -> part(
                         field,
                         "^[123]" + (sample.pairs(customer, field).size() < accesses ? AccessMapping.OR_MISSING : "")))
-                .ifPresent(only -> mapping = mapping.with("only", only));
+                .ifPresent(only -> mapping = mapping.with("only", List.of(only)));
     }
 
     private void require(String option, @Nullable LogField given, Supplier<Guess> guessing) {

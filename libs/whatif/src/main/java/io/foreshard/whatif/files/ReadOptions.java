@@ -11,17 +11,24 @@ import java.util.Map;
  *
  * @param mapping from {@code foreshard.yaml}, perhaps incomplete
  * @param fields from the command line, by the names of the mapping's options; they override the mapping
+ * @param only from the command line; if there are any, they replace those of the mapping
  * @param regions empty if the log's own regions count
  * @param countsRefused whether requests count whatever their status is
  */
 public record ReadOptions(
-        AccessLogConfiguration mapping, Map<String, LogField> fields, List<Region> regions, boolean countsRefused) {
+        AccessLogConfiguration mapping,
+        Map<String, LogField> fields,
+        List<LogField> only,
+        List<Region> regions,
+        boolean countsRefused) {
 
     /** Everything is guessed. */
-    public static final ReadOptions NONE = new ReadOptions(AccessLogConfiguration.NONE, Map.of(), List.of(), false);
+    public static final ReadOptions NONE =
+            new ReadOptions(AccessLogConfiguration.NONE, Map.of(), List.of(), List.of(), false);
 
     public ReadOptions {
         fields = Map.copyOf(fields);
+        only = List.copyOf(only);
         regions = List.copyOf(regions);
     }
 }
