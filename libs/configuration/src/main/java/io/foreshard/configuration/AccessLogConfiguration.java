@@ -38,7 +38,7 @@ public record AccessLogConfiguration(
 
         @Setting(
                 text =
-                        "Only records that have this field count, such as `status ~ ^[23]`, or all fields of a list. The others are counted as excluded, and are no dead letters")
+                        "Only records that have this field count, such as `status ~ ^[23]`, or all fields of a YAML list. The others are counted as excluded, and are no dead letters")
         @Nullable
         List<LogField> onlyOrNull,
 
@@ -91,6 +91,12 @@ public record AccessLogConfiguration(
 
         @Setting(value = "seconds", text = "Unit of `accessLogs.duration`")
         Unit durationUnit,
+
+        @Setting(
+                value = "false",
+                text =
+                        "Whether Foreshard's own JSON is checked beside a mapping exactly as without one. Otherwise the mapping also accepts what it accepts in a log, such as a time in seconds")
+        boolean strictOwnJson,
 
         @Setting(
                 text =

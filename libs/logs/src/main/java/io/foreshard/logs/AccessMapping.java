@@ -16,6 +16,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Makes an access of the fields of a record, as the section {@code accessLogs} prescribes. Bad data is a value, never an exception. Not thread-safe. */
@@ -32,10 +33,13 @@ public final class AccessMapping {
             LogField.named("latencyMicros"),
             AccessLogConfiguration.Unit.MICROSECONDS);
 
+    private static final List<String> OWN_NAMES = List.of("customerId", "itemId", "timestamp", "region");
+    private static final Pattern OWN_ID = Pattern.compile("(?i)(customer|item)[_-]?id");
+
     /** A pattern of {@code accessLogs.only} that ends like this also admits the records that lack the field. */
     public static final String OR_MISSING = "|^$";
 
-    private static final Pattern TIME_OF_DAY = Pattern.compile("[0-9]{1,2}:[0-9:.]+");
+    private static final Pattern TIME_OF_DAY = Pattern.compile("[0-9]{1,2}:[0-9:.]+(Z|[+-][0-9:]+| [AP]M)?");
 
     private record Fields(
             LogField customer,
@@ -48,6 +52,7 @@ public final class AccessMapping {
             AccessLogConfiguration.Unit durationUnit) {}
 
     private final Fields mapped;
+    private final List<String> mappedNames;
     private final @Nullable String envelope;
     private final List<LogField> only;
     private final boolean rejectsWithoutItem;
@@ -77,13 +82,17 @@ public final class AccessMapping {
                 mapping.durationOrNull(),
                 mapping.durationUnit());
         this.envelope = mapping.envelopeOrNull();
+        this.mappedNames = Stream.concat(
+                        mapping.fieldNames().stream(), Stream.of(mapped.time().name(), envelope))
+                .filter(Objects::nonNull)
+                .toList();
         this.only = mapping.only();
         this.rejectsWithoutItem = mapping.withoutItemOrNull() == AccessLogConfiguration.WithoutItem.REJECT;
         this.defaultItem = Objects.requireNonNullElse(mapping.defaultItemOrNull(), ItemId.WHOLE_CUSTOMER);
         this.format = LineFormat.insideEnvelope(mapping);
         this.records = LogRecords.of(mapping, notes);
         this.notes = notes;
-        this.times = new LogTime(mapping.timeFormat(), mapping.timeZone());
+        this.times = new LogTime(mapping.timeFormat(), mapping.timeZone(), notes);
         this.ownTimes = new LogTime("auto", mapping.timeZone());
         this.regions = regions;
     }
@@ -105,22 +114,55 @@ public final class AccessMapping {
      * @param source the region that the record's topic or file stands for; null if a field of the record has it
      */
     public void map(Map<String, String> record, @Nullable Region source, AccessRecords.Receiver out) {
-        boolean own = isOwn(record);
-        if (own && (mapped.item() == null || value(record, mapped.customer()) == null)) {
+        if (leavesToOwnFields(record)) {
             pass(access(record, OWN, ownTimes, source), record, source, out);
             return;
         }
         for (Decoded<Map<String, String>> inner : records.unwrap(record, envelope, format)) {
             if (inner instanceof Decoded.Rejected<Map<String, String>> rejected) {
                 pass(Decoded.rejected(rejected.reason(), rejected.detail()), record, source, out);
-            } else if (own) {
+            } else if (isOwn(record)) {
                 pass(mappedOrOwn(record, inner.orElseThrow(), source), inner.orElseThrow(), source, out);
-            } else if (!only.stream().allMatch(field -> passes(inner.orElseThrow(), field))) {
-                out.exclude(() -> source != null ? Optional.of(source) : regionOf(inner.orElseThrow()));
             } else {
-                pass(access(inner.orElseThrow(), mapped, times, source), inner.orElseThrow(), source, out);
+                mapLogRecord(inner.orElseThrow(), source, out);
             }
         }
+    }
+
+    /** Whether a record is Foreshard's own JSON, to which the mapping's fields do not apply. */
+    boolean leavesToOwnFields(Map<String, String> record) {
+        return isOwn(record) && (mapped.item() == null || value(record, mapped.customer()) == null);
+    }
+
+    /** The filter applies only to records of the mapped log. It must not hide the mistakes of other producers that share the topic. */
+    private void mapLogRecord(Map<String, String> record, @Nullable Region source, AccessRecords.Receiver out) {
+        if (isIncompleteOwn(record)) {
+            pass(missingOwnField(record), record, source, out);
+        } else if (only.stream().allMatch(field -> passes(record, field))
+                || mappedNames.stream().noneMatch(record::containsKey)) {
+            pass(access(record, mapped, times, source), record, source, out);
+        } else {
+            out.exclude(() -> source != null ? Optional.of(source) : regionOf(record));
+        }
+    }
+
+    /** Such a record has neither the log's customer nor a field of its filter, but one of Foreshard's ids, perhaps misspelled. */
+    private boolean isIncompleteOwn(Map<String, String> record) {
+        return !record.containsKey(mapped.customer().name())
+                && !isOwn(record)
+                && only.stream().noneMatch(field -> record.containsKey(field.name()))
+                && record.keySet().stream()
+                        .anyMatch(name -> OWN_ID.matcher(name).matches() && !mappedNames.contains(name));
+    }
+
+    private Decoded<AccessEvent> missingOwnField(Map<String, String> record) {
+        List<String> absent =
+                OWN_NAMES.stream().filter(name -> !record.containsKey(name)).toList();
+        return Decoded.rejected(
+                RejectionReason.MISSING_FIELD,
+                "Foreshard's own JSON needs " + LogText.listed(absent) + ", and the mapping needs "
+                        + LogText.quoted(mapped.customer().name()) + "; the fields are "
+                        + LogText.listed(record.keySet()));
     }
 
     private static boolean passes(Map<String, String> record, LogField only) {
@@ -149,7 +191,7 @@ public final class AccessMapping {
     }
 
     /** Returns the region that a record names, even if something else is wrong with it. */
-    private Optional<Region> regionOf(Map<String, String> record) {
+    Optional<Region> regionOf(Map<String, String> record) {
         Fields fields = isOwn(record) && value(record, mapped.region()) == null ? OWN : mapped;
         return Optional.ofNullable(value(record, fields.region()))
                 .flatMap(place -> regions.find(place, fields.places()));
@@ -157,10 +199,7 @@ public final class AccessMapping {
 
     /** Whether a record has all the fields that Foreshard's own JSON requires. */
     public static boolean isOwn(Map<String, String> record) {
-        return record.containsKey("customerId")
-                && record.containsKey("itemId")
-                && record.containsKey("timestamp")
-                && record.containsKey("region");
+        return record.keySet().containsAll(OWN_NAMES);
     }
 
     private static boolean isIncomplete(Decoded<AccessEvent> access) {
@@ -187,10 +226,7 @@ public final class AccessMapping {
         }
         OptionalLong millis = clock.parse(time);
         if (millis.isEmpty()) {
-            return Decoded.rejected(
-                    RejectionReason.INVALID_FIELD,
-                    "the time is " + LogText.quoted(time) + "; expected a time such as 2026-01-31T08:00:00Z, a number"
-                            + " since 1970, or what accessLogs.timeFormat (--time-format) describes, such as dd/MM/yyyy HH:mm:ss");
+            return Decoded.rejected(RejectionReason.INVALID_FIELD, clock.refusal(time));
         }
         Optional<Region> region = source != null ? Optional.of(source) : regions.find(place, fields.places());
         if (region.isEmpty() && LogText.isPlaceholder(place)) {
@@ -260,11 +296,19 @@ public final class AccessMapping {
         return (fromUrl ? LogText.percentDecoded(part) : part).strip();
     }
 
-    /** As {@link #value}. A time of day is completed by the field {@code date}, because CloudFront and many tables keep the two apart. */
+    /** As {@link #value}. A time of day is completed by the date beside it, because CloudFront and many tables keep the two apart. */
     public static @Nullable String time(Map<String, String> record, LogField field) {
         String time = value(record, field);
-        String date = record.getOrDefault("date", record.get("Date"));
-        return time != null && date != null && TIME_OF_DAY.matcher(time).matches() ? date + " " + time : time;
+        if (time == null || !TIME_OF_DAY.matcher(time).matches()) {
+            return time;
+        }
+        String sibling =
+                field.name().replace("time", "date").replace("Time", "Date").replace("TIME", "DATE");
+        return Stream.of("date", "Date", sibling, "day")
+                .filter(name -> !name.equals(field.name()) && record.containsKey(name))
+                .findFirst()
+                .map(name -> record.get(name) + " " + time)
+                .orElse(time);
     }
 
     /** The id of a customer has no colon, so a name with one is percent-encoded: {@code org:acme} becomes {@code org%3Aacme}. */

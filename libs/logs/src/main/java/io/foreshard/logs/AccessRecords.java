@@ -58,6 +58,7 @@ public final class AccessRecords {
     private final Map<String, Region> topics = new HashMap<>();
     private final LineFormat format;
     private final @Nullable AccessMapping mapping;
+    private final boolean strictOwnJson;
 
     /** @throws IllegalArgumentException if a format or an alias of the mapping is malformed */
     public AccessRecords(AccessLogConfiguration configuration, List<Region> regions, AccessEventDecoder own) {
@@ -71,6 +72,7 @@ public final class AccessRecords {
             AccessEventDecoder own,
             Consumer<String> onNote) {
         this.own = own;
+        this.strictOwnJson = configuration.strictOwnJson();
         this.regions = RegionNames.of(regions, configuration.aliases()).locatingBy(AddressDatabase.of(configuration));
         this.format = LineFormat.of(configuration);
         this.mapping = configuration.customerOrNull() == null
@@ -128,7 +130,7 @@ public final class AccessRecords {
             String detail = value.length + " bytes; a record of a log has at most " + MAX_BYTES;
             pass(Decoded.rejected(RejectionReason.OVERSIZE, detail), () -> source, out);
         } else {
-            readLines(mapping, LogText.decode(value).stripTrailing(), source, out);
+            readLines(mapping, value, source, out);
         }
     }
 
@@ -137,8 +139,22 @@ public final class AccessRecords {
         return value.length > 1 && value[0] != 0 && !(value[0] == (byte) 0xC3 && value[1] == 1);
     }
 
-    private void readLines(AccessMapping mapping, String text, @Nullable Region source, Receiver out) {
-        for (Decoded<Map<String, String>> record : mapping.records().ofLines(format, text)) {
+    private void readLines(AccessMapping mapping, byte[] value, @Nullable Region source, Receiver out) {
+        List<Decoded<Map<String, String>>> records =
+                mapping.records().ofLines(format, LogText.decode(value).stripTrailing());
+        if (strictOwnJson
+                && records.size() == 1
+                && records.get(0) instanceof Decoded.Value<Map<String, String>> single
+                && mapping.leavesToOwnFields(single.value())) {
+            pass(
+                    ownRecord(value),
+                    () -> source != null
+                            ? source
+                            : mapping.regionOf(single.value()).orElse(null),
+                    out);
+            return;
+        }
+        for (Decoded<Map<String, String>> record : records) {
             record.ifDecodedOrElse(
                     fields -> mapping.map(fields, source, out),
                     rejected -> pass(Decoded.rejected(rejected.reason(), rejected.detail()), () -> source, out));

@@ -21,6 +21,11 @@ public interface LineFormat {
         return false;
     }
 
+    /** Whether the line is a record only without a prefix such as syslog's. Logs of other formats may contain such lines. */
+    default boolean isPrefixed(String line) {
+        return false;
+    }
+
     /** Divides a text into the parts that {@link LogRecords#read} takes. */
     default List<String> rows(String text) {
         return text.lines().toList();

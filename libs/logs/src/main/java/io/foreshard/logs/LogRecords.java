@@ -86,9 +86,9 @@ public final class LogRecords {
             return readJson(JsonFields.parse(row), out);
         }
         ContainerLines.JsonLine prefixed =
-                format instanceof ContainerLines ? ContainerLines.jsonIn(row).orElse(null) : null;
+                format instanceof ContainerLines lines ? lines.jsonIn(row).orElse(null) : null;
         if (prefixed != null) {
-            return readValue("", prefixed.json(), Map.of("time", prefixed.time()), out);
+            return readValue("", prefixed.json(), prefixed.ofPrefix(), out);
         }
         return format.isHeader(row)
                 || format.fields(row)

@@ -3,10 +3,11 @@ package io.foreshard.logs;
 import io.foreshard.configuration.AccessLogConfiguration.Unit;
 import java.math.BigDecimal;
 import java.time.DateTimeException;
-import java.time.Instant;
+import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
+import java.time.ZonedDateTime;
 import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeFormatterBuilder;
 import java.time.format.ResolverStyle;
@@ -16,6 +17,7 @@ import java.time.temporal.TemporalQueries;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -52,6 +54,10 @@ public final class LogTime {
     private final @Nullable Unit unit;
     private final List<DateTimeFormatter> formatters;
     private final ZoneId zone;
+    private final MappingNotes notes;
+
+    /** Whether the user's pattern has the name of a zone. */
+    private final boolean hasZoneName;
 
     /** All lines of a log have the same form, so the formatter that fitted last is tried first. */
     private int last;
@@ -62,6 +68,12 @@ public final class LogTime {
      * @throws IllegalArgumentException if the format is neither a unit nor a pattern
      */
     public LogTime(String format, ZoneId zone) {
+        this(format, zone, new MappingNotes(note -> {}));
+    }
+
+    LogTime(String format, ZoneId zone, MappingNotes notes) {
+        this.notes = notes;
+        this.hasZoneName = format.replaceAll("'[^']*'", "").matches(".*[zv].*");
         this.zone = zone;
         this.unit = Arrays.stream(Unit.values())
                 .filter(known -> known.toString().equals(format))
@@ -110,9 +122,14 @@ public final class LogTime {
             return unit == null && compact.matches() ? parse(compact.replaceFirst("$1-$2-$3 $4:$5:$6")) : number(text);
         }
         String bare = hasPattern ? text : plain(text);
+        boolean mayNameZone =
+                hasPattern ? hasZoneName : !bare.endsWith("Z") && Character.isLetter(bare.charAt(bare.length() - 1));
+        ZoneAbbreviation abbreviation =
+                mayNameZone ? ZoneAbbreviation.find(bare).orElse(null) : null;
+        String parsable = abbreviation == null ? bare : abbreviation.replaceByUtc(bare);
         for (int tried = 0; tried < formatters.size(); tried++) {
             try {
-                return OptionalLong.of(millis(formatters.get(last).parse(bare)));
+                return millis(formatters.get(last).parse(parsable), bare, abbreviation);
             } catch (DateTimeException | ArithmeticException anotherForm) {
                 last = (last + 1) % formatters.size();
             }
@@ -127,12 +144,63 @@ public final class LogTime {
         return comma < 0 ? bare : bare.substring(0, comma) + '.' + bare.substring(comma + 1);
     }
 
-    private long millis(TemporalAccessor parsed) {
-        ZoneOffset offset = parsed.query(TemporalQueries.offset());
-        ZoneId named = offset != null ? offset : parsed.query(TemporalQueries.zoneId());
-        Instant instant =
-                LocalDateTime.from(parsed).atZone(named != null ? named : zone).toInstant();
-        return instant.toEpochMilli();
+    /** Explains why a text is no time, and what the user can do. */
+    String refusal(String text) {
+        return "the time is " + LogText.quoted(text)
+                + ZoneAbbreviation.find(text)
+                        .filter(found -> found.offsets().size() > 1
+                                && parse(found.replaceByUtc(text)).isPresent())
+                        .map(found -> ", and " + found.name() + " is ambiguous: it may be any of " + found.offsets()
+                                + "; name the log's zone or offset in accessLogs.timeZone (--time-zone)")
+                        .orElse("; expected a time such as 2026-01-31T08:00:00Z, a number since 1970, or what"
+                                + " accessLogs.timeFormat (--time-format) describes, such as dd/MM/yyyy HH:mm:ss");
+    }
+
+    private OptionalLong millis(TemporalAccessor parsed, String text, @Nullable ZoneAbbreviation abbreviation) {
+        LocalDateTime local = localTime(parsed);
+        ZoneId found = parsed.query(TemporalQueries.offset());
+        if (found == null) {
+            found = abbreviation == null ? zoneOf(parsed, text) : offsetOf(abbreviation, local);
+        }
+        return found == null
+                ? OptionalLong.empty()
+                : OptionalLong.of(local.atZone(found).toInstant().toEpochMilli());
+    }
+
+    /** A date alone stands for the start of its day. An incomplete time of day, as from hh without AM or PM, is no time. */
+    private static LocalDateTime localTime(TemporalAccessor parsed) {
+        boolean hasTime =
+                parsed.isSupported(ChronoField.HOUR_OF_AMPM) || parsed.isSupported(ChronoField.MINUTE_OF_HOUR);
+        return hasTime ? LocalDateTime.from(parsed) : LocalDate.from(parsed).atStartOfDay();
+    }
+
+    /** A mapping whose pattern names the zone must keep its accesses, so there an ambiguity is only a warning. */
+    private @Nullable ZoneOffset offsetOf(ZoneAbbreviation abbreviation, LocalDateTime local) {
+        ZoneOffset offset = abbreviation.resolve(local, zone).orElse(null);
+        if (offset == null && hasZoneName) {
+            offset = abbreviation.offsets().get(0);
+            notes.add(MappingNotes.Kind.AMBIGUOUS_ZONE, abbreviation.name() + " = UTC" + offset);
+        }
+        return offset;
+    }
+
+    /** For a name that {@link ZoneAbbreviation} does not list, Java has picked one of the zones that have it. */
+    private ZoneId zoneOf(TemporalAccessor parsed, String text) {
+        ZoneId picked = Objects.requireNonNullElse(parsed.query(TemporalQueries.zoneId()), zone);
+        if (!hasZoneName
+                || picked.equals(zone)
+                || text.contains(picked.getId())
+                || picked.getRules().isFixedOffset()) {
+            return picked;
+        }
+        ZonedDateTime configured = localTime(parsed).atZone(zone);
+        if (text.contains(ZoneAbbreviation.nameAt(configured))) {
+            return zone;
+        }
+        if (!configured.isEqual(configured.withZoneSameLocal(picked))) {
+            notes.add(MappingNotes.Kind.AMBIGUOUS_ZONE, picked.getId());
+        }
+        return picked;
     }
 
     private OptionalLong number(String text) {

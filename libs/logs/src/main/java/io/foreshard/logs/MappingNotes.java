@@ -11,7 +11,10 @@ public final class MappingNotes {
 
     enum Kind {
         UNKNOWN_OPERATION("Operations that are not known, such as %s, count as reads"),
-        NO_ITEM("Accesses without a usable item in the field %s count for the customer as a whole"),
+        NO_ITEM(
+                "Accesses without a usable item in the field %s count for the customer as a whole, but move no item that has accesses of its own; accessLogs.withoutItem (--without-item) can reject them"),
+        AMBIGUOUS_ZONE(
+                "The name of a time zone may have several meanings, and %s was assumed; accessLogs.timeZone (--time-zone) settles that"),
         NO_DURATION("Durations that are no plain numbers, such as %s, are ignored"),
         SEVERAL_CUSTOMERS(
                 "Only the first customer of the list %s counts, because the mapped time is outside that list");
@@ -38,6 +41,11 @@ public final class MappingNotes {
             sentences.put(kind, sentence);
             onFirst.accept(sentence + ".");
         }
+    }
+
+    /** Whether a record has counted for its customer because the mapping found no item in it. */
+    public boolean hasRecordsWithoutItem() {
+        return counts.containsKey(Kind.NO_ITEM);
     }
 
     /** Returns the notes, each with the number of its records. */

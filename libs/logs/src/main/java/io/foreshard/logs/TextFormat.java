@@ -33,6 +33,10 @@ final class TextFormat implements LineFormat {
             + " $target_group_arn \"$trace_id\" \"$domain_name\"");
     private static final Set<String> LOAD_BALANCER_TYPES = Set.of("http", "https", "h2", "grpcs", "ws", "wss");
 
+    /** The header follows the known fields directly, or stands in quotes or behind its name. Other addresses there, and those with a port, are those of upstream servers. */
+    private static final Pattern FORWARDED_FOR = Pattern.compile("(?i)(?:^\"?| \"|(?:xff|fwd|forwarded[_-]for)=\"?)"
+            + "(?![0-9.]{7,15}:)([0-9a-f:.]{3,45}(?:, ?[0-9a-f:.]{3,45}){0,4})(?=[\", ]|$)");
+
     private static final List<String> TIMES = List.of("msec", "time_iso8601", "time_local");
 
     private final List<String> names = new ArrayList<>();
@@ -63,13 +67,39 @@ final class TextFormat implements LineFormat {
 
     static Optional<Map<String, String>> webServer(String line) {
         for (TextFormat format : WEB_SERVERS) {
-            Optional<Map<String, String>> fields = format.fields(line)
-                    .filter(found -> found.getOrDefault("remote_addr", "").indexOf(' ') < 0);
+            Optional<Map<String, String>> fields =
+                    format.fields(line).filter(found -> isClient(found.getOrDefault("remote_addr", "")));
             if (fields.isPresent()) {
+                addForwardedFor(fields.get());
                 return fields;
             }
         }
         return Optional.empty();
+    }
+
+    /** Some servers write the list of X-Forwarded-For in place of the peer's address. */
+    private static boolean isClient(String text) {
+        return text.indexOf(' ') < 0 || RegionNames.isAddress(text);
+    }
+
+    /** As in nginx, the second field ends in the peer's address, so it also shows a client that has come past the proxy. */
+    private static void addForwardedFor(Map<String, String> fields) {
+        String rest = fields.get("rest");
+        if (rest == null) {
+            return;
+        }
+        String peer = fields.getOrDefault("remote_addr", "");
+        String forwarded = FORWARDED_FOR
+                .matcher(rest)
+                .results()
+                .map(found -> found.group(1))
+                .filter(RegionNames::isAddress)
+                .findFirst()
+                .orElse(null);
+        if (forwarded != null) {
+            fields.put("http_x_forwarded_for", forwarded);
+        }
+        fields.put("proxy_add_x_forwarded_for", forwarded == null ? peer : forwarded + ", " + peer);
     }
 
     static Optional<Map<String, String>> loadBalancer(String line) {

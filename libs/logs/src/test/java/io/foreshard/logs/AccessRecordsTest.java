@@ -52,6 +52,9 @@ class AccessRecordsTest {
             "198.51.100.8 - - [01/Jan/2026:01:00:00 +0100] \"POST /tenants/acme/cart?a=1 HTTP/1.1\" 200 5 \"-\" \"shop/1.0\"";
     private static final String ACCESS = "acme:* 2026-01-01T00:00:00Z eu-west WRITE";
 
+    private static final String OWN =
+            "{\"customerId\":\"a\",\"itemId\":\"b\",\"timestamp\":1767225600000,\"region\":\"eu-west\"}";
+
     private static final String TWO = "a:* 2026-01-01T00:00:00Z eu-west READ\nb:* 2026-01-01T00:00:00Z eu-west READ";
 
     @TempDir
@@ -172,6 +175,40 @@ class AccessRecordsTest {
         assertEquals(
                 ACCESS.replace("*", "cart"), read(yaml + "  withoutItem: reject", LINE.replace("/cart", "/data/cart")));
         assertEquals(ACCESS, read(NGINX + "  withoutItem: reject", LINE), "a mapping that names no item");
+    }
+
+    @Test
+    void aFilterHidesNoMistakeOfAnotherProducer() throws IOException {
+        for (String yaml : List.of(
+                "",
+                NGINX + "  only: status ~ ^[23]",
+                "accessLogs: {customer: user, time: timestamp, region: region, only: status}")) {
+            for (String faulty : List.of(OWN.replace("\"itemId\":\"b\",", ""), OWN.replace("Id", "_id"), "{\"a\":1}")) {
+                assertTrue(read(yaml, faulty).startsWith("MISSING_FIELD"), yaml + faulty);
+            }
+            assertEquals("42:b 2026-01-01T00:00:00Z eu-west READ", read(yaml, OWN.replace("\"a\"", "42")));
+        }
+        assertEquals(
+                "", read("accessLogs: {customer: user, only: status}", "{\"time\":1767225600,\"msg\":\"started\"}"));
+    }
+
+    @Test
+    void onRequestAMappingChangesNothingForForeshardsOwnJson() throws IOException {
+        String strict = NGINX + "  strictOwnJson: true";
+        String withoutZone = OWN.replace("1767225600000", "\"2026-01-01 00:00:00\"");
+        assertEquals("a:b 2026-01-01T00:00:00Z eu-west READ", read(NGINX, withoutZone));
+        assertTrue(read(strict, withoutZone).startsWith("INVALID_FIELD timestamp is"));
+        for (String record : List.of(OWN, OWN.replace("600000", "600"), OWN.replace("\"a\"", "\"a:a\""))) {
+            assertEquals(read("", record), read(strict, record));
+        }
+        assertEquals(ACCESS, read(strict, LINE));
+    }
+
+    @Test
+    void theClientBehindAProxyAndALineBehindSyslogsPrefixAreRead() throws IOException {
+        String proxied = LINE.replace("198.51.100.8", "10.0.0.1") + " \"198.51.100.8, 10.0.0.2\"";
+        assertEquals(ACCESS, read(NGINX.replace("remote_addr", "http_x_forwarded_for"), proxied));
+        assertEquals(ACCESS, read(NGINX, "<190>Jan  1 00:00:00 web nginx: " + LINE));
     }
 
     @Test

@@ -73,8 +73,8 @@ final class JsonAccessEvents {
 
     private void readField(String name) throws IOException {
         switch (name) {
-            case "customerId" -> customerId = text(name);
-            case "itemId" -> itemId = text(name);
+            case "customerId" -> customerId = id(name);
+            case "itemId" -> itemId = id(name);
             case "region" -> region = text(name);
             case "timestamp" -> timestamp = time();
             case "bytes" -> bytes = measurement();
@@ -83,6 +83,11 @@ final class JsonAccessEvents {
             case "servedBy" -> servedBy = servedBy(text(name));
             default -> parser.skipChildren();
         }
+    }
+
+    /** Many applications number their customers and items. */
+    private @Nullable String id(String name) throws IOException {
+        return parser.currentToken() == JsonToken.VALUE_NUMBER_INT ? parser.getText() : text(name);
     }
 
     private @Nullable String text(String name) throws IOException {

@@ -71,7 +71,7 @@ class AccessEventDecoderTest {
                 "{} x                                     | MALFORMED_JSON   | byte",
                 "{\"customerId\":\"a\",\"itemId\":\"i\",\"timestamp\":1} | MISSING_FIELD | region is missing",
                 "{\"customerId\":null}                    | MISSING_FIELD    | customerId is missing",
-                "{\"customerId\":7}                       | INVALID_FIELD    | customerId is '7'; expected a string",
+                "{\"customerId\":true}                    | INVALID_FIELD    | customerId is 'true'; expected a string",
                 "{\"timestamp\":\"yesterday\"}            | INVALID_FIELD    | timestamp is 'yesterday'; expected milliseconds",
                 "{\"timestamp\":\"2026-01-01 08:00\"}     | INVALID_FIELD    | has no time zone",
                 "{\"timestamp\":1.5}                      | INVALID_FIELD    | timestamp is '1.5'",

@@ -1,0 +1,86 @@
+package io.foreshard.logs;
+
+import java.time.LocalDateTime;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
+import java.time.ZonedDateTime;
+import java.time.format.DateTimeFormatter;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The abbreviation of a time zone in a text. Java's parser takes any zone that has the name, such as Bougainville for BST, so the common ones are listed here.
+ * Immutable.
+ *
+ * @param start where it begins in the text
+ * @param offsets what it may mean, the most common meaning first
+ */
+record ZoneAbbreviation(String name, int start, List<ZoneOffset> offsets) {
+
+    private static final Pattern WORD = Pattern.compile("(?<![A-Za-z/_])[A-Za-z]{3,4}(?![\\w/+-])");
+
+    private static final DateTimeFormatter ZONE_NAME = DateTimeFormatter.ofPattern("z", Locale.ENGLISH);
+
+    private static final String TABLE = """
+            IST +05:30 +01 +02, CST -06 +08 -05, CDT -05 -04, BST +01 +06, PST -08 +08, AST -04 +03,
+            EST -05, EDT -04, MST -07, MDT -06, PDT -07, ADT -03, NST -03:30, NDT -02:30, AKST -09, AKDT -08, HST -10, BRT -03,
+            WET +00, WEST +01, CET +01, CEST +02, EET +02, EEST +03, MSK +03, IDT +03, WAT +01, CAT +02, SAST +02, EAT +03,
+            PKT +05, ICT +07, WIB +07, SGT +08, HKT +08, JST +09, KST +09,
+            AWST +08, ACST +09:30, ACDT +10:30, AEST +10, AEDT +11, NZST +12, NZDT +13""";
+
+    private static final Map<String, List<ZoneOffset>> MEANINGS = Stream.of(TABLE.split(",\\s"))
+            .map(entry -> List.of(entry.split(" ")))
+            .collect(Collectors.toUnmodifiableMap(
+                    words -> words.get(0),
+                    words -> words.stream().skip(1).map(ZoneOffset::of).toList()));
+
+    /** These are also the ids of zones with summer time, so programs write them all year. */
+    private static final Set<String> ZONE_IDS = Set.of("WET", "CET", "EET");
+
+    static Optional<ZoneAbbreviation> find(String text) {
+        Matcher word = WORD.matcher(text);
+        while (word.find()) {
+            String name = word.group().toUpperCase(Locale.ROOT);
+            List<ZoneOffset> offsets = MEANINGS.get(name);
+            if (offsets != null) {
+                return Optional.of(new ZoneAbbreviation(name, word.start(), offsets));
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** Returns the text with a zone in this one's place that every formatter knows. */
+    String replaceByUtc(String text) {
+        return text.substring(0, start) + "UTC" + text.substring(start + name.length());
+    }
+
+    /** Returns the meaning that the configured zone has in winter or in summer, or else the only one. */
+    Optional<ZoneOffset> resolve(LocalDateTime time, ZoneId configured) {
+        if (ZONE_IDS.contains(name)) {
+            return Optional.of(
+                    time.atZone(ZoneId.of(name)).withLaterOffsetAtOverlap().getOffset());
+        }
+        if (offsets.size() == 1) {
+            return Optional.of(offsets.get(0));
+        }
+        // An offset alone proves nothing: New York shares one with Cuba's CST.
+        return Stream.of(time.withMonth(1), time.withMonth(7))
+                .map(season -> season.atZone(configured))
+                .filter(season ->
+                        configured.getRules().isFixedOffset() || nameAt(season).equals(name))
+                .map(ZonedDateTime::getOffset)
+                .filter(offsets::contains)
+                .findFirst();
+    }
+
+    static String nameAt(ZonedDateTime time) {
+        return ZONE_NAME.format(time);
+    }
+}
