@@ -17,6 +17,7 @@ import java.util.Set;
  * @param itemTimeToLive after which an item without news is forgotten
  * @param maximumItems of one customer; beyond it new ones are ignored
  * @param migrationTime clock time after which a migration that is not on probation has ended in any case
+ * @param countsRecordsWithoutItem whether the accesses of a whole customer are records in which the mapping has found no item
  */
 record PlannerSettings(
         Topology topology,
@@ -27,7 +28,8 @@ record PlannerSettings(
         Duration itemTimeToLive,
         int maximumItems,
         Duration migrationTime,
-        Set<String> tableGroups)
+        Set<String> tableGroups,
+        boolean countsRecordsWithoutItem)
         implements Serializable {
 
     static PlannerSettings of(ForeshardConfiguration configuration) {
@@ -40,7 +42,8 @@ record PlannerSettings(
                 configuration.analyzer().stateTimeToLive(),
                 configuration.analyzer().maximumItemsPerCustomer(),
                 configuration.executor().migrationDeadline(),
-                Set.copyOf(configuration.tables().keySet()));
+                Set.copyOf(configuration.tables().keySet()),
+                configuration.accessLogs().countsRecordsWithoutItem());
     }
 
     PlacementSettings placement() {

@@ -44,7 +44,8 @@ public record StartOptions(Map<String, String> texts) {
             "(planner|controlGroup|roundTrips)\\..*",
             "partitions\\.[^.]*\\.(region|kind)",
             "analyzer\\.(catchUpBound|idleTimeout|stateTimeToLive|maximumItemsPerCustomer)",
-            "executor\\.migrationDeadline");
+            "executor\\.migrationDeadline",
+            "accessLogs\\.(item|withoutItem)");
 
     private static final String OF_SERVICES = "regions|(timeScale|tables|controlGroup|roundTrips)\\..*"
             + "|partitions\\.[^.]*\\.(region|kind|capacity|maximumConnections)"

@@ -49,7 +49,11 @@ record DecisionGate(PlacementSettings settings, PlacementConstraints constraints
     Optional<Obstacle> refusal(ItemPlacement item, Region target, long againMillis) {
         return constraints
                 .refusalOfMove(item.item(), target)
-                .map(text -> new Obstacle(causeOfRefusal(item, target), text, text, againMillis));
+                .map(text -> new Obstacle(causeOfRefusal(item, target), text, text, againMillis))
+                .or(() -> constraints
+                        .namedItems()
+                        .refusalOfMove(item.item(), target)
+                        .map(text -> new Obstacle(Cause.NAMED_ITEMS, text, text, againMillis)));
     }
 
     private Cause causeOfRefusal(ItemPlacement item, Region target) {

@@ -21,6 +21,7 @@ public final class PlacementConstraints {
     private final ControlGroup controlGroup;
     private final PolicySet policies;
     private final PartitionChooser chooser;
+    private NamedItems namedItems = NamedItems.IGNORED;
 
     public PlacementConstraints(
             Topology topology, ControlGroup controlGroup, PolicySet policies, PartitionBoard board) {
@@ -28,6 +29,15 @@ public final class PlacementConstraints {
         this.controlGroup = controlGroup;
         this.policies = policies;
         this.chooser = board.chooser(topology);
+    }
+
+    /** Keeps moves of whole customers from taking these items out of their regions. Call it before the first decision. */
+    public void protect(NamedItems items) {
+        namedItems = items;
+    }
+
+    NamedItems namedItems() {
+        return namedItems;
     }
 
     public Topology topology() {

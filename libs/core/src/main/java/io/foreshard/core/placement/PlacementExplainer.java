@@ -55,6 +55,7 @@ public final class PlacementExplainer {
         return gate.obstacle(item, latest, now)
                 .filter(obstacle -> obstacle.cause() == Cause.POLICY
                         || obstacle.cause() == Cause.NO_ROOM
+                        || obstacle.cause() == Cause.NAMED_ITEMS
                         || obstacle.cause() == Cause.COPIES)
                 .map(obstacle -> standing(item, obstacle.cause(), latest, obstacle.text(), null))
                 .orElseGet(() -> standing(

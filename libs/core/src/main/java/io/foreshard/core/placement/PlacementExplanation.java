@@ -32,6 +32,7 @@ public record PlacementExplanation(
         CONTROL_GROUP("That changes only with the options of the control group. You can still move it by hand."),
         POLICY("That changes when the policy is changed or removed."),
         NO_ROOM("That changes when a partition of that region accepts items again."),
+        NAMED_ITEMS("That changes when those items have moved there by their own accesses."),
         ADVISING("That changes when the planner is restarted with planner.mode set to act."),
         CATCHING_UP("That changes when the planner has caught up with the clock."),
         DUE("The planner asks for the move when it next looks at the item."),
