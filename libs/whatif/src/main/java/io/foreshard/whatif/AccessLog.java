@@ -17,8 +17,9 @@ import java.util.stream.Collectors;
  * The accesses of a file in the order of their times, held in memory. The file may be in any order. Immutable.
  *
  * @param skipped what the file holds beside them
+ * @param hasRecordsWithoutItem whether some accesses count for a whole customer only because the mapping has found no item in them
  */
-public record AccessLog(List<Access> accesses, SkippedRows skipped) {
+public record AccessLog(List<Access> accesses, SkippedRows skipped, boolean hasRecordsWithoutItem) {
 
     public AccessLog {
         accesses = List.copyOf(accesses);
@@ -30,7 +31,8 @@ public record AccessLog(List<Access> accesses, SkippedRows skipped) {
                 accesses.stream()
                         .sorted(Comparator.comparingLong(Access::timestampMillis))
                         .toList(),
-                new SkippedRows());
+                new SkippedRows(),
+                false);
     }
 
     /**

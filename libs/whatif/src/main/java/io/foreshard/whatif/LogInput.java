@@ -13,10 +13,10 @@ import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SortedSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -37,7 +37,7 @@ public final class LogInput {
     private final ReadOptions options;
     private final LogReading reading = new LogReading(this::log);
     private final List<LogFile> files = new ArrayList<>();
-    private final Set<String> mappings = new LinkedHashSet<>();
+    private final Map<String, AccessLogConfiguration> mappings = new LinkedHashMap<>();
 
     /** @param roundTrips the file of {@code --rtt}, if one was given */
     public LogInput(
@@ -77,7 +77,7 @@ public final class LogInput {
 
     /** Returns the mappings that were used, as YAML. */
     public List<String> mappings() {
-        return List.copyOf(mappings);
+        return List.copyOf(mappings.keySet());
     }
 
     /** Finds the region of {@code --home}, which may be spelled differently than in the log, as any region may. */
@@ -126,6 +126,7 @@ public final class LogInput {
         known.addAll(options.mapping().aliases().keySet());
         List<String> notes = new ArrayList<>(Notes.ofHome(home, known));
         notes.addAll(Notes.ofGuesses(reading.warnings()));
+        notes.addAll(Notes.ofGuesses(new OutcomeCheck(log, List.copyOf(mappings.values()), Instant.now()).doubts()));
         notes.addAll(Notes.ofCountries(reading.countryCodes()));
         notes.addAll(Notes.ofLog(log));
         notes.addAll(Notes.ofDistances(log.regions(), regions(log, home), distances));
@@ -188,7 +189,7 @@ public final class LogInput {
     /** Prints a mapping before the replay begins, so that the user can stop a replay whose guess is wrong. */
     private void show(AccessLogConfiguration used) {
         String yaml = used.toYaml();
-        if (mappings.add(yaml)) {
+        if (mappings.putIfAbsent(yaml, used) == null) {
             PrintWriter out = command.getOut();
             out.println("# The log is read by this mapping, which you can paste into foreshard.yaml:");
             yaml.lines().map(VisibleText::of).forEach(out::println);

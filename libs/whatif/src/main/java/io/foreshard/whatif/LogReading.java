@@ -52,9 +52,11 @@ final class LogReading {
     AccessLog read(List<LogFile> files, ReadOptions options, Consumer<AccessLogConfiguration> onMapping)
             throws IOException {
         SkippedRows skipped = new SkippedRows();
+        boolean hasRecordsWithoutItem;
         try (LogFiles all = new LogFiles(options, skipped)) {
             countryCodes.addAll(all.read(files, onMapping, this::keep));
             warnings.addAll(all.warnings());
+            hasRecordsWithoutItem = all.hasRecordsWithoutItem();
         }
         warnOfHiddenCharacters();
         accesses.sort(Comparator.comparingLong(Access::timestampMillis));
@@ -66,7 +68,7 @@ final class LogReading {
                                     "no row is an access. If a field was guessed wrongly, give --customer, --time or --region"))
                     + (skipped.excluded() == 0 ? "" : "\n" + Notes.ofExcluded(skipped.excluded())));
         }
-        return new AccessLog(accesses, skipped);
+        return new AccessLog(accesses, skipped, hasRecordsWithoutItem);
     }
 
     /** Returns which values of the files were read as the codes of countries. */

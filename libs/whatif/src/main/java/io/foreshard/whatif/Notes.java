@@ -107,9 +107,7 @@ public final class Notes {
     static List<String> ofDistances(SortedSet<Region> used, SortedSet<Region> all, Distances distances) {
         String from = "The accesses come from " + listed(used) + ".";
         if (all.size() == 1) {
-            return List.of(
-                    from
-                            + " If that is where your servers are, name the field that shows where the clients are with --region.");
+            return List.of(from);
         }
         List<String> unknown = all.stream()
                 .map(Region::name)
@@ -145,7 +143,10 @@ public final class Notes {
         List<String> notes = new ArrayList<>();
         Placement planned = result.placements().get(0);
         Double ratio = planned.overBestRule();
-        if (ratio != null && !hasCopies && ratio > CLEARLY) {
+        if (log.hasRecordsWithoutItem()) {
+            notes.add(
+                    "Unlike Foreshard, placing once, the fixed rules and the optimum follow every record without an item; --without-item reject compares them on equal terms.");
+        } else if (ratio != null && !hasCopies && ratio > CLEARLY) {
             notes.add("Foreshard costs " + WhatIfVerdict.percent(ratio - 1)
                     + " more than the fixed rule that turned out to be the best for this log.");
         }

@@ -88,19 +88,23 @@ public final class StrategyCosts {
     List<Move> replay(
             String name, PlacementSettings settings, UnaryOperator<ExpectedDemand> forecast, Caching caching) {
         List<Move> moves = new ArrayList<>();
+        ReplayedNamedItems named = new ReplayedNamedItems(log, assumptions);
         Replay.Moves collector = new Replay.Moves() {
             @Override
             public void moved(long time, ItemId item, Region target) {
                 moves.add(new Move(time, item, target, false));
+                named.move(item, target);
             }
 
             @Override
             public void movedAhead(long time, ItemId item, Region target) {
                 moves.add(new Move(time, item, target, true));
+                named.move(item, target);
             }
         };
         Replay replay = new Replay(topology, settings, forecast, collector, assumptions);
         replay.cache(caching);
+        replay.protect(named);
         long replayed = 0;
         for (Access access : log.accesses()) {
             replay.accept(access);

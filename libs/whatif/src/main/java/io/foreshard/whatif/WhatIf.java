@@ -58,7 +58,8 @@ public final class WhatIf implements Callable<Integer> {
 
     @Parameters(
             paramLabel = "LOG",
-            description = "A file, a folder or a pattern, or REGION=FILE if all its accesses come from that region")
+            description =
+                    "A file, a folder, a pattern, - for the standard input, or REGION=FILE if all its accesses come from that region")
     private List<String> logs = List.of();
 
     @Mixin
@@ -116,6 +117,7 @@ public final class WhatIf implements Callable<Integer> {
     public Integer call() throws IOException {
         PrintWriter out = spec.commandLine().getOut();
         try {
+            LogFile.check(logs);
             WhatIfReport answer = answer();
             answer.print(out);
             out.flush();

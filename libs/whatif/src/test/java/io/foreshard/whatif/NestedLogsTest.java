@@ -226,7 +226,7 @@ class NestedLogsTest {
         assertEquals(
                 List.of(
                         "Operations that are not known, such as 'GetCart', count as reads. That concerns 6 of the records.",
-                        "Accesses without a usable item in the field 'item' count for the customer as a whole. That concerns 6 of the records."),
+                        "Accesses without a usable item in the field 'item' count for the customer as a whole, but move no item that has accesses of its own; accessLogs.withoutItem (--without-item) can reject them. That concerns 6 of the records."),
                 warnings);
     }
 

@@ -64,7 +64,8 @@ public final class Analyze implements Callable<Integer> {
 
     @Parameters(
             paramLabel = "LOG",
-            description = "A file, a folder or a pattern, or REGION=FILE if all its accesses come from that region")
+            description =
+                    "A file, a folder, a pattern, - for the standard input, or REGION=FILE if all its accesses come from that region")
     private List<String> logs = List.of();
 
     @Option(
@@ -130,6 +131,7 @@ public final class Analyze implements Callable<Integer> {
         checkOptions();
         PrintWriter out = spec.commandLine().getOut();
         try {
+            LogFile.check(logs);
             AnalysisReport report = analyze();
             new AnalysisText(report, top, out).print();
             Report.writeHtml(Analyze.class, "page.html", report, html);

@@ -6,6 +6,7 @@ import io.foreshard.logs.LogText;
 import java.io.BufferedInputStream;
 import java.io.Closeable;
 import java.io.FileInputStream;
+import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
@@ -31,6 +32,8 @@ final class Lines implements Closeable {
 
     private static final int BUFFER = 1 << 16;
     private static final String GZIP = "1f8b";
+    private static final String TAR_MARK = "\0ustar";
+    private static final int TAR_MARK_OFFSET = 256;
     private static final Map<String, String> OTHER_ARCHIVES =
             Map.of("504b0304", "zip", "28b52ffd", "zstd", "425a68", "bzip2", "fd377a58", "xz");
 
@@ -51,13 +54,15 @@ final class Lines implements Closeable {
 
     /** @throws IllegalArgumentException if it is a folder, or packed by something else than gzip */
     static Lines open(Path file, LongConsumer onTooLong) throws IOException {
-        if (!Files.exists(file)) {
+        boolean isStandardInput = file.equals(LogFile.STANDARD_INPUT);
+        if (!isStandardInput && !Files.exists(file)) {
             throw new NoSuchFileException(file.toString());
         }
         if (Files.isDirectory(file)) {
             throw new IllegalArgumentException(file + " is a folder; name the files in it, such as " + file + "/*.gz");
         }
-        InputStream packed = new BufferedInputStream(new FileInputStream(file.toFile()), BUFFER);
+        InputStream packed =
+                new BufferedInputStream(isStandardInput ? System.in : new FileInputStream(file.toFile()), BUFFER);
         try {
             String start = firstBytes(packed);
             for (Map.Entry<String, String> archive : OTHER_ARCHIVES.entrySet()) {
@@ -65,15 +70,35 @@ final class Lines implements Closeable {
                     throw new IllegalArgumentException(file + " is a " + archive.getValue() + " file; unpack it first");
                 }
             }
-            InputStream bytes = start.startsWith(GZIP)
-                    ? new BufferedInputStream(new GZIPInputStream(packed, BUFFER), BUFFER)
-                    : packed;
+            InputStream bytes = start.startsWith(GZIP) ? new BufferedInputStream(unpack(packed), BUFFER) : packed;
+            if (isTar(bytes)) {
+                throw new IllegalArgumentException(file + " is a tar archive; unpack it first, and name the folder");
+            }
             skipHole(bytes);
             return new Lines(bytes, charset(firstBytes(bytes)), onTooLong);
         } catch (IOException | RuntimeException e) {
             packed.close();
             throw e;
         }
+    }
+
+    /** Java looks for a further gzip member only if bytes are available, so it would take a pause in {@code cat *.gz} for the end. */
+    private static InputStream unpack(InputStream packed) throws IOException {
+        InputStream waiting = new FilterInputStream(packed) {
+            @Override
+            public int available() {
+                return 1;
+            }
+        };
+        return new GZIPInputStream(waiting, BUFFER);
+    }
+
+    private static boolean isTar(InputStream bytes) throws IOException {
+        int length = TAR_MARK_OFFSET + TAR_MARK.length();
+        bytes.mark(length);
+        String start = new String(bytes.readNBytes(length), ISO_8859_1);
+        bytes.reset();
+        return start.startsWith(TAR_MARK, TAR_MARK_OFFSET);
     }
 
     /** If a log is truncated while its server keeps writing at the old position, it begins with zeros. No text begins with four of them, in any encoding. */

@@ -5,7 +5,9 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.FileVisitOption;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
@@ -21,6 +23,9 @@ import org.jspecify.annotations.Nullable;
  */
 public record LogFile(Path path, @Nullable Region region, boolean isNamed) {
 
+    /** What {@code -} stands for, under the name that messages give it. */
+    static final Path STANDARD_INPUT = Path.of("(standard input)");
+
     private static final int MAX_FILES = 100_000;
     private static final int MAX_DEPTH = 16;
     private static final Pattern WILDCARD = Pattern.compile("[*?\\[{]");
@@ -29,14 +34,34 @@ public record LogFile(Path path, @Nullable Region region, boolean isNamed) {
         this(path, region, true);
     }
 
-    /** Reads {@code FILE} or {@code REGION=FILE}. */
+    /** Reads {@code FILE} or {@code REGION=FILE}, where {@code -} is the standard input. */
     public static LogFile parse(String argument) {
-        Path whole = Path.of(argument);
+        Path whole = pathOf(argument);
         if (Files.exists(whole) || !argument.matches("[a-z0-9][a-z0-9-]*=.+")) {
             return new LogFile(whole, null);
         }
         int equals = argument.indexOf('=');
-        return new LogFile(Path.of(argument.substring(equals + 1)), new Region(argument.substring(0, equals)));
+        return new LogFile(pathOf(argument.substring(equals + 1)), new Region(argument.substring(0, equals)));
+    }
+
+    private static Path pathOf(String name) {
+        return name.equals("-") && !Files.exists(Path.of(name)) ? STANDARD_INPUT : Path.of(name);
+    }
+
+    /** Refuses arguments that name no file, before anything is loaded or read. */
+    public static void check(List<String> arguments) throws NoSuchFileException {
+        List<Path> paths =
+                arguments.stream().map(argument -> parse(argument).path()).toList();
+        if (Collections.frequency(paths, STANDARD_INPUT) > 1) {
+            throw new IllegalArgumentException("- is named twice, but the standard input can be read only once");
+        }
+        for (Path path : paths) {
+            if (!path.equals(STANDARD_INPUT)
+                    && !Files.exists(path)
+                    && !WILDCARD.matcher(path.toString()).find()) {
+                throw new NoSuchFileException(path.toString());
+            }
+        }
     }
 
     /** Returns the files in a folder and below it, those that a pattern matches, or else this file. A shell does not expand the pattern in {@code REGION=FILE}. */

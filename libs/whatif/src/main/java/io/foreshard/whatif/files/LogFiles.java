@@ -123,6 +123,11 @@ public final class LogFiles implements Closeable {
                 .toList();
     }
 
+    /** Whether a record has counted for its customer because the mapping found no item in it. */
+    public boolean hasRecordsWithoutItem() {
+        return notes.hasRecordsWithoutItem();
+    }
+
     private void sample(LogFile file, int count) throws IOException {
         OpenLog log = new OpenLog(file.path(), options.mapping(), count);
         if (Files.isRegularFile(file.path())) {

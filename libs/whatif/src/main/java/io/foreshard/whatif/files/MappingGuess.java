@@ -41,7 +41,7 @@ final class MappingGuess {
 
     private static final Map<String, String> EXAMPLES = Map.of(
             "customer", "--customer FIELD, or --customer 'FIELD ~ ^([^.]+)' for a part of one",
-            "time", "--time FIELD",
+            "time", "--time FIELD, with --time-format if its dates are ambiguous, as 01/02/2026 is",
             "region",
                     "--region FIELD, with --alias eu-west=198.51.100.0/24 if it holds addresses;"
                             + " or REGION=FILE if all accesses of the file come from one region");
@@ -117,8 +117,9 @@ final class MappingGuess {
 
     private void openEnvelopes() {
         LineFormat format = LineFormat.insideEnvelope(mapping);
-        Predicate<String> isRecord = line ->
-                LogRecords.plain().ofRow(format, line.strip()).stream().anyMatch(Decoded.Value.class::isInstance);
+        // A message with JSON behind some words is usually the application's own text, and no envelope.
+        Predicate<String> isRecord = line -> !format.isPrefixed(line.strip())
+                && LogRecords.plain().ofRow(format, line.strip()).stream().anyMatch(Decoded.Value.class::isInstance);
         boolean plain = sample.named(CustomerGuess.OWN_CUSTOMERS).findAny().isPresent()
                 || !mapping.format().equals("auto");
         if (mapping.envelopeOrNull() == null && mapping.customerOrNull() == null && !plain) {
@@ -197,12 +198,7 @@ final class MappingGuess {
                 && !own.names().contains(customer.name())
                 && sample.count(LogField.named(customer.name()), JsonFields::isJson) == 0;
         LogSample near = isInText ? sample : own;
-        LogTime clock = new LogTime(mapping.timeFormat(), mapping.timeZone());
-        require(
-                "time",
-                mapping.timeOrNull(),
-                () -> preferring(
-                        withoutOtherLists(near, customer), fields -> new TimeGuess(fields, clock).guess(outer)));
+        require("time", mapping.timeOrNull(), () -> guessTime(withoutOtherLists(near, customer), outer, customer));
         if (needsRegion) {
             require(
                     "region",
@@ -213,6 +209,12 @@ final class MappingGuess {
             }
         }
         guessOptionalFields(near, configured);
+    }
+
+    private Guess guessTime(LogSample preferred, LogSample outer, @Nullable LogField customer) {
+        LogTime clock = new LogTime(mapping.timeFormat(), mapping.timeZone());
+        Guess guess = preferring(preferred, fields -> new TimeGuess(fields, clock).guess(outer));
+        return customer == null ? guess : new TimeGuess(preferred, clock).compare(guess, customer, warnings::add);
     }
 
     /** The time decides which list is a batch, so the lists of an envelope that lack the customer come last. */
@@ -249,8 +251,8 @@ final class MappingGuess {
                     .ifPresent(field -> mapping = mapping.with("operation", field));
         }
         LogField time = mapping.timeOrNull();
-        if (time != null && mapping.timeFormat().equals("auto") && TimeGuess.beginsAtZero(sample.values(time))) {
-            mapping = mapping.with("timeFormat", "milliseconds");
+        if (time != null && mapping.timeFormat().equals("auto")) {
+            TimeGuess.formatOf(sample.values(time)).ifPresent(format -> mapping = mapping.with("timeFormat", format));
         }
     }
 
@@ -331,7 +333,7 @@ final class MappingGuess {
                 .toList();
     }
 
-    private static String forShell(String word) {
+    static String forShell(String word) {
         return word.matches("[\\w.@-]+") ? word : "'" + word.replace("'", "'\\''") + "'";
     }
 

@@ -114,6 +114,14 @@ final class OpenLog implements Closeable {
                 && isLogfmt(LineFormat.of(logfmt), first)) {
             return new Opened(lineByLine(lines, LineFormat.of(logfmt)), logfmt);
         }
+        // The first line of a table is its header, which holds no JSON.
+        if (!(given instanceof CsvFormat)
+                && isPrefixed(LineFormat.of(auto), first)
+                && layout.filter(found -> isTableWithHeader(found, first)
+                                && found.columns().stream().noneMatch(name -> name.contains("{")))
+                        .isEmpty()) {
+            return new Opened(lineByLine(lines, LineFormat.of(auto)), auto);
+        }
         if (!(given instanceof CsvFormat) && TableLayout.isBareCloudFront(first)) {
             AccessLogConfiguration cloudFront = describe(new TableLayout('\t', CsvFormat.CLOUDFRONT, 0), mapping);
             return new Opened(new CsvRows(lines, (CsvFormat) LineFormat.of(cloudFront)), cloudFront);
@@ -170,7 +178,12 @@ final class OpenLog implements Closeable {
     }
 
     private static boolean matchesAny(LineFormat format, List<String> lines) {
-        return lines.stream().anyMatch(line -> format.fields(line).isPresent());
+        return lines.stream().anyMatch(line -> format.fields(line).isPresent() && !format.isPrefixed(line));
+    }
+
+    private static boolean isPrefixed(LineFormat format, List<String> lines) {
+        return lines.stream().filter(format::isPrefixed).count() * 4
+                > lines.stream().filter(line -> !line.isBlank()).count();
     }
 
     private static Rows lineByLine(Lines lines, LineFormat format) {

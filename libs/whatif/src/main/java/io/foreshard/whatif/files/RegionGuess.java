@@ -87,6 +87,18 @@ record RegionGuess(
     }
 
     Guess guess() {
+        LogSample useful = hasUselessForwarders() ? sample.only(name -> !name.endsWith("_x_forwarded_for")) : sample;
+        return new RegionGuess(useful, regions, aliases, addresses).amongAllFields();
+    }
+
+    /** An address at the end of a web server's line shows no client if it is rare, or stays in one region while the peer does not. */
+    private boolean hasUselessForwarders() {
+        LogField forwarded = LogField.named("http_x_forwarded_for");
+        return sample.names().containsAll(List.of("rest", "proxy_add_x_forwarded_for"))
+                && (!sample.isUsed(forwarded) || (!varies(forwarded) && varies(LogField.named("remote_addr"))));
+    }
+
+    private Guess amongAllFields() {
         RegionNames known = RegionNames.of(regionsOrAreas(), aliases).locatingBy(addresses);
         return byValues(known).orFirstOf(() -> byName(known), this::isClearlyWorse);
     }
@@ -147,6 +159,7 @@ record RegionGuess(
     /** Returns the field with the client's address, if there is one. */
     Optional<LogField> addressField() {
         return sample.endingIn(ADDRESSES)
+                .filter(field -> !field.name().equals("proxy_add_x_forwarded_for"))
                 .filter(field -> !LogSample.hasWord(field, OF_OTHERS) && sample.mostly(field, RegionNames::isAddress))
                 .findFirst();
     }

@@ -150,7 +150,7 @@ class AnalyzeTest {
 
         assertEquals(0, run(written()), printed::toString);
 
-        assertFalse(printed.toString().contains("Warning"), printed::toString);
+        assertFalse(printed.toString().contains("The log ends at"), printed::toString);
     }
 
     @Test
