@@ -4,6 +4,8 @@ import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.Region;
 import io.foreshard.core.anomaly.Anomaly;
+import io.foreshard.core.anomaly.AnomalySize;
+import io.foreshard.core.anomaly.FollowedAnomaly;
 import io.foreshard.core.mobility.AnswerTally;
 import io.foreshard.core.mobility.Assessment;
 import io.foreshard.core.mobility.ItemState;
@@ -23,6 +25,7 @@ import io.foreshard.schemas.RegionAlarm;
 import io.foreshard.schemas.RegionAnswers;
 import io.foreshard.schemas.RegionForecast;
 import io.foreshard.schemas.ScoreTrigger;
+import io.foreshard.schemas.codec.AnomalyUpdate;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
@@ -228,7 +231,7 @@ public final class AnalyzerRecords {
     /** @param cause place of the access, or {@link #windowCause} */
     static AccessAnomaly anomaly(ItemId item, Anomaly anomaly, String cause) {
         return AccessAnomaly.newBuilder()
-                .setId(id(item, anomaly.kind().name(), anomaly.region() + "|" + cause))
+                .setId(anomalyId(item, anomaly.kind().name(), anomaly.region(), cause))
                 .setCustomerId(item.customerId())
                 .setItemId(item.itemId())
                 .setRegion(anomaly.region().name())
@@ -241,6 +244,27 @@ public final class AnalyzerRecords {
                 .setUpper(anomaly.upper())
                 .setSeverity(anomaly.severity())
                 .build();
+    }
+
+    static AnomalyUpdate update(ItemId item, AnomalyUpdates.Entry followed, FollowedAnomaly.Update update) {
+        AnomalySize size = update.size();
+        return new AnomalyUpdate(
+                anomalyId(
+                        item,
+                        followed.anomaly().kind().name(),
+                        followed.anomaly().region(),
+                        followed.cause()),
+                size.untilMillis(),
+                (double) size.observed(),
+                size.expected(),
+                size.lower(),
+                size.upper(),
+                update.severity(),
+                update.ended());
+    }
+
+    private static String anomalyId(ItemId item, String kind, Region region, String cause) {
+        return id(item, kind, region + "|" + cause);
     }
 
     static RegionAlarm regionAlarm(io.foreshard.core.anomaly.RegionAlarm alarm) {

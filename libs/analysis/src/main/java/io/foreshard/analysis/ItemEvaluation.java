@@ -37,6 +37,7 @@ public final class ItemEvaluation {
 
     private final AnalyzerSettings settings;
     private final ItemAnalyzer analyzer;
+    private final AnomalyUpdates updates;
     private final Topology topology;
     private final WindowSize windows;
     private final Map<String, Region> regions = new HashMap<>();
@@ -51,6 +52,7 @@ public final class ItemEvaluation {
         this.settings = settings;
         this.analyzer =
                 new ItemAnalyzer(settings.options(), settings.parameters().timeZones());
+        this.updates = new AnomalyUpdates(analyzer);
         this.topology = settings.topology();
         topology.regions().forEach(region -> regions.put(region.name(), region));
         this.windows = settings.windowSize();
@@ -68,6 +70,7 @@ public final class ItemEvaluation {
 
     /** Publishes that an item which has expired or was deleted is forgotten, so that the planner forgets it too. */
     public void onEnd(ItemContext item, long windowEndMillis) {
+        updates.endAll(item);
         topology.regionOf(item.home().partition())
                 .ifPresent(region -> item.results()
                         .score(
@@ -163,6 +166,7 @@ public final class ItemEvaluation {
             item.results().omitted(Omission.OLDER_THAN_HISTORY);
             return;
         }
+        updates.onAccesses(item, accesses);
         Optional<Region> home = topology.regionOf(item.home().partition());
         boolean remote = home.isPresent() && !home.get().equals(region);
         // A backlog's accesses may have gone to another home, and the score at the end of their window is enough.
@@ -229,6 +233,7 @@ public final class ItemEvaluation {
 
     private void report(ItemContext item, Anomaly anomaly, String cause) {
         item.results().anomaly(AnalyzerRecords.anomaly(item.id(), anomaly, cause), anomaly.sinceMillis());
+        updates.follow(item, anomaly, cause);
     }
 
     /** Returns what is expected of an item from an event time on, and changes nothing. */
@@ -295,7 +300,7 @@ public final class ItemEvaluation {
             ScoreTrigger trigger = anomalies.isEmpty() ? ScoreTrigger.SCHEDULED : ScoreTrigger.ANOMALY;
             score(item, outlook, trigger, AnalyzerRecords.windowCause(windowEndMillis), windowEndMillis);
         }
-        return due.at(nextDue(due, outlook, windowEndMillis));
+        return due.at(nextDue(item, due, outlook, windowEndMillis));
     }
 
     /**
@@ -339,9 +344,10 @@ public final class ItemEvaluation {
         return AnalyzerRecords.demand(item, assessment, windows);
     }
 
-    /** Closes the windows that have passed, and returns the score of an item with a known home as of now, with the full names of its models. */
+    /** Closes the windows that have passed, updates the anomalies, and returns the score of an item with a known home as of now, with the full names of its models. */
     public MobilityScore scoreNow(ItemContext item) {
         closePassedWindows(item);
+        updates.flush(item);
         return AnalyzerRecords.describedScore(item, assessNow(item));
     }
 
@@ -386,8 +392,10 @@ public final class ItemEvaluation {
         if (open >= upTo) {
             return List.of();
         }
+        updates.closeWindows(item, upTo);
         List<Anomaly> anomalies = analyzer.closeWindows(item.state(), upTo, profiles);
         item.results().windowsClosed(item.state().firstOpenWindow().orElse(upTo) - open);
+        updates.removeFinished(item);
         if (anomalies.isEmpty()) {
             return anomalies;
         }
@@ -395,6 +403,8 @@ public final class ItemEvaluation {
                 .filter(anomaly -> !lags(anomaly.windowEndMillis(), item.moment()))
                 .toList();
         recent.forEach(anomaly -> report(item, anomaly, AnalyzerRecords.windowCause(anomaly.windowEndMillis())));
+        updates.closeWindows(item, upTo); // further windows may have closed after that of an anomaly
+        updates.removeFinished(item);
         return recent;
     }
 
@@ -407,14 +417,16 @@ public final class ItemEvaluation {
     }
 
     /**
-     * Returns when the item is due next. With accesses after this window, that is the end of the next one. An item without a score or demand is only due to be
+     * Returns when the item is due next. With accesses after this window, that is the end of the next one. An item without a score, demand or anomaly is only due to be
      * forgotten. Any other is due when an access is expected, or when its score has to be refreshed.
      */
-    private long nextDue(Due due, Outlook outlook, long windowEndMillis) {
+    private long nextDue(ItemContext item, Due due, Outlook outlook, long windowEndMillis) {
         if (due.lastAccessMillis() >= windowEndMillis) {
             return windowEndMillis + windows.millis();
         }
-        if (outlook.score() == 0 && outlook.demandPerHour() <= demandFloor) {
+        if (outlook.score() == 0
+                && outlook.demandPerHour() <= demandFloor
+                && !item.tracked().hasOngoingAnomaly()) {
             return forgottenAt(due, windowEndMillis);
         }
         return windowEndMillis + Math.min(windows.millis() * outlook.windowsUntilAccess(), refreshMillis);

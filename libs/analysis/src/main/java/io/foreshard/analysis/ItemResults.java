@@ -3,6 +3,7 @@ package io.foreshard.analysis;
 import io.foreshard.schemas.AccessAnomaly;
 import io.foreshard.schemas.AccessRun;
 import io.foreshard.schemas.MobilityScore;
+import io.foreshard.schemas.codec.AnomalyUpdate;
 import java.util.List;
 
 /** Takes what {@link ItemEvaluation} finds out. The job sends it to its topics and metrics, and {@code foreshard analyze} to its report. */
@@ -22,6 +23,9 @@ public interface ItemResults {
 
     /** @param sinceMillis the start of the period that the anomaly's figures cover, for which the record has no field */
     void anomaly(AccessAnomaly anomaly, long sinceMillis);
+
+    /** Takes the later figures of an anomaly that was reported. An update is no alarm, and the latest one of an id counts. */
+    default void anomalyUpdate(AnomalyUpdate update) {}
 
     /** @param alignedMeans see {@link AnalyzerRecords#alignedMeans}; the record has no field for them */
     void score(MobilityScore score, List<Float> alignedMeans);

@@ -22,7 +22,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class TrackedItem {
 
-    private static final int VERSION = 4;
+    private static final int VERSION = 5;
+
+    /** Of release 0.5, and of all items that follow no anomaly. */
+    private static final int WITHOUT_ANOMALIES = 4;
 
     /** Of release 0.4, and of all items whose home the shard map names. */
     private static final int WITHOUT_FIRST_USE = 3;
@@ -43,6 +46,9 @@ public final class TrackedItem {
 
     AnswerTally answers = AnswerTally.EMPTY;
 
+    /** The reported anomalies whose figures may still change. */
+    List<AnomalyUpdates.Entry> followed = List.of();
+
     private List<AccessSegment> pending = new ArrayList<>(0);
 
     /** Null unless {@link FirstUseHomes} has asked for it. */
@@ -61,6 +67,11 @@ public final class TrackedItem {
 
     public List<AccessSegment> pending() {
         return pending;
+    }
+
+    /** Whether the final figures of a reported anomaly are still to come. */
+    public boolean hasOngoingAnomaly() {
+        return followed.stream().anyMatch(entry -> !entry.anomaly().hasEnded());
     }
 
     /** Returns the region of the earliest access. An item that was counted under a shard map knows only its latest run, which then stands in. */
@@ -100,7 +111,13 @@ public final class TrackedItem {
     public byte[] toBytes() throws IOException {
         ByteArrayOutputStream bytes = new UnlockedStreams.Output(USUAL_BYTES);
         DataOutputStream out = new DataOutputStream(bytes);
-        out.writeByte(firstUse == null ? WITHOUT_FIRST_USE : VERSION);
+        if (followed.isEmpty()) {
+            out.writeByte(firstUse == null ? WITHOUT_FIRST_USE : WITHOUT_ANOMALIES);
+        } else {
+            out.writeByte(VERSION);
+            AnomalyUpdates.Entry.writeAll(followed, out);
+            out.writeBoolean(firstUse != null);
+        }
         if (firstUse != null) {
             out.writeUTF(firstUse.region().name());
             out.writeLong(firstUse.millis());
@@ -128,7 +145,10 @@ public final class TrackedItem {
             throw new IOException("tracked item of version " + version + ": expected at most " + VERSION
                     + "; resume with the release that wrote the savepoint, or a later one");
         }
-        FirstUse firstUse = version > WITHOUT_FIRST_USE ? new FirstUse(new Region(in.readUTF()), in.readLong()) : null;
+        List<AnomalyUpdates.Entry> followed =
+                version > WITHOUT_ANOMALIES ? AnomalyUpdates.Entry.readAll(in) : List.of();
+        boolean hasFirstUse = version > WITHOUT_ANOMALIES ? in.readBoolean() : version > WITHOUT_FIRST_USE;
+        FirstUse firstUse = hasFirstUse ? new FirstUse(new Region(in.readUTF()), in.readLong()) : null;
         LastScore published = in.readBoolean() ? LastScore.read(in) : null;
         int segments = version > WITHOUT_PENDING ? in.readInt() : 0;
         List<AccessSegment> pending = new ArrayList<>(segments);
@@ -143,6 +163,7 @@ public final class TrackedItem {
         TrackedItem item = new TrackedItem(ItemState.fromBytes(in.readNBytes(in.available())), published);
         item.pending = pending;
         item.answers = answers;
+        item.followed = followed;
         item.firstUse = firstUse;
         return item;
     }

@@ -126,6 +126,10 @@ final class RegionDetectorState {
         loss = Excursion.rounded(Math.log((1 - SHIFTED_SHARE) / (1 - Math.min(DOMINANT_SHARE, share))));
     }
 
+    double share() {
+        return share;
+    }
+
     /** Whether a shift to this region would be news. */
     boolean isTested() {
         return gain > 0;

@@ -21,4 +21,7 @@ public sealed interface CountedSeries permits DemandSeries, OpenCounts {
 
     /** Takes that window from stored state. */
     void restorePresentWindow(long window);
+
+    /** Returns for how many windows longer its windows stay open, because its log is late. */
+    int delayWindows();
 }

@@ -3,6 +3,7 @@ package io.foreshard.core.forecast;
 import io.foreshard.core.forecast.series.SeriesForecaster;
 import io.foreshard.core.window.LocalSlots;
 import java.util.Arrays;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -116,6 +117,16 @@ public final class DemandForecaster {
      */
     public DemandForecast forecast(DemandSeries series, double asOfWindows, long knownSince) {
         return new OpenForecast(series, options, this, asOfWindows, knownSince).forecast();
+    }
+
+    /** Returns the weekly pattern of some windows as it stood before the first of them; empty if the item was not known for a day by then. */
+    public Optional<double[]> usualCounts(DemandSeries series, long firstWindow, long knownSince, int windows) {
+        if (weeks == null || firstWindow - knownSince < options.slotsPerDay()) {
+            return Optional.empty();
+        }
+        double[] usual = new double[windows];
+        weeks.means(series.history, firstWindow, knownSince, usual);
+        return Optional.of(usual);
     }
 
     /** Lets a model's means fade into the profile of the week, which knows more of all but the next hours. */

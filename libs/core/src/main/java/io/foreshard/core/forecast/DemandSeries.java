@@ -86,6 +86,11 @@ public final class DemandSeries implements CountedSeries {
     }
 
     @Override
+    public int delayWindows() {
+        return delay.windows();
+    }
+
+    @Override
     public long presentWindow() {
         return present;
     }

@@ -55,6 +55,11 @@ public final class OpenCounts implements CountedSeries {
     }
 
     @Override
+    public int delayWindows() {
+        return delay.windows();
+    }
+
+    @Override
     public long presentWindow() {
         return present;
     }

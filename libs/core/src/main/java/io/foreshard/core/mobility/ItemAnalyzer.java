@@ -4,6 +4,7 @@ import io.foreshard.core.Home;
 import io.foreshard.core.Region;
 import io.foreshard.core.Topology;
 import io.foreshard.core.anomaly.Anomaly;
+import io.foreshard.core.anomaly.FollowedAnomaly;
 import io.foreshard.core.anomaly.ItemAlarms;
 import io.foreshard.core.anomaly.Outliers;
 import io.foreshard.core.forecast.CountedSeries;
@@ -213,6 +214,11 @@ public final class ItemAnalyzer {
             alarms.close(subject, closed, anomalies);
             return outliers.contain(closed);
         });
+    }
+
+    /** Returns the view through which an anomaly of one region is followed. */
+    public FollowedAnomaly.Demand demand(ItemState state, Region region) {
+        return new FollowedRegion(state, region, forecaster(region));
     }
 
     private JudgedRegion subject(ItemState state, Region region, PopulationProfile population) {

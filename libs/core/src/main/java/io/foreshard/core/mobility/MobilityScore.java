@@ -24,6 +24,11 @@ public record MobilityScore(double value, double lower, double upper) {
         return remoteness * length / (length + EVEN_RUN_LENGTH);
     }
 
+    /** Returns the length of the run that comes nearest to a score, or 0 if the region is too near for it. */
+    static long runLengthOf(double remoteness, double score) {
+        return score < remoteness ? Math.round(EVEN_RUN_LENGTH * score / (remoteness - score)) : 0;
+    }
+
     /** Returns this score, raised to a minimum. */
     MobilityScore atLeast(double minimum) {
         return minimum <= value ? this : new MobilityScore(minimum, lower, Math.max(upper, minimum));

@@ -1,5 +1,6 @@
 package io.foreshard.core.forecast.series;
 
+import io.foreshard.core.forecast.ModelNames;
 import io.foreshard.core.forecast.PredictiveDistribution;
 import io.foreshard.core.window.PackedInput;
 import io.foreshard.core.window.PackedOutput;
@@ -68,7 +69,10 @@ public final class SeriesForecaster {
 
     /** Names all components for people, for example {@code ARIMA(1,0,1)} or {@code lags + smoothing}. The wording may change. */
     public String describe() {
-        return Arrays.stream(components).map(Component::describe).distinct().collect(Collectors.joining(" + "));
+        return Arrays.stream(components)
+                .map(Component::describe)
+                .distinct()
+                .collect(Collectors.joining(ModelNames.SEPARATOR));
     }
 
     /** The next value: a forecast of one step, cheaper. */
