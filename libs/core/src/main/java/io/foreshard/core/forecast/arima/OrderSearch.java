@@ -28,6 +28,8 @@ final class OrderSearch {
 
     private static final double REPORTED = 1e-7;
 
+    private static final double MAX_VARIANCE_GROWTH = 1.5;
+
     private final AutoArima options;
     private final double[] series;
     private final ArimaOrder differences;
@@ -74,11 +76,17 @@ final class OrderSearch {
                 .filter(model -> (double) series.length * model.order().states() <= MAX_WORK)
                 .flatMap(model -> exact(model).stream())
                 .min(Comparator.comparingDouble(ArimaModel::aicc))
-                .flatMap(model -> ExactLikelihood.refine(series, model, REPORTED));
+                .flatMap(model -> refine(model, REPORTED));
     }
 
     private Optional<ArimaModel> exact(ArimaModel model) {
-        return everyExact ? Optional.of(model) : ExactLikelihood.refine(series, model, LeastSquares.ROUGH);
+        return everyExact ? Optional.of(model) : refine(model, LeastSquares.ROUGH);
+    }
+
+    /** At the edge of stationarity, the optimizer can end at a model that predicts far worse than its start, and whose forecast explodes. */
+    private Optional<ArimaModel> refine(ArimaModel start, double tolerance) {
+        return ExactLikelihood.refine(series, start, tolerance)
+                .filter(found -> found.innovationVariance() <= MAX_VARIANCE_GROWTH * start.innovationVariance());
     }
 
     private void offerFirst() {
