@@ -100,6 +100,27 @@ class WeeklyHabitsPropertyTest {
                         .toList());
     }
 
+    @ParameterizedTest(name = "first used on day {0}")
+    @ValueSource(ints = {0, 2, 4})
+    void theFirstWeekendsRaiseNoDrop(int firstDay) {
+        HabitTrace trace = new HabitTrace(1);
+        IntStream.range(firstDay, 15).filter(day -> day % 7 < 5).forEach(day -> trace.steady(DUBLIN, day, 9, 17, 20));
+
+        assertEquals(
+                List.of(),
+                daysWith(AnomalyKind.DROP, trace.anomalies())
+                        .filter(day -> day % 7 >= 5)
+                        .boxed()
+                        .toList());
+    }
+
+    @Test
+    void aSilentSecondWeekendIsADropAfterABusyFirstOne() {
+        HabitTrace trace = new HabitTrace(1).steady(DUBLIN, 0, 0, 12 * 24, 20).steady(DUBLIN, 14, 0, 1, 20);
+
+        assertTrue(kindsOn(trace.anomalies(), 12, 1).contains(AnomalyKind.DROP));
+    }
+
     @Test
     void aRestoredItemReportsTheSameAnomalies() {
         HabitTrace trace = alice(1, TUESDAY, SIXTH_TUESDAY + 1).officeDay(NEW_YORK, SIXTH_TUESDAY + 1);

@@ -40,6 +40,14 @@ public final class WeeklyHabits {
 
     private static final double CLIP_TOLERANCE = 1.5;
 
+    /** The first Saturday of the epoch began after two days. */
+    private static final long FIRST_SATURDAY_MILLIS = 2 * DAY_MILLIS;
+
+    private static final long WEEKEND_MILLIS = 2 * DAY_MILLIS;
+
+    /** A region spans time zones, and its own may not be configured. */
+    private static final long WEEKEND_MARGIN_MILLIS = Duration.ofHours(4).toMillis();
+
     private final RegionHistory own;
     private final List<RegionHistory> all;
     private final LocalSlots clock;
@@ -81,7 +89,25 @@ public final class WeeklyHabits {
             return hadWindowWith((double) count.observed() / count.windows() / MAX_GROWTH_ON_VISIT, count.from());
         }
         return holdsForMost(earlierWeeks(count.from()), then -> wasAlike(count, then))
-                || (count.observed() > count.mean() && isClippedPeak(count));
+                || (count.observed() > count.mean() ? isClippedPeak(count) : isEarlyWeekend(count));
+    }
+
+    /** Until two weekends can vote, a quiet one is taken for granted, unless the one before was busy or the item was first used during this one. */
+    private boolean isEarlyWeekend(CountSum count) {
+        long last = count.to() - 1;
+        long localMillis = windows.startOf(last + clock.ahead(last));
+        long sinceBegin =
+                Math.floorMod(localMillis - FIRST_SATURDAY_MILLIS + WEEKEND_MARGIN_MILLIS, DAYS_PER_WEEK * DAY_MILLIS);
+        long begin = windows.startOf(last) - sinceBegin;
+        if (windows.startOf(count.from()) >= begin + WEEKEND_MILLIS + 2 * WEEKEND_MARGIN_MILLIS
+                || windows.startOf(own.firstWindow()) >= begin) {
+            return false;
+        }
+        if (own.capacity() * windows.millis() <= DAYS_PER_WEEK * DAY_MILLIS) {
+            return false; // with so short a history, every weekend would be the first
+        }
+        List<Long> earlier = earlierWeeks(count.from());
+        return earlier.size() < MIN_WEEKS && earlier.stream().allMatch(then -> wasAlike(count, then));
     }
 
     /** Whether the period from an earlier window on was nearer to the observed count than to the forecast, by ratio. */

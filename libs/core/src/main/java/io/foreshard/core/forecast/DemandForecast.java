@@ -13,19 +13,19 @@ public final class DemandForecast {
     private final String model;
     private final double[] means;
     private final double[] alignedMeans;
-    private final double sumVariance;
+    private final HorizonSpread spread;
 
     /**
      * @param model the model's name
      * @param means accesses expected in each window's length from the forecast's time on, oldest first, at least 0
      * @param alignedMeans the same for the windows in which accesses are counted, from the one that holds the forecast's time on
-     * @param sumVariance of the sum of all counts
+     * @param spread of the sum of all counts
      */
-    public DemandForecast(String model, double[] means, double[] alignedMeans, double sumVariance) {
+    DemandForecast(String model, double[] means, double[] alignedMeans, HorizonSpread spread) {
         this.model = model;
         this.means = means.clone();
         this.alignedMeans = alignedMeans.clone();
-        this.sumVariance = sumVariance;
+        this.spread = spread;
     }
 
     public String model() {
@@ -48,6 +48,6 @@ public final class DemandForecast {
 
     /** The sum of all coming windows. */
     public PredictiveDistribution sum() {
-        return PredictiveDistribution.ofCount(StatUtils.sum(means), sumVariance);
+        return spread.around(StatUtils.sum(means));
     }
 }

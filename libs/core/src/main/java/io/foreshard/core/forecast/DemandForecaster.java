@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * the slot profile once a slot was seen before, and fitted models once enough windows held accesses.
  *
  * <p>Each model gets a log score for every window ({@link ModelTrack}), and replaces the chosen one when it leads by {@value #HYSTERESIS} nats. Counts are
- * taken to be negative binomial, and all windows of a horizon share the error of the level. Further ahead, the forecast blends into the {@link WeekProfile}.
+ * taken to be negative binomial, and the sum of a horizon varies at least by its {@link HorizonSpread}. Further ahead, the forecast blends into the {@link WeekProfile}.
  * A model that the configuration forces is not blended, and only the accesses of the open window correct it.
  *
  * <p>An empty window counts as zero, but the windows before a region's first access count as unknown. When summer time begins, the missing hour is filled
@@ -129,20 +129,21 @@ public final class DemandForecaster {
         return Optional.of(usual);
     }
 
-    /** Lets a model's means fade into the profile of the week, which knows more of all but the next hours. */
-    void fadeIntoWeek(DemandSeries series, long knownSince, double[] means) {
+    /** Lets a model's means fade into the profile of the week, which knows more of all but the next hours. Returns the first window that it rests on. */
+    long fadeIntoWeek(DemandSeries series, long knownSince, double[] means) {
         WeekProfile profile = weeks;
         if (profile == null || series.closedWindows == 0) {
-            return;
+            return series.next;
         }
         double[] usual = new double[means.length];
-        profile.means(series.history, series.next, knownSince, usual);
+        long first = profile.means(series.history, series.next, knownSince, usual);
         double kept = Math.pow(0.5, 24 / (HALF_LIFE_HOURS * options.slotsPerDay()));
         double weight = 1;
         for (int i = 0; i < means.length; i++) {
             means[i] = usual[i] + weight * (means[i] - usual[i]);
             weight *= kept;
         }
+        return first;
     }
 
     /** By how many windows the clocks are put forward between two windows. */

@@ -3,6 +3,7 @@ package io.foreshard.core.forecast;
 import io.foreshard.core.forecast.series.SeriesForecast;
 import io.foreshard.core.forecast.series.SeriesForecaster;
 import java.util.Arrays;
+import org.apache.commons.math3.stat.StatUtils;
 
 /**
  * One forecast from a time inside an open window: the counts seen since the last closed window shift the chosen model's
@@ -24,6 +25,7 @@ final class OpenForecast {
     private final int horizon;
     private final long knownSince;
     private final FitOptions fit;
+    private final int slotsPerDay;
 
     /** Windows from the first open one to that of the forecast's time. */
     private final int open;
@@ -45,6 +47,7 @@ final class OpenForecast {
         this.horizon = options.horizonWindows();
         this.knownSince = knownSince;
         this.fit = options.fit();
+        this.slotsPerDay = options.slotsPerDay();
         this.open = (int) ((long) Math.floor(asOf) - series.next);
         this.passed = asOf - Math.floor(asOf);
     }
@@ -55,21 +58,33 @@ final class OpenForecast {
             return byFittedAlone(fitted);
         }
         double[] wholes = fitted != null ? byFitted(fitted.means(steps())) : byLevel();
-        forecaster.fadeIntoWeek(series, knownSince, wholes);
+        long firstWindow = forecaster.fadeIntoWeek(series, knownSince, wholes);
         double[] means = means(wholes, passed);
         String label = series.closedWindows == 0 ? DemandModel.POPULATION : model.label();
-        return new DemandForecast(fitted != null ? fitted.model() : label, means, means(wholes, 0), sumVariance(means));
+        HorizonSpread spread = spread(means, firstWindow).atLeast(sumVariance(means));
+        return new DemandForecast(fitted != null ? fitted.model() : label, means, means(wholes, 0), spread);
     }
 
-    /** A model that was asked for gives the whole forecast and its variance, and is named with its order. */
+    /** A model that was asked for gives the whole forecast and its least variance, and is named with its order. */
     private DemandForecast byFittedAlone(SeriesForecaster fitted) {
         SeriesForecast forecast = fitted.forecast(steps());
         double[] wholes = byFitted(forecast.means());
-        return new DemandForecast(
-                fitted.describe(),
-                means(wholes, passed),
-                means(wholes, 0),
-                forecast.sum(open, horizon).variance());
+        double[] means = means(wholes, passed);
+        HorizonSpread spread = spread(means, series.history.firstWindow())
+                .atLeast(forecast.sum(open, horizon).variance());
+        return new DemandForecast(fitted.describe(), means, means(wholes, 0), spread);
+    }
+
+    /** Only periods count whose windows are all known and closed. */
+    private HorizonSpread spread(double[] means, long firstWindow) {
+        if (slotsPerDay == 0) {
+            return HorizonSpread.UNKNOWN;
+        }
+        int ageDays = (open + horizon + slotsPerDay - 1) / slotsPerDay;
+        long latestStart = series.next + open - (long) ageDays * slotsPerDay;
+        int count = (int) Math.max(0, Math.floorDiv(latestStart - firstWindow, slotsPerDay) + 1);
+        double[] periods = series.history.sumsBefore(latestStart + horizon, horizon, slotsPerDay, count);
+        return HorizonSpread.of(StatUtils.sum(means), periods, ageDays);
     }
 
     /** Steps of the fitted models go by the wall clock: an hour that is left out within the horizon has one, too. */

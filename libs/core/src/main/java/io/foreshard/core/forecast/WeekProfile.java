@@ -6,7 +6,8 @@ import io.foreshard.core.window.RegionHistory;
 /**
  * What each coming window will hold by its hour of the week, on the region's wall clock. The estimate of such an hour is
  * shrunk to that hour of its kind of day (workday, weekend), that to the hour of any day, and that to the mean; each is a
- * Gamma prior worth some hours. Counts lose half their weight in three weeks. Immutable and thread-safe.
+ * Gamma prior worth some hours. Counts lose half their weight in three weeks, and those before a {@link LastingChange} are
+ * brought to the new level. Immutable and thread-safe.
  */
 final class WeekProfile {
 
@@ -63,15 +64,18 @@ final class WeekProfile {
      * @param knownSince the first window of which anything is known, which may lie before the region's first access: that
      *     was none, then
      * @param into one for each window from {@code next} on
+     * @return the first window that they rest on
      */
-    void means(RegionHistory history, long next, long knownSince, double[] into) {
+    long means(RegionHistory history, long next, long knownSince, double[] into) {
         long first = Math.max(next - historyWindows, Math.min(knownSince, history.firstWindow()));
-        int span = (int) Math.max(0, next - first);
+        int known = (int) Math.max(0, next - first);
+        LastingChange change = LastingChange.in(history.sumsBefore(next, slots, slots, known / slots));
+        int span = change.startsAnew() ? change.days() * slots : known;
         int ahead = clock.ahead(next);
         double[] counts = new double[week];
         double[] daily = new double[slots];
         double[] weekend = new double[slots];
-        double count = count(history, next, span, counts, daily, weekend);
+        double count = count(history, next, span, change, new FadedCounts(counts, daily, weekend));
         double each = kept[1];
         double mean = shrunk(count, (1 - kept[span]) / (1 - each), 0, MEAN_PRIOR_HOURS);
         boolean sameTime = clock.ahead(next + into.length) == ahead;
@@ -91,6 +95,7 @@ final class WeekProfile {
                     : shrunk(daily[hour] - weekend[hour], days - weekendDays, anyDay, DAY_KIND_PRIOR_HOURS);
             into[i] = shrunk(counts[slot], together(latest - slot, span, week, weeksTogether), kind, WEEK_PRIOR_HOURS);
         }
+        return next - span;
     }
 
     /**
@@ -109,22 +114,26 @@ final class WeekProfile {
         return (kept[age] - kept[end]) * endless;
     }
 
-    /** Faded accesses by slot of the week, of any day and of the weekend; returns their sum. */
-    private double count(
-            RegionHistory history, long next, int span, double[] counts, double[] daily, double[] weekend) {
+    /** Faded accesses by slot of the week, of any day and of the weekend. */
+    @SuppressWarnings("ArrayRecordComponent") // filled in place
+    private record FadedCounts(double[] weekly, double[] daily, double[] weekend) {}
+
+    /** Fills in the faded accesses, and returns their sum. */
+    private double count(RegionHistory history, long next, int span, LastingChange change, FadedCounts into) {
         int ahead = clock.ahead(next);
         int latest = slotOfWeek(next - 1 + ahead);
         boolean sameTime = clock.ahead(next - span) == ahead;
+        int changeAge = change.days() * slots;
         double sum = 0;
         for (int i = history.activeWindows() - 1; i >= 0; i--) {
             long window = history.activeWindow(i);
             long age = next - 1 - window;
             if (age >= 0 && age < span) {
                 int slot = sameTime ? slotBefore(latest, (int) age) : slotOfWeek(window + clock.ahead(window));
-                double count = kept[(int) age] * history.activeTotal(i);
-                counts[slot] += count;
-                daily[slot % slots] += count;
-                weekend[slot % slots] += slot >= WORKDAYS * slots ? count : 0;
+                double count = kept[(int) age] * history.activeTotal(i) * (age < changeAge ? 1 : change.factor());
+                into.weekly[slot] += count;
+                into.daily[slot % slots] += count;
+                into.weekend[slot % slots] += slot >= WORKDAYS * slots ? count : 0;
                 sum += count;
             }
         }

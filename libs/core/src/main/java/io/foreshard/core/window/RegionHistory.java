@@ -207,6 +207,31 @@ public final class RegionHistory {
         }
     }
 
+    /**
+     * Returns the accesses of periods that may overlap, the latest first, in one pass over the history.
+     *
+     * @param end the window after the latest period
+     * @param length the windows of a period
+     * @param step the windows by which each further period lies earlier
+     */
+    public double[] sumsBefore(long end, int length, int step, int periods) {
+        double[] sums = new double[periods];
+        int entering = activeWindows() - 1;
+        int leaving = entering;
+        long sum = 0;
+        for (int period = 0; period < periods; period++) {
+            long until = end - (long) period * step;
+            while (entering >= 0 && activeWindow(entering) >= until - length) {
+                sum += activeTotal(entering--);
+            }
+            while (leaving >= 0 && activeWindow(leaving) >= until) {
+                sum -= activeTotal(leaving--);
+            }
+            sums[period] = (double) sum;
+        }
+        return sums;
+    }
+
     /** Appends this history. */
     public void writeTo(PackedOutput out) {
         out.bits(VERSION, 4);

@@ -1,0 +1,152 @@
+package io.foreshard.analysis;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.foreshard.configuration.AnalyzerConfiguration;
+import io.foreshard.configuration.LiveParameters;
+import io.foreshard.configuration.document.SettingRecords;
+import io.foreshard.core.DefaultRule;
+import io.foreshard.core.Home;
+import io.foreshard.core.ItemId;
+import io.foreshard.core.PartitionId;
+import io.foreshard.core.TimeScale;
+import io.foreshard.core.Topology;
+import io.foreshard.core.mobility.PopulationProfile;
+import io.foreshard.schemas.AccessAnomaly;
+import io.foreshard.schemas.AccessRun;
+import io.foreshard.schemas.MobilityScore;
+import io.foreshard.schemas.codec.AnomalyUpdate;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** An item has had 60 accesses per hour for three days. Its state is stored and read again after every batch. */
+class AnomalyUpdatesTest {
+
+    private static final int BATCHES = 20;
+    private static final Home HOME = new Home(new PartitionId("eu-west-1"), 1);
+
+    private final List<AccessAnomaly> alarms = new ArrayList<>();
+    private final List<AnomalyUpdate> updates = new ArrayList<>();
+    private final PopulationProfile profile = new PopulationProfile();
+    private final ItemEvaluation evaluation = new ItemEvaluation(settings(), region -> profile);
+    private TrackedItem item = new TrackedItem();
+    private long now = HabitTrace.at(HabitTrace.DUBLIN, 0, 0);
+
+    @BeforeEach
+    void learn() throws IOException {
+        play(72, 60);
+        alarms.clear();
+        updates.clear();
+    }
+
+    @Test
+    void aBurstIsOneAlarmWhoseFiguresGrowWithinItsWindowAndThenEnd() throws IOException {
+        play(1, 20_000);
+        assertEquals(3000, alarms.get(0).getObserved(), "the window before closes with the third batch");
+        assertEquals(20_000, latest().observed(), 2000);
+        assertFalse(latest().ended());
+
+        play(2, 60);
+        assertEquals(1, alarms.size());
+        assertEquals(20_000, latest().observed());
+        assertTrue(latest().ended());
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 600})
+    void aLongAnomalyIsMeasuredAgainstWhatWasUsualBeforeIt(int perHour) throws IOException {
+        play(10, perHour);
+        long end = now;
+        play(2, 60);
+
+        assertEquals(10 * perHour, latest().observed());
+        assertEquals(600, latest().expected(), 30);
+        assertEquals(end, latest().until());
+        assertTrue(latest().ended());
+    }
+
+    @Test
+    void aRelapseThatRaisesNoAlarmReopensTheSpike() throws IOException {
+        play(1, 400);
+        play(2, 60);
+        assertTrue(latest().ended());
+
+        play(1, 20_000);
+        play(2, 60);
+        assertEquals(1, alarms.size());
+        assertEquals(400 + 120 + 20_000, latest().observed());
+    }
+
+    @Test
+    void aNewLevelEndsAfterTwoDaysAndLeavesNoState() throws IOException {
+        play(52, 600);
+
+        assertEquals(49 * 600, latest().observed());
+        assertTrue(latest().ended());
+        assertEquals(List.of(), item.followed);
+    }
+
+    private AnomalyUpdate latest() {
+        return updates.stream()
+                .filter(update -> update.id().equals(alarms.get(0).getId()))
+                .reduce((earlier, later) -> later)
+                .orElseThrow();
+    }
+
+    private void play(int hours, int perHour) throws IOException {
+        for (int batch = 0; batch < hours * BATCHES; batch++) {
+            ItemContext context = new ItemContext(
+                    new ItemId("bob", "*"), item, HOME, new OperatorTime(now - 300_000, now), new Results());
+            evaluation.onAccesses(
+                    context,
+                    perHour == 0
+                            ? List.of()
+                            : List.of(new AccessSegment("eu-west", now, now, perHour / BATCHES, 0, 0, now)));
+            item = TrackedItem.fromBytes(item.toBytes());
+            now += HabitTrace.HOUR / BATCHES;
+        }
+    }
+
+    private static AnalyzerSettings settings() {
+        Topology topology =
+                new Topology(List.of(HabitTrace.DUBLIN), Map.of(), Map.of(HOME.partition(), HabitTrace.DUBLIN));
+        return new AnalyzerSettings(
+                SettingRecords.defaults(AnalyzerConfiguration.class),
+                new LiveParameters(topology, Map.of(), 1, 1, 0),
+                TimeScale.REAL,
+                new DefaultRule(topology.partitions().keySet(), 1),
+                3);
+    }
+
+    private final class Results implements ItemResults {
+        @Override
+        public void anomaly(AccessAnomaly anomaly, long sinceMillis) {
+            alarms.add(anomaly);
+        }
+
+        @Override
+        public void anomalyUpdate(AnomalyUpdate update) {
+            updates.add(update);
+        }
+
+        @Override
+        public void run(AccessRun run) {}
+
+        @Override
+        public void score(MobilityScore score, List<Float> alignedMeans) {}
+
+        @Override
+        public void windowsClosed(long count) {}
+
+        @Override
+        public void omitted(Omission reason) {}
+    }
+}

@@ -1,0 +1,138 @@
+package io.foreshard.core.forecast;
+
+/**
+ * The change of level that a region's latest days show against the same weekdays before, as after a relocation. Immutable.
+ *
+ * <p>Every day is tried as the first of the change. The one with the largest two-sample Poisson deviance wins, if that is large against the variation of the
+ * earlier days (quasi-likelihood: Wedderburn 1974). A change also needs {@value #MIN_DAYS} days that show it, the latest telling one among them. So a cancelled
+ * trip or a burst is none, and a holiday stops being one on the first day back. The cost is O(days²).
+ *
+ * @param days for how many days it has lasted
+ * @param factor what the counts before it are to be multiplied by
+ */
+record LastingChange(int days, double factor) {
+
+    static final LastingChange NONE = new LastingChange(0, 1);
+
+    private static final int WEEK = 7;
+    private static final int MIN_DAYS = 4;
+
+    /** A day shows a change if it differs by this factor. */
+    private static final double MIN_RATIO = 1.5;
+
+    private static final double MIN_SHARE_OF_DAYS = 0.75;
+    private static final double MIN_DEVIANCE = 9;
+
+    /** A day is telling if it had, or usually has, this share of a mean day's accesses. */
+    private static final double MIN_TELLING = 0.4;
+
+    /** Until the earlier days show otherwise, their variance is this share of the squared mean. That guess is worth two days. */
+    private static final double PRIOR_VARIATION = 0.2;
+
+    private static final int PRIOR_DAYS = 2;
+
+    /** Beyond this growth, the earlier counts are too few to give the pattern of the week. */
+    private static final double MAX_FACTOR = 4;
+
+    /** Whether the days before the change are better left out. */
+    boolean startsAnew() {
+        return factor > MAX_FACTOR;
+    }
+
+    /** @param counts the accesses of each day, the latest first */
+    static LastingChange in(double[] counts) {
+        double recent = 0;
+        for (double count : counts) {
+            recent += count;
+        }
+        EarlierDays earlier = new EarlierDays();
+        LastingChange found = NONE;
+        double best = 0;
+        for (int days = counts.length - 1; days >= MIN_DAYS; days--) {
+            earlier.add(days, counts[days]);
+            recent -= counts[days];
+            double usual = earlier.usualOfLatest(days);
+            if (earlier.days < WEEK
+                    || Math.max(recent, usual) <= Math.max(MIN_DAYS, MIN_RATIO * Math.min(recent, usual))) {
+                continue;
+            }
+            double deviance = earlier.deviance(recent, usual, days);
+            if (deviance > best && deviance >= MIN_DEVIANCE * earlier.dispersion()) {
+                int showing = daysThatShow(counts, days, earlier, recent);
+                if (showing >= MIN_DAYS) {
+                    best = deviance;
+                    found = new LastingChange(days, factor(recent / Math.max(1, usual), showing));
+                }
+            }
+        }
+        return found;
+    }
+
+    /** A holiday begins as a relocation does, so each day halves what is left of the old level. */
+    private static double factor(double ratio, int daysThatShow) {
+        return ratio + Math.scalb(1 - ratio, MIN_DAYS - 1 - daysThatShow);
+    }
+
+    /** Returns 0 if the latest telling day, or too many of them, contradict the change. */
+    private static int daysThatShow(double[] counts, int days, EarlierDays earlier, double recent) {
+        double usualSum = earlier.usualOfLatest(days);
+        double minTelling = MIN_TELLING * Math.max(recent, usualSum) / days;
+        int telling = 0;
+        int showing = 0;
+        for (int day = 0; day < days; day++) {
+            double usual = earlier.means[day % WEEK];
+            if (Math.max(counts[day], usual) >= minTelling) {
+                boolean shows = recent > usualSum ? counts[day] > MIN_RATIO * usual : usual > MIN_RATIO * counts[day];
+                telling++;
+                showing += shows ? 1 : 0;
+                if (showing == 0) {
+                    return 0;
+                }
+            }
+        }
+        return showing >= MIN_SHARE_OF_DAYS * telling ? showing : 0;
+    }
+
+    /** The days before a change, with a running mean for each weekday (Welford 1962). */
+    private static final class EarlierDays {
+        private final double[] means = new double[WEEK];
+        private int days;
+        private double sum;
+        private double squaredErrors;
+
+        void add(int day, double count) {
+            int weeks = days / WEEK + 1;
+            double error = count - means[day % WEEK];
+            means[day % WEEK] += error / weeks;
+            squaredErrors += error * (count - means[day % WEEK]);
+            sum += count;
+            days++;
+        }
+
+        double usualOfLatest(int latest) {
+            double usual = 0;
+            for (int weekday = 0; weekday < WEEK; weekday++) {
+                int times = (latest + WEEK - 1 - weekday) / WEEK;
+                usual += times * means[weekday];
+            }
+            return usual;
+        }
+
+        /** Returns the variance of a day per access, at least that of chance. */
+        double dispersion() {
+            double mean = Math.max(1, sum) / days;
+            double variance = (squaredErrors + PRIOR_DAYS * PRIOR_VARIATION * mean * mean) / (days - WEEK + PRIOR_DAYS);
+            return Math.max(1, variance / mean);
+        }
+
+        double deviance(double recent, double usual, int recentDays) {
+            double share = (usual + (double) recentDays / (days + recentDays)) / (usual + sum + 1);
+            double all = recent + sum;
+            return 2 * (term(recent, share * all) + term(sum, (1 - share) * all));
+        }
+
+        private static double term(double observed, double expected) {
+            return observed > 0 ? observed * Math.log(observed / expected) : 0;
+        }
+    }
+}
