@@ -2,6 +2,7 @@ package io.foreshard.flink.analyzer;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.foreshard.flink.AnalyzedLog;
@@ -46,7 +47,7 @@ class AnalyzeAgreementTest {
 
             command.requireEqualTo(
                     job.ask(QueryKind.EXPLAIN, customer).getDemands().get(0).getScore());
-            requireEqual(job.anomalies(), command.rows("anomalies", customer));
+            requireEqual(job.anomalies(), command.rows("anomalies", customer), lines);
             assertFalse(job.anomalies().isEmpty());
         }
     }
@@ -73,7 +74,8 @@ class AnalyzeAgreementTest {
         }
     }
 
-    private static void requireEqual(List<AccessAnomaly> ofJob, List<JsonNode> rows) {
+    /** The rows have the final figures, which begin with those of the job's first reports. */
+    private static void requireEqual(List<AccessAnomaly> ofJob, List<JsonNode> rows, List<String> lines) {
         assertEquals(
                 ofJob.stream()
                         .map(anomaly ->
@@ -85,13 +87,23 @@ class AnalyzeAgreementTest {
                                 + row.get("time").asText())
                         .toList());
         for (int index = 0; index < rows.size(); index++) {
-            for (String figure : List.of("observed", "expected", "lower", "upper")) {
-                assertEquals(
-                        (double) ofJob.get(index).get(figure),
-                        rows.get(index).get(figure).asDouble(),
-                        AnalyzedLog.ROUNDING,
+            JsonNode row = rows.get(index);
+            assertEquals(accessesIn(row, lines), row.get("observed").asLong(), row::toString);
+            for (String figure : List.of("observed", "expected", "severity")) {
+                assertTrue(
+                        (double) ofJob.get(index).get(figure) <= row.get(figure).asDouble() + AnalyzedLog.ROUNDING,
                         figure);
             }
         }
+    }
+
+    private static long accessesIn(JsonNode anomaly, List<String> lines) {
+        Instant since = Instant.parse(anomaly.get("since").asText());
+        Instant until = Instant.parse(anomaly.get("until").asText());
+        return lines.stream()
+                .filter(line -> line.contains(anomaly.get("region").asText()))
+                .map(line -> Instant.parse(line.substring(0, line.indexOf(','))))
+                .filter(time -> !time.isBefore(since) && !time.isAfter(until))
+                .count();
     }
 }

@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
  * @param horizon how far the forecasts look ahead, such as {@code 2d}
  * @param items those with the highest scores, the highest first
  * @param anomalyCount of all chosen customers
- * @param anomalies the latest of them, the newest first
+ * @param anomalyOrder {@code latest} or {@code largest}
+ * @param anomalies the first of them in that order
  * @param accuracy null if the log is too short
  * @param warnings what casts doubt on the results
  * @param notes what was assumed
@@ -22,6 +23,7 @@ record AnalysisReport(
         String horizon,
         List<ItemChart> items,
         long anomalyCount,
+        String anomalyOrder,
         List<AnomalyRow> anomalies,
         List<AlarmRow> alarms,
         @Nullable ForecastAccuracy accuracy,

@@ -14,7 +14,6 @@ import io.foreshard.whatif.LogInput;
 import io.foreshard.whatif.Notes;
 import io.foreshard.whatif.Progress;
 import io.foreshard.whatif.WhatIfVerdict;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -63,7 +62,7 @@ final class AnalysisRun {
         this.itemCount = items.size();
     }
 
-    AnalysisReport report(Selection selection, ResultFiles files) {
+    AnalysisReport report(Selection selection, AnomalyRanking ranking, ResultFiles files) {
         replay();
         analyzer.scoreAll(score -> take(score, selection, files));
         found.anomalies().forEach(files::write);
@@ -79,9 +78,9 @@ final class AnalysisRun {
                 DurationText.format(settings.analyzer().horizon()),
                 charts(anomalies),
                 anomalies.size(),
+                ranking.adjective(),
                 anomalies.stream()
-                        .sorted(Comparator.comparing((AnomalyRow anomaly) -> Instant.parse(anomaly.time()))
-                                .reversed())
+                        .sorted(ranking.order())
                         .limit(MAX_LISTED_ANOMALIES)
                         .toList(),
                 found.alarms(),
@@ -109,7 +108,7 @@ final class AnalysisRun {
     private void take(MobilityScore score, Selection selection, ResultFiles files) {
         scored++;
         if (!files.isEmpty()) {
-            files.write(ScoreRow.of(score));
+            files.write(ScoreRow.of(score, settings.topology()));
             ForecastRow.of(score).forEach(files::write);
         }
         if (selection.includes(score.getCustomerId())) {
@@ -145,7 +144,7 @@ final class AnalysisRun {
                         ? "Each item is assumed to live where it was first used. If all your data is in one region, give --home."
                         : "All data is assumed to live in " + home + ".");
         notes.add(
-                "A score is the share of the forecast demand that comes from afar, or more during a visit from afar.");
+                "A score is the share of the forecast demand that comes from afar, weighted by distance and by writes, or more during a visit.");
         if (scored < itemCount) {
             notes.add("There is no score for " + WhatIfVerdict.count(itemCount - scored, "item")
                     + " without an access in the log's last "

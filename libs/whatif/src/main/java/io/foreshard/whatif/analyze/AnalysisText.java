@@ -55,11 +55,16 @@ record AnalysisText(AnalysisReport report, int top, PrintWriter out) {
                         forecast.region(),
                         decimals(forecast.accesses(), 1),
                         interval(forecast.lower(), forecast.upper()),
-                        forecast.model());
+                        region.model());
                 lead = List.of("", "", "");
             }
         }
         table.print(out);
+        report.items().stream()
+                .map(ItemChart::score)
+                .filter(score -> score.reason() != null)
+                .forEach(score -> out.println(VisibleText.of(
+                        "The score of " + name(score.customerId(), score.itemId()) + " is " + score.reason() + ".")));
     }
 
     private void printAnomalies() {
@@ -69,7 +74,8 @@ record AnalysisText(AnalysisReport report, int top, PrintWriter out) {
         }
         heading(String.format(
                 Locale.ROOT,
-                "The latest anomalies, %d of %,d:",
+                "The %s anomalies, %d of %,d:",
+                report.anomalyOrder(),
                 Math.min(top, report.anomalies().size()),
                 report.anomalyCount()));
         TextTable table = new TextTable("TIME (UTC)", "ITEM", "KIND", "FROM", "ACCESSES", "EXPECTED", "95 % INTERVAL");
@@ -80,7 +86,7 @@ record AnalysisText(AnalysisReport report, int top, PrintWriter out) {
                         name(anomaly.customerId(), anomaly.itemId()),
                         anomaly.kind(),
                         anomaly.region(),
-                        decimals(anomaly.observed(), 0) + period(anomaly),
+                        decimals(anomaly.observed(), 0) + period(anomaly) + (anomaly.ended() ? "" : " so far"),
                         decimals(anomaly.expected(), 1),
                         interval(anomaly.lower(), anomaly.upper())));
         table.print(out);
@@ -122,6 +128,13 @@ record AnalysisText(AnalysisReport report, int top, PrintWriter out) {
         addErrors(table, "the same hour last week", accuracy.ofLastWeek());
         table.print(out);
         out.println(WhatIfVerdict.percent(accuracy.coverage()) + " of the 95 % intervals held what came.");
+        ForecastAccuracy.Busy busy = accuracy.busy();
+        out.println(
+                busy == null
+                        ? "No forecast was for " + ForecastCheck.MIN_BUSY + " accesses or more."
+                        : "So did " + WhatIfVerdict.percent(busy.coverage()) + " for busy items: the "
+                                + WhatIfVerdict.count(busy.forecasts(), "forecast") + " of " + busy.minAccesses()
+                                + " accesses or more.");
     }
 
     private static void addErrors(TextTable table, String method, ForecastAccuracy.Errors errors) {
@@ -134,7 +147,7 @@ record AnalysisText(AnalysisReport report, int top, PrintWriter out) {
     }
 
     private static String period(AnomalyRow anomaly) {
-        long millis = Duration.between(Instant.parse(anomaly.since()), Instant.parse(anomaly.time()))
+        long millis = Duration.between(Instant.parse(anomaly.since()), Instant.parse(anomaly.until()))
                 .toMillis();
         return millis > 0 ? " in " + WhatIfVerdict.duration((double) millis) : "";
     }

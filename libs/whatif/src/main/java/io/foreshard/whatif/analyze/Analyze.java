@@ -82,6 +82,14 @@ public final class Analyze implements Callable<Integer> {
     private int top = 5;
 
     @Option(
+            names = "--rank",
+            paramLabel = "ORDER",
+            description =
+                    "Which anomalies come first: latest, or excess for those with the most accesses above or below"
+                            + " the expected ones (default: latest)")
+    private AnomalyRanking ranking = AnomalyRanking.LATEST;
+
+    @Option(
             names = "--model",
             paramLabel = "MODEL",
             description = "best lets the models compete; arima, or harmonic (like Prophet), forecasts every series"
@@ -179,7 +187,7 @@ public final class Analyze implements Callable<Integer> {
         Region home = homeName == null ? null : input.home(homeName, log);
         AnalyzerSettings settings = settings(configuration, options, input.topology(log, home));
         try (ResultFiles files = new ResultFiles(folders())) {
-            return new AnalysisRun(input, log, settings, home).report(selection, files);
+            return new AnalysisRun(input, log, settings, home).report(selection, ranking, files);
         }
     }
 

@@ -1,12 +1,16 @@
 package io.foreshard.whatif.analyze;
 
 import io.foreshard.schemas.AccessAnomaly;
+import io.foreshard.schemas.codec.AnomalyUpdate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An anomaly with its evidence: the accesses from {@code since} to {@code time}, and those that were expected, with their 95 % interval.
+ * An anomaly with its size: the accesses from {@code since} to {@code until}, and those that were expected, with their 95 % interval.
  *
+ * @param time when it was first reported
  * @param partOf the id of the region's alarm that it belongs to, if any
+ * @param excess the accesses beyond the expected ones, negative for a drop
+ * @param ended false if it lasts at the end of the log
  */
 record AnomalyRow(
         String customerId,
@@ -20,9 +24,12 @@ record AnomalyRow(
         double lower,
         double upper,
         double severity,
-        @Nullable String partOf) {
+        @Nullable String partOf,
+        String until,
+        double excess,
+        boolean ended) {
 
-    static AnomalyRow of(AccessAnomaly anomaly, long sinceMillis) {
+    static AnomalyRow of(AccessAnomaly anomaly, long sinceMillis, long untilMillis, boolean ended) {
         return new AnomalyRow(
                 anomaly.getCustomerId(),
                 anomaly.getItemId(),
@@ -35,6 +42,9 @@ record AnomalyRow(
                 RowValues.rounded(anomaly.getLower()),
                 RowValues.rounded(anomaly.getUpper()),
                 RowValues.rounded(anomaly.getSeverity()),
-                anomaly.getPartOf());
+                anomaly.getPartOf(),
+                RowValues.time(untilMillis),
+                RowValues.rounded(AnomalyUpdate.excessOf(anomaly)),
+                ended);
     }
 }

@@ -26,6 +26,9 @@ final class ForecastCheck {
     /** A log with more items is checked on a sample, which their ids' hashes choose. */
     private static final int MAX_ITEMS = 1000;
 
+    /** A forecast of this many accesses is that of a busy item. */
+    static final int MIN_BUSY = 5;
+
     private static final long DAY_MILLIS = Duration.ofDays(1).toMillis();
     private static final long WEEK_MILLIS = Duration.ofDays(7).toMillis();
 
@@ -40,6 +43,8 @@ final class ForecastCheck {
     private final ErrorSums ofLastWeek = new ErrorSums();
     private long intervals;
     private long intervalsThatHeld;
+    private long busyIntervals;
+    private long busyIntervalsThatHeld;
 
     ForecastCheck(AccessLog log, Set<ItemId> items, AnalyzerSettings settings) {
         double share = (double) MAX_ITEMS / items.size();
@@ -88,8 +93,13 @@ final class ForecastCheck {
             addErrors(counts, demand.forecast().means(), weekBefore.getOrDefault(demand.region(), none));
             PredictiveDistribution sum = demand.forecast().sum();
             int total = Arrays.stream(counts).sum();
+            int held = sum.quantile(0.025) <= total && total <= sum.quantile(0.975) ? 1 : 0;
             intervals++;
-            intervalsThatHeld += sum.quantile(0.025) <= total && total <= sum.quantile(0.975) ? 1 : 0;
+            intervalsThatHeld += held;
+            if (sum.mean() >= MIN_BUSY) {
+                busyIntervals++;
+                busyIntervalsThatHeld += held;
+            }
         }
         // Neither method expects anything from a region that had not used the item before.
         came.values().forEach(counts -> addErrors(counts, new double[horizon], none));
@@ -113,7 +123,11 @@ final class ForecastCheck {
                         intervals,
                         ofForecasts.means(),
                         ofLastWeek.means(),
-                        (double) intervalsThatHeld / intervals));
+                        (double) intervalsThatHeld / intervals,
+                        busyIntervals == 0
+                                ? null
+                                : new ForecastAccuracy.Busy(
+                                        MIN_BUSY, busyIntervals, (double) busyIntervalsThatHeld / busyIntervals)));
     }
 
     private static final class ErrorSums {

@@ -1,5 +1,7 @@
 package io.foreshard.whatif.analyze;
 
+import static java.util.Objects.requireNonNull;
+
 import io.foreshard.analysis.AnalyzerSettings;
 import io.foreshard.analysis.AnomalyGrouping;
 import io.foreshard.analysis.ItemResults;
@@ -9,8 +11,10 @@ import io.foreshard.schemas.AccessAnomaly;
 import io.foreshard.schemas.AccessRun;
 import io.foreshard.schemas.MobilityScore;
 import io.foreshard.schemas.RegionAlarm;
+import io.foreshard.schemas.codec.AnomalyUpdate;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,7 +24,10 @@ final class FoundAnomalies implements ItemResults {
 
     private final AnomalyGrouping grouping;
     private final List<AnomalyRow> anomalies = new ArrayList<>();
+    private final Map<String, Reported> reported = new HashMap<>();
     private final Map<String, AlarmRow> alarms = new LinkedHashMap<>();
+
+    private record Reported(AccessAnomaly first, long sinceMillis, int row) {}
 
     FoundAnomalies(AnalyzerSettings settings) {
         this.grouping = new AnomalyGrouping(settings);
@@ -28,7 +35,17 @@ final class FoundAnomalies implements ItemResults {
 
     @Override
     public void anomaly(AccessAnomaly anomaly, long sinceMillis) {
-        anomalies.add(AnomalyRow.of(grouping.add(anomaly, this::keep), sinceMillis));
+        AccessAnomaly grouped = grouping.add(anomaly, this::keep);
+        reported.put(grouped.getId(), new Reported(grouped, sinceMillis, anomalies.size()));
+        anomalies.add(AnomalyRow.of(grouped, sinceMillis, grouped.getTimestamp(), /* ended= */ false));
+    }
+
+    @Override
+    public void anomalyUpdate(AnomalyUpdate update) {
+        Reported known = requireNonNull(reported.get(update.id()));
+        anomalies.set(
+                known.row,
+                AnomalyRow.of(update.applyTo(known.first), known.sinceMillis, update.until(), update.ended()));
     }
 
     void advance(OperatorTime moment) {

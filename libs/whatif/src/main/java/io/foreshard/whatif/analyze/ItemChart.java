@@ -5,6 +5,7 @@ import io.foreshard.analysis.AnalyzerSettings;
 import io.foreshard.core.Region;
 import io.foreshard.core.forecast.AccessForecast;
 import io.foreshard.core.forecast.ExpectedDemand;
+import io.foreshard.core.forecast.ModelNames;
 import io.foreshard.core.window.WindowSize;
 import io.foreshard.schemas.MobilityScore;
 import java.util.ArrayList;
@@ -21,10 +22,12 @@ import java.util.Optional;
 record ItemChart(ScoreRow score, long startMillis, List<RegionCurve> regions, List<AnomalyRow> anomalies) {
 
     /**
+     * @param model the short name of the forecast's model
      * @param observed the accesses in each window up to the end of the log
      * @param lower with {@code upper}, the 95 % interval of each window of the forecast
      */
-    record RegionCurve(ForecastRow forecast, List<Integer> observed, List<Double> lower, List<Double> upper) {}
+    record RegionCurve(
+            ForecastRow forecast, String model, List<Integer> observed, List<Double> lower, List<Double> upper) {}
 
     /** Plots as many windows as the analyzer remembers. */
     static ItemChart of(
@@ -36,7 +39,7 @@ record ItemChart(ScoreRow score, long startMillis, List<RegionCurve> regions, Li
         long start = size.startOf(last - windows + 1);
         Map<Region, int[]> counts = observed.perWindow(start, size, windows);
         return new ItemChart(
-                ScoreRow.of(score),
+                ScoreRow.of(score, settings.topology()),
                 start,
                 ForecastRow.of(score).stream()
                         .map(forecast -> curve(
@@ -61,6 +64,11 @@ record ItemChart(ScoreRow score, long startMillis, List<RegionCurve> regions, Li
             lower.add(accesses.map(AccessForecast::lower).orElse(0.0));
             upper.add(accesses.map(AccessForecast::upper).orElse(0.0));
         }
-        return new RegionCurve(forecast, Arrays.stream(counts).boxed().toList(), lower, upper);
+        return new RegionCurve(
+                forecast,
+                ModelNames.shortName(forecast.model()),
+                Arrays.stream(counts).boxed().toList(),
+                lower,
+                upper);
     }
 }

@@ -124,8 +124,9 @@ final class LogAnalyzer {
 
     private void onWindowEnd(ItemTable.Entry item, long windowEnd) {
         if (evaluation.expired(item.due, windowEnd)) {
+            evaluation.onEnd(context(item), windowEnd);
             items.remove(item);
-        } else if (isLongSilent(item)) {
+        } else if (isLongSilent(item) && !items.open(item).hasOngoingAnomaly()) {
             evaluation.closePassedWindows(context(item));
             item.dormant = true;
             items.pack(item);

@@ -1,12 +1,19 @@
 package io.foreshard.whatif.analyze;
 
+import io.foreshard.core.Topology;
+import io.foreshard.core.mobility.ScoreReason;
 import io.foreshard.schemas.MobilityScore;
+import io.foreshard.schemas.RegionForecast;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An item's mobility score at the end of the log, with its 95 % interval.
  *
  * @param demandPerHour the forecast accesses from all regions, weighted as reads and writes
  * @param accesses those that were counted
+ * @param reason why the score is above that of the forecasts, if a visit has raised it
  */
 record ScoreRow(
         String customerId,
@@ -18,9 +25,12 @@ record ScoreRow(
         String homeRegion,
         String bestRegion,
         double demandPerHour,
-        long accesses) {
+        long accesses,
+        @Nullable String reason) {
 
-    static ScoreRow of(MobilityScore score) {
+    static ScoreRow of(MobilityScore score, Topology topology) {
+        Map<String, Double> demand = score.getForecasts().stream()
+                .collect(Collectors.toMap(RegionForecast::getRegion, RegionForecast::getMean));
         return new ScoreRow(
                 score.getCustomerId(),
                 score.getItemId(),
@@ -31,6 +41,8 @@ record ScoreRow(
                 score.getHomeRegion(),
                 score.getBestRegion(),
                 RowValues.rounded(score.getDemandPerHour()),
-                score.getAccesses());
+                score.getAccesses(),
+                ScoreReason.of(score.getScore(), score.getHomeRegion(), demand, topology)
+                        .orElse(null));
     }
 }

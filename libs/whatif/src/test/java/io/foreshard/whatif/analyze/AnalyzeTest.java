@@ -73,6 +73,32 @@ class AnalyzeTest {
     }
 
     @Test
+    void aBurstHasItsSizeAndRanksBeforeALaterAndSmallerOneThatStillLasts() throws IOException {
+        for (int hour = 0; hour < 100; hour++) {
+            add("anna", "eu-west", hour, hour == 99 ? 53 : 2);
+            add("bob", "eu-west", hour, 2);
+        }
+        IntStream.range(0, 40).forEach(times -> add("bob", "eu-west", 80, 50));
+
+        assertEquals(0, run(written(), "--rank=excess"), printed::toString);
+
+        assertPrinted(
+                "The largest anomalies.*\\n.*\\n.* bob +SPIKE +eu-west +2,002 in .*\\n.* anna +SPIKE +eu-west +53 in .* so far");
+    }
+
+    @Test
+    void silentItemsDoNotHideTheCoverageOfBusyOnes() throws IOException {
+        add("bob", "eu-west", 0, 1);
+        for (int hour = 0; hour <= 9 * 24; hour++) {
+            add("anna", "eu-west", hour, hour < 7 * 24 ? 2 : 20);
+        }
+
+        assertEquals(0, run(written()), printed::toString);
+
+        assertPrinted("50.0 % of the 95 % intervals held what came.\\nSo did 0.0 % for busy items: the 1 forecast ");
+    }
+
+    @Test
     void aShortLogSaysThatItsForecastsAreNotChecked() throws IOException {
         add("anna", "eu-west", 0, 1);
 
@@ -172,7 +198,7 @@ class AnalyzeTest {
         assertEquals(0, run(written()), printed::toString);
 
         String anna = Files.readAllLines(folder.resolve("scores.csv")).get(1);
-        assertTrue(anna.matches("anna,.*,5"), anna);
+        assertTrue(anna.matches("anna,.*,5,"), anna);
     }
 
     @ParameterizedTest
