@@ -37,7 +37,19 @@ public enum DailyHabit {
             return List.of(
                     new Visit(0, 5, leaves, 0.15), new Visit(1, leaves, returns, 0.55), new Visit(0, returns, 23, 0.3));
         }
+    },
+
+    /** The same commuter makes no access during a journey of 45 minutes between the regions. */
+    COMMUTERS_WITH_JOURNEY {
+        @Override
+        List<Visit> day(RandomGenerator random) {
+            List<Visit> visits = COMMUTERS.day(random);
+            return List.of(
+                    visits.get(0), visits.get(1).afterJourney(), visits.get(2).afterJourney());
+        }
     };
+
+    private static final double JOURNEY_HOURS = 0.75;
 
     private static final List<Region> REGIONS =
             Stream.of("eu-west", "us-east", "ap-south").map(Region::new).toList();
@@ -55,7 +67,12 @@ public enum DailyHabit {
      * @param place numbers the customer's regions
      * @param share of the day's accesses
      */
-    record Visit(int place, double fromHour, double untilHour, double share) {}
+    record Visit(int place, double fromHour, double untilHour, double share) {
+
+        Visit afterJourney() {
+            return new Visit(place, fromHour + JOURNEY_HOURS, untilHour, share);
+        }
+    }
 
     /** Draws the usual day of one customer. */
     abstract List<Visit> day(RandomGenerator random);
