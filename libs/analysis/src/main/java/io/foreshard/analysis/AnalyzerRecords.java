@@ -246,7 +246,7 @@ public final class AnalyzerRecords {
                 .build();
     }
 
-    static AnomalyUpdate update(ItemId item, AnomalyUpdates.Entry followed, FollowedAnomaly.Update update) {
+    static AnomalyUpdate update(ItemId item, AnomalyFollower.Entry followed, FollowedAnomaly.Update update) {
         AnomalySize size = update.size();
         return new AnomalyUpdate(
                 anomalyId(

@@ -37,7 +37,7 @@ public final class ItemEvaluation {
 
     private final AnalyzerSettings settings;
     private final ItemAnalyzer analyzer;
-    private final AnomalyUpdates updates;
+    private final AnomalyFollower updates;
     private final Topology topology;
     private final WindowSize windows;
     private final Map<String, Region> regions = new HashMap<>();
@@ -52,7 +52,7 @@ public final class ItemEvaluation {
         this.settings = settings;
         this.analyzer =
                 new ItemAnalyzer(settings.options(), settings.parameters().timeZones());
-        this.updates = new AnomalyUpdates(analyzer);
+        this.updates = new AnomalyFollower(analyzer);
         this.topology = settings.topology();
         topology.regions().forEach(region -> regions.put(region.name(), region));
         this.windows = settings.windowSize();

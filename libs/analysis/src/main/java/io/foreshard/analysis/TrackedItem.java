@@ -47,7 +47,7 @@ public final class TrackedItem {
     AnswerTally answers = AnswerTally.EMPTY;
 
     /** The reported anomalies whose figures may still change. */
-    List<AnomalyUpdates.Entry> followed = List.of();
+    List<AnomalyFollower.Entry> followed = List.of();
 
     private List<AccessSegment> pending = new ArrayList<>(0);
 
@@ -115,7 +115,7 @@ public final class TrackedItem {
             out.writeByte(firstUse == null ? WITHOUT_FIRST_USE : WITHOUT_ANOMALIES);
         } else {
             out.writeByte(VERSION);
-            AnomalyUpdates.Entry.writeAll(followed, out);
+            AnomalyFollower.Entry.writeAll(followed, out);
             out.writeBoolean(firstUse != null);
         }
         if (firstUse != null) {
@@ -145,8 +145,8 @@ public final class TrackedItem {
             throw new IOException("tracked item of version " + version + ": expected at most " + VERSION
                     + "; resume with the release that wrote the savepoint, or a later one");
         }
-        List<AnomalyUpdates.Entry> followed =
-                version > WITHOUT_ANOMALIES ? AnomalyUpdates.Entry.readAll(in) : List.of();
+        List<AnomalyFollower.Entry> followed =
+                version > WITHOUT_ANOMALIES ? AnomalyFollower.Entry.readAll(in) : List.of();
         boolean hasFirstUse = version > WITHOUT_ANOMALIES ? in.readBoolean() : version > WITHOUT_FIRST_USE;
         FirstUse firstUse = hasFirstUse ? new FirstUse(new Region(in.readUTF()), in.readLong()) : null;
         LastScore published = in.readBoolean() ? LastScore.read(in) : null;

@@ -24,7 +24,7 @@ record HorizonSpread(double variance, double silence) {
     /** A weekday's figure is pulled towards that of all days, which is worth so many weeks. */
     private static final double PRIOR_WEEKS = 0.25;
 
-    /** A weekday that was seen only once cannot tell its pattern from chance. */
+    /** A weekday that was seen only once cannot separate its pattern from chance. */
     private static final double WEIGHT_OF_SINGLE = 0.25;
 
     private static final double SHARE_OF_OWN_WEEKDAY = 0.3;

@@ -4,7 +4,7 @@ package io.foreshard.core.forecast;
  * The change of level that a region's latest days show against the same weekdays before, as after a relocation. Immutable.
  *
  * <p>Every day is tried as the first of the change. The one with the largest two-sample Poisson deviance wins, if that is large against the variation of the
- * earlier days (quasi-likelihood: Wedderburn 1974). A change also needs {@value #MIN_DAYS} days that show it, the latest telling one among them. So a cancelled
+ * earlier days (quasi-likelihood: Wedderburn 1974). A change also needs {@value #MIN_DAYS} days that show it, the latest relevant one among them. So a cancelled
  * trip or a burst is none, and a holiday stops being one on the first day back. The cost is O(days²).
  *
  * @param days for how many days it has lasted
@@ -23,8 +23,8 @@ record LastingChange(int days, double factor) {
     private static final double MIN_SHARE_OF_DAYS = 0.75;
     private static final double MIN_DEVIANCE = 9;
 
-    /** A day is telling if it had, or usually has, this share of a mean day's accesses. */
-    private static final double MIN_TELLING = 0.4;
+    /** A day is relevant if it had, or usually has, this share of a mean day's accesses. */
+    private static final double MIN_RELEVANT = 0.4;
 
     /** Until the earlier days show otherwise, their variance is this share of the squared mean. That guess is worth two days. */
     private static final double PRIOR_VARIATION = 0.2;
@@ -73,24 +73,24 @@ record LastingChange(int days, double factor) {
         return ratio + Math.scalb(1 - ratio, MIN_DAYS - 1 - daysThatShow);
     }
 
-    /** Returns 0 if the latest telling day, or too many of them, contradict the change. */
+    /** Returns 0 if the latest relevant day, or too many of them, contradict the change. */
     private static int daysThatShow(double[] counts, int days, EarlierDays earlier, double recent) {
         double usualSum = earlier.usualOfLatest(days);
-        double minTelling = MIN_TELLING * Math.max(recent, usualSum) / days;
-        int telling = 0;
+        double minRelevant = MIN_RELEVANT * Math.max(recent, usualSum) / days;
+        int relevant = 0;
         int showing = 0;
         for (int day = 0; day < days; day++) {
             double usual = earlier.means[day % WEEK];
-            if (Math.max(counts[day], usual) >= minTelling) {
+            if (Math.max(counts[day], usual) >= minRelevant) {
                 boolean shows = recent > usualSum ? counts[day] > MIN_RATIO * usual : usual > MIN_RATIO * counts[day];
-                telling++;
+                relevant++;
                 showing += shows ? 1 : 0;
                 if (showing == 0) {
                     return 0;
                 }
             }
         }
-        return showing >= MIN_SHARE_OF_DAYS * telling ? showing : 0;
+        return showing >= MIN_SHARE_OF_DAYS * relevant ? showing : 0;
     }
 
     /** The days before a change, with a running mean for each weekday (Welford 1962). */

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** Publishes the later figures of an item's reported anomalies. An item follows at most one anomaly per region and kind. It holds no item's state. */
-record AnomalyUpdates(ItemAnalyzer analyzer) {
+record AnomalyFollower(ItemAnalyzer analyzer) {
 
     /** @param cause what the id of the first report was made of */
     record Entry(String cause, FollowedAnomaly anomaly) {

@@ -28,7 +28,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** An item has had 60 accesses per hour for three days. Its state is stored and read again after every batch. */
-class AnomalyUpdatesTest {
+class AnomalyFollowerTest {
 
     private static final int BATCHES = 20;
     private static final Home HOME = new Home(new PartitionId("eu-west-1"), 1);
