@@ -6,6 +6,7 @@ import io.foreshard.core.DefaultRule;
 import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
 import io.foreshard.flink.state.CachedValueState;
+import io.foreshard.flink.state.CustomerSteps;
 import io.foreshard.flink.state.StateCache;
 import io.foreshard.flink.wire.RecordType;
 import io.foreshard.schemas.MapScope;
@@ -45,6 +46,7 @@ final class Customer {
     private DueTimes dues;
     private long timerMillis;
     private int delayMillis;
+    private long revision;
     private boolean mapped;
     private @Nullable Home commonHome;
 
@@ -55,6 +57,7 @@ final class Customer {
         dues = agenda.items().open(store.index);
         timerMillis = agenda.timerMillis();
         delayMillis = agenda.delayMillis();
+        revision = agenda.revision();
         mapped = agenda.mapped();
         commonHome = agenda.commonHome();
     }
@@ -135,11 +138,21 @@ final class Customer {
         return earliestDue() < timerMillis;
     }
 
-    /** Makes all items due at a time at the latest. */
-    void advanceTo(long dueMillis) throws Exception {
+    /** Notes the {@linkplain DirectiveState#revision revision of the directives}, and returns whether it is new to this customer. */
+    boolean takeRevision(long latest) {
+        boolean isNew = latest != revision;
+        revision = latest;
+        return isNew;
+    }
+
+    /** Makes the items due at a window's end at the latest. No window gains more than one step of them, so a large customer takes several. */
+    void advanceTo(long firstMillis, long windowMillis) throws Exception {
+        int advanced = 0;
         for (Map.Entry<String, Due> item : dues.all().entrySet()) {
+            long dueMillis = firstMillis + advanced / CustomerSteps.ITEMS_PER_STEP * windowMillis;
             if (item.getValue().millis() > dueMillis) {
                 dues.put(item.getKey(), item.getValue().at(dueMillis));
+                advanced++;
             }
         }
     }
@@ -268,7 +281,10 @@ final class Customer {
                 && store.layout == StateLayout.SPLIT) {
             dues = IndexedDueTimes.of(store.index, dues.all());
         }
-        CustomerAgenda agenda = new CustomerAgenda(timerMillis, delayMillis, mapped, commonHome, dues.save());
+        // Without items there is nothing to catch up, so a new revision causes no write.
+        long storedRevision = dues.size() == 0 ? 0 : revision;
+        CustomerAgenda agenda =
+                new CustomerAgenda(timerMillis, delayMillis, storedRevision, mapped, commonHome, dues.save());
         if (agenda.equals(saved)) {
             return;
         }

@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param timerMillis what the customer's one timer is set for; {@link #NO_TIMER} if there is none
  * @param delayMillis how much later that timer fires; see {@link TimerSpread}
+ * @param revision the {@linkplain DirectiveState#revision revision of the directives} with which the customer has caught up
  * @param mapped whether the shard map has, or had, entries of the customer
  * @param commonHome the home in the customer's entry, if no item has an entry of its own; null if the entries have to be read
  * @param items when each one is due
@@ -24,6 +25,7 @@ import org.jspecify.annotations.Nullable;
 record CustomerAgenda(
         long timerMillis,
         int delayMillis,
+        long revision,
         boolean mapped,
         @Nullable Home commonHome,
         StoredDues items) {
@@ -32,7 +34,7 @@ record CustomerAgenda(
     static final ValueType<CustomerAgenda> TYPE = ValueType.of(CustomerAgenda.class, new Codec());
 
     /** This is the agenda of a customer of which nothing is stored. */
-    static final CustomerAgenda EMPTY = new CustomerAgenda(NO_TIMER, 0, false, null, new DueList(Map.of()));
+    static final CustomerAgenda EMPTY = new CustomerAgenda(NO_TIMER, 0, 0, false, null, new DueList(Map.of()));
 
     /** What the agenda holds of the customer's {@link DueTimes}. */
     sealed interface StoredDues {
@@ -72,12 +74,16 @@ record CustomerAgenda(
         private static final int EXPIRING = 4;
         private static final int INDEXED = 8;
         private static final int COMMON_HOME = 16;
+        private static final int REVISED = 32;
 
         @Override
         public void write(CustomerAgenda agenda, DataOutputView out) throws IOException {
             out.writeLong(~agenda.timerMillis);
             int flags = (agenda.mapped ? MAPPED : 0) | (agenda.delayMillis > 0 ? DELAYED : 0) | flagsOf(agenda.items);
-            out.writeByte(flags | (agenda.commonHome != null ? COMMON_HOME : 0));
+            out.writeByte(flags | (agenda.commonHome != null ? COMMON_HOME : 0) | (agenda.revision != 0 ? REVISED : 0));
+            if (agenda.revision != 0) {
+                out.writeLong(agenda.revision);
+            }
             if (agenda.delayMillis > 0) {
                 out.writeInt(agenda.delayMillis);
             }
@@ -120,12 +126,13 @@ record CustomerAgenda(
             long stored = in.readLong();
             long timer = stored < 0 ? ~stored : NO_TIMER;
             int flags = in.readByte();
+            long revision = (flags & REVISED) != 0 ? in.readLong() : 0;
             int delay = (flags & DELAYED) != 0 ? in.readInt() : 0;
             Home home = (flags & COMMON_HOME) != 0 ? new Home(new PartitionId(in.readUTF()), in.readLong()) : null;
             StoredDues items = (flags & INDEXED) != 0
                     ? new IndexSummary(in.readInt(), in.readLong(), in.readLong())
                     : readListed(flags, in);
-            return new CustomerAgenda(timer, delay, (flags & MAPPED) != 0, home, items);
+            return new CustomerAgenda(timer, delay, revision, (flags & MAPPED) != 0, home, items);
         }
 
         private static DueList readListed(int flags, DataInputView in) throws IOException {

@@ -14,6 +14,7 @@ import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.flink.queries.Queries;
+import io.foreshard.flink.state.CustomerSteps;
 import io.foreshard.schemas.ItemDemand;
 import io.foreshard.schemas.MapScope;
 import io.foreshard.schemas.ShardMapChange;
@@ -114,8 +115,11 @@ record CustomerVisit(
         }
     }
 
-    /** Publishes scores for homes by a new rule; what is pending is counted with the homes that items had. */
+    /** Publishes scores for homes by a new rule; what is pending is counted with the homes that items had. A large customer is left to {@link #catchUp}. */
     void onNewRule(DefaultRule before) throws Exception {
+        if (customer.itemCount() > CustomerSteps.ITEMS_PER_STEP) {
+            return;
+        }
         for (String itemId : customer.itemIds()) {
             Due due = requireNonNull(customer.dueOf(itemId));
             TrackedItem item = item(itemId);
@@ -150,10 +154,18 @@ record CustomerVisit(
         return demands;
     }
 
-    /** Lets all scores be looked at when the open window ends. */
-    void advance() throws Exception {
-        customer.advanceTo(evaluation.endOfOpenWindow(moment));
-        customer.save();
+    /**
+     * Makes the items due if the rule or the parameters have changed since the customer last caught up. They join a window's end that is about to be handled,
+     * and otherwise wait for that of the open window.
+     */
+    void catchUp(long revision) throws Exception {
+        if (moment.endOfTime() || !customer.takeRevision(revision)) {
+            return;
+        }
+        long windowMillis = evaluation.settings().windowSize().millis();
+        long openWindowEnd = evaluation.endOfOpenWindow(moment);
+        boolean closing = customer.earliestDue() - 1 <= moment.watermark();
+        customer.advanceTo(closing ? openWindowEnd - windowMillis : openWindowEnd, windowMillis);
     }
 
     /** Looks at the items whose windows have ended. */

@@ -54,6 +54,14 @@ final class DirectiveState {
         return settings;
     }
 
+    /** Returns a number that grows with each new rule and each new set of parameters. All instances reach the same one, so it holds across a rescale. */
+    long revision() throws Exception {
+        ShardMapChange latestRule = rules.get(ONLY);
+        AnalyzerParameters latestParameters = parameters.get(ONLY);
+        return (latestRule == null ? 0 : latestRule.getRevision() + 1)
+                + (latestParameters == null ? 0 : latestParameters.getRevision() + 1);
+    }
+
     /** Uses a rule from now on; false if one as new is known. */
     boolean take(ShardMapChange change) throws Exception {
         ShardMapChange known = rules.get(ONLY);

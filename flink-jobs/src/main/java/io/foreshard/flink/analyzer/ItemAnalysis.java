@@ -7,7 +7,9 @@ import io.foreshard.analysis.OperatorTime;
 import io.foreshard.core.DefaultRule;
 import io.foreshard.flink.queries.ErasureMemory;
 import io.foreshard.flink.queries.Queries;
+import io.foreshard.flink.state.CustomerSteps;
 import io.foreshard.flink.state.StateCache;
+import io.foreshard.flink.state.UpgradePass;
 import io.foreshard.flink.wire.Outgoing;
 import io.foreshard.flink.wire.OutgoingCodec;
 import io.foreshard.flink.wire.RecordType;
@@ -22,6 +24,7 @@ import java.util.List;
 import org.apache.flink.api.common.functions.OpenContext;
 import org.apache.flink.api.common.state.ListState;
 import org.apache.flink.api.common.state.ListStateDescriptor;
+import org.apache.flink.api.common.typeinfo.Types;
 import org.apache.flink.runtime.state.FunctionInitializationContext;
 import org.apache.flink.runtime.state.FunctionSnapshotContext;
 import org.apache.flink.streaming.api.TimerService;
@@ -36,7 +39,10 @@ import org.apache.flink.util.OutputTag;
  * their window.
  *
  * <p>Nothing waits for the shard map, since counting needs no home. A score that is due before the rule was read assumes a rule over the configured
- * partitions, and is published again as soon as the true home is known.
+ * partitions, and is published again when the true home is known.
+ *
+ * <p>A new rule or new parameters reach only one {@linkplain CustomerSteps step} of customers immediately. That covers those which were scored while a new job
+ * was still reading the rule. Every other customer {@linkplain CustomerVisit#catchUp catches up} at its next record or timer.
  */
 @SuppressWarnings("NullAway.Init") // transient fields are set when Flink starts the function
 final class ItemAnalysis
@@ -59,9 +65,8 @@ final class ItemAnalysis
     private transient AnalyzerMetrics metrics;
     private transient ErasureMemory erasures;
     private transient TimerSpread timerSpread;
-
-    /** Customers without a timer were last looked for at the end of this window. It is {@link Long#MAX_VALUE} once there are none. */
-    private transient long searchedUpTo;
+    private transient UntimedCustomers untimed;
+    private transient UpgradePass upgrade;
 
     ItemAnalysis(AnalyzerSettings settings, HomeSource homes) {
         this(settings, homes, StateLayout.SPLIT, StateCache.CAPACITY);
@@ -79,10 +84,15 @@ final class ItemAnalysis
     public void initializeState(FunctionInitializationContext context) throws Exception {
         profileState = context.getOperatorStateStore()
                 .getUnionListState(new ListStateDescriptor<>("profiles", RegionSnapshot.TYPE));
-        profiles = RegionProfiles.restore(profileState.get(), instance());
+        ListState<Integer> writers = context.getOperatorStateStore()
+                .getUnionListState(new ListStateDescriptor<>("profile-writers", Types.INT));
+        int parallelism = getRuntimeContext().getTaskInfo().getNumberOfParallelSubtasks();
+        profiles = RegionProfiles.restore(profileState.get(), writers.get(), instance(), parallelism);
+        writers.update(List.of(instance()));
         directives = new DirectiveState(context.getOperatorStateStore(), settings, homes);
         evaluation = new ItemEvaluation(directives.settings(), profiles);
         erasures = new ErasureMemory(context.getOperatorStateStore(), settings.takesAccessesFor());
+        upgrade = new UpgradePass(context, "untimed-queued");
     }
 
     @Override
@@ -100,13 +110,14 @@ final class ItemAnalysis
         customers = new Customer.Store(getRuntimeContext(), layout, cacheCapacity);
         metrics = new AnalyzerMetrics(getRuntimeContext().getMetricGroup());
         timerSpread = new TimerSpread(settings);
-        searchedUpTo = Long.MIN_VALUE;
+        untimed = new UntimedCustomers(getRuntimeContext());
     }
 
     @Override
     public void processElement(CustomerInput signal, ReadOnlyContext context, Collector<Outgoing<MobilityScore>> out)
             throws Exception {
         CustomerVisit visit = visit(signal.customerId(), context, out);
+        visit.catchUp(directives.revision());
         visit.closeWindows(); // of a customer whose timer is delayed, or who has none
         if (signal instanceof CustomerInput.Accesses accesses) {
             metrics.accesses.inc(accesses.count());
@@ -148,6 +159,7 @@ final class ItemAnalysis
             long eventMillis = settings.timeScale().toEventMillis(query.getTimestamp());
             erasures.add(query.getCustomerId(), eventMillis, context.currentProcessingTime());
             visit.customer().erase();
+            untimed.remove();
             context.output(Queries.REPORTS, report.build());
         } else if (Queries.wantsExplanation(query, context.timerService())) {
             context.output(
@@ -165,6 +177,7 @@ final class ItemAnalysis
             visit.countAllPending();
             visit.customer().save(); // a drained job: windows end for ever, and each would ask for the next
         } else {
+            visit.catchUp(directives.revision());
             visit.closeWindows();
             save(visit, context.timerService());
         }
@@ -175,34 +188,34 @@ final class ItemAnalysis
             throws Exception {
         DefaultRule before = directives.rule();
         if (directive instanceof Directive.Rule rule && directives.take(rule.change())) {
-            forEachCustomer(context, out, visit -> visit.onNewRule(before));
+            CustomerSteps.visitFirst(
+                    context, Customer.AGENDA, withoutTimer(context, out, visit -> visit.onNewRule(before)));
         } else if (directive instanceof Directive.Parameters given && directives.take(given.parameters())) {
             evaluation = new ItemEvaluation(directives.settings(), profiles);
-            forEachCustomer(context, out, CustomerVisit::advance);
-            searchedUpTo = Long.MIN_VALUE;
+            CustomerSteps.visitFirst(
+                    context,
+                    Customer.AGENDA,
+                    withoutTimer(context, out, visit -> visit.catchUp(directives.revision())));
         } else if (directive instanceof Directive.Tick) {
             closeWindowsWithoutTimer(context, out);
         }
     }
 
-    /**
-     * Not every customer has a timer: those in a savepoint of release 0.1 have none that a function can read, and new parameters make items due before
-     * their customer's timer. So after a start all customers are visited at each window's end until each has one.
-     */
     private void closeWindowsWithoutTimer(Context context, Collector<Outgoing<MobilityScore>> out) throws Exception {
-        OperatorTime moment = moment(context.currentWatermark(), context.currentProcessingTime());
-        long windowEnd = evaluation.endOfOpenWindow(moment);
-        if (!moment.watermarkKnown() || windowEnd <= searchedUpTo) {
-            return;
+        if (upgrade.isDue()) {
+            context.applyToKeyedState(
+                    Customer.AGENDA, (customerId, agenda) -> untimed.addIfUntimed(customers.get(customerId)));
+            upgrade.complete();
         }
-        searchedUpTo = Long.MAX_VALUE;
-        forEachCustomer(context, out, visit -> {
-            if (visit.customer().isUntimed()) {
-                visit.closeWindows();
-                visit.customer().save();
-                searchedUpTo = visit.customer().isUntimed() ? windowEnd : searchedUpTo;
-            }
-        });
+        OperatorTime moment = moment(context.currentWatermark(), context.currentProcessingTime());
+        if (moment.watermarkKnown() && !moment.endOfTime()) {
+            untimed.step(context, evaluation.endOfOpenWindow(moment), withoutTimer(context, out, visit -> {
+                if (visit.customer().isUntimed()) {
+                    visit.catchUp(directives.revision());
+                    visit.closeWindows();
+                }
+            }));
+        }
     }
 
     private interface Work {
@@ -210,11 +223,18 @@ final class ItemAnalysis
         void on(CustomerVisit visit) throws Exception;
     }
 
-    /** Visits every customer. Flink allows no timers to be set during this visit. */
-    private void forEachCustomer(Context context, Collector<Outgoing<MobilityScore>> out, Work work) throws Exception {
+    private CustomerSteps.CustomerWork withoutTimer(
+            Context context, Collector<Outgoing<MobilityScore>> out, Work work) {
         ResultEmitter results = new ResultEmitter(out, context::output, metrics);
         OperatorTime moment = moment(context.currentWatermark(), context.currentProcessingTime());
-        context.applyToKeyedState(Customer.AGENDA, (customerId, agenda) -> work.on(visit(customerId, moment, results)));
+        return customerId -> {
+            CustomerVisit visit = visit(customerId, moment, results);
+            int itemCount = visit.customer().itemCount();
+            work.on(visit);
+            visit.customer().save();
+            untimed.addIfUntimed(visit.customer());
+            return itemCount;
+        };
     }
 
     private CustomerVisit visit(String customerId, ReadOnlyContext context, Collector<Outgoing<MobilityScore>> out)

@@ -4,11 +4,11 @@ import io.foreshard.core.Region;
 import io.foreshard.core.mobility.PopulationProfile;
 import io.foreshard.core.mobility.PopulationProfiles;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
+import java.util.NavigableSet;
+import java.util.TreeSet;
 
 /**
  * The population profile of each region as one parallel instance has learnt it: no more than the topology has regions, since
@@ -24,28 +24,36 @@ final class RegionProfiles implements PopulationProfiles {
         return known != null ? known : profiles.computeIfAbsent(region, unseen -> new PopulationProfile());
     }
 
-    /** What this instance has learnt. It continues with the stored precision, so that a restored instance computes the same. */
     List<RegionSnapshot> snapshot(int instance) {
         List<RegionSnapshot> snapshots = new ArrayList<>();
-        profiles.replaceAll((region, profile) -> {
-            byte[] bytes = profile.toBytes();
-            snapshots.add(new RegionSnapshot(region.name(), instance, bytes));
-            return PopulationProfile.fromBytes(bytes);
-        });
+        profiles.forEach(
+                (region, profile) -> snapshots.add(new RegionSnapshot(region.name(), instance, profile.toBytes())));
         return snapshots;
     }
 
-    /** Restores what this instance had learnt; after a change of parallelism, what another one had. */
-    static RegionProfiles restore(Iterable<RegionSnapshot> all, int instance) {
-        Map<String, List<RegionSnapshot>> byRegion = new TreeMap<>();
-        all.forEach(snapshot -> byRegion.computeIfAbsent(snapshot.region(), unseen -> new ArrayList<>())
-                .add(snapshot));
+    /**
+     * Restores what this instance had learnt. After a change of parallelism, it gets an equal share of what all had learnt.
+     *
+     * @param writers the instances that took the checkpoint; the releases up to 0.5 name only those with a profile, in their snapshots
+     */
+    static RegionProfiles restore(
+            Iterable<RegionSnapshot> all, Iterable<Integer> writers, int instance, int parallelism) {
+        NavigableSet<Integer> before = new TreeSet<>();
+        writers.forEach(before::add);
+        all.forEach(snapshot -> before.add(snapshot.instance()));
+        boolean rescaled = !before.isEmpty() && before.last() + 1 != parallelism;
         RegionProfiles restored = new RegionProfiles();
-        byRegion.forEach((region, snapshots) -> {
-            snapshots.sort(Comparator.comparingInt(RegionSnapshot::instance));
-            byte[] bytes = snapshots.get(instance % snapshots.size()).bytes();
-            restored.profiles.put(new Region(region), PopulationProfile.fromBytes(bytes));
-        });
+        Map<Region, List<PopulationProfile>> pooled = new HashMap<>();
+        for (RegionSnapshot snapshot : all) {
+            Region region = new Region(snapshot.region());
+            if (rescaled) {
+                pooled.computeIfAbsent(region, unseen -> new ArrayList<>())
+                        .add(PopulationProfile.fromBytes(snapshot.bytes()));
+            } else if (snapshot.instance() == instance) {
+                restored.profiles.put(region, PopulationProfile.fromBytes(snapshot.bytes()));
+            }
+        }
+        pooled.forEach((region, parts) -> restored.profiles.put(region, PopulationProfile.shareOf(parts, parallelism)));
         return restored;
     }
 }

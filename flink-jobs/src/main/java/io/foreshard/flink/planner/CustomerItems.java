@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNullElse;
 import io.foreshard.core.ItemId;
 import io.foreshard.flink.state.CachedMapState;
 import io.foreshard.flink.state.CachedValueState;
+import io.foreshard.flink.state.CustomerQueue;
 import io.foreshard.flink.state.StateCache;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -37,6 +38,7 @@ final class CustomerItems {
     private final CachedValueState<Long> nextSweep;
     private final ItemTimers itemTimers;
     private final RecentIds recentIds;
+    private final CustomerQueue advised;
     private final Duration timeToLive;
     private final int maximumItems;
 
@@ -47,6 +49,7 @@ final class CustomerItems {
         this.itemTimers = new ItemTimers(context);
         this.nextSweep = cache.valueState(new ValueStateDescriptor<>("timer", Types.LONG));
         this.recentIds = new RecentIds(cache);
+        this.advised = new CustomerQueue(context, "advised");
         this.timeToLive = timeToLive;
         this.maximumItems = maximumItems;
     }
@@ -54,6 +57,11 @@ final class CustomerItems {
     /** Describes a state that has one entry per customer. */
     static ValueStateDescriptor<Integer> countDescriptor() {
         return new ValueStateDescriptor<>("item-count", Types.INT);
+    }
+
+    /** Returns the customers whose decisions were only advice, and have to be taken again once the planner acts. */
+    CustomerQueue advised() {
+        return advised;
     }
 
     /** Whether a record of this id has been taken in before. */
@@ -138,6 +146,7 @@ final class CustomerItems {
         itemTimers.clear(timers);
         count.clear();
         recentIds.clear();
+        advised.remove();
         items.clear();
     }
 

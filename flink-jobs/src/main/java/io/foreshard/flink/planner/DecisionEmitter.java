@@ -42,6 +42,7 @@ final class DecisionEmitter {
     private final List<MigrationRequest> requests = new ArrayList<>();
     private final Map<Region, List<Prefetch>> prefetches = new TreeMap<>();
     private final List<LedgerEntry> entries = new ArrayList<>();
+    private boolean advised;
 
     DecisionEmitter(PlacementConstraints constraints, PlannerMetrics metrics, Mode mode, Instant now) {
         this.constraints = constraints;
@@ -70,6 +71,11 @@ final class DecisionEmitter {
         return asked;
     }
 
+    /** Returns whether a move or a hint has become advice. */
+    boolean hasAdvised() {
+        return advised;
+    }
+
     private boolean move(PlannedItem item, Move move, @Nullable String group) {
         Optional<PartitionId> target = constraints.partitionFor(move.item(), move.target());
         if (mode == Mode.LEARN || target.isEmpty()) {
@@ -78,6 +84,7 @@ final class DecisionEmitter {
             return false;
         }
         if (mode == Mode.ADVISE) {
+            advised = true;
             advise(item, move, target.get());
             return false;
         }
@@ -117,6 +124,7 @@ final class DecisionEmitter {
             metrics.decisionsWithheld.inc();
             item.placement().withdrawHint();
         } else if (mode == Mode.ADVISE) {
+            advised = true;
             LOG.info(
                     "advice: {} should be in the cache of {}: {}",
                     prefetch.item(),

@@ -15,6 +15,7 @@ import io.foreshard.core.placement.PlacementExplainer;
 import io.foreshard.flink.queries.ErasureMemory;
 import io.foreshard.flink.queries.Queries;
 import io.foreshard.flink.state.StateCache;
+import io.foreshard.flink.state.UpgradePass;
 import io.foreshard.schemas.AccessRun;
 import io.foreshard.schemas.CustomerQuery;
 import io.foreshard.schemas.CustomerReport;
@@ -70,7 +71,7 @@ final class PlacementFunction
     private transient ErasureMemory erasures;
     private transient RecentMoves moves;
     private transient PlacementReports explanations;
-    private transient AdviceReview review;
+    private transient UpgradePass upgrade;
     private transient boolean restored;
 
     /** Stores an item that has changed. */
@@ -90,7 +91,7 @@ final class PlacementFunction
         population = new PopulationState(getRuntimeContext().getTaskInfo(), context.getOperatorStateStore());
         demands = new OperatorDemands(settings, context.getOperatorStateStore());
         erasures = new ErasureMemory(context.getOperatorStateStore());
-        review = new AdviceReview(context, settings.planner().mode());
+        upgrade = new UpgradePass(context, "advice-reviewed");
         restored = context.isRestored();
     }
 
@@ -126,22 +127,28 @@ final class PlacementFunction
     public void processBroadcastElement(PlannerRecord record, Context context, Collector<MigrationRequest> out)
             throws Exception {
         demands.put(record);
+        if (upgrade.isDue()) {
+            context.applyToKeyedState(
+                    CustomerItems.countDescriptor(),
+                    (customer, count) -> items.advised().add());
+            upgrade.complete();
+        }
         long watermark = context.currentWatermark();
-        if (!review.isDue() || watermark == Long.MIN_VALUE || watermark == Long.MAX_VALUE) {
+        if (watermark == Long.MIN_VALUE || watermark == Long.MAX_VALUE) {
             return;
         }
         if (mode(Instant.ofEpochMilli(watermark), context.currentProcessingTime()) == DecisionEmitter.Mode.ACT) {
-            context.applyToKeyedState(
-                    CustomerItems.countDescriptor(), (customer, count) -> reviewAdvice(customer, context, out));
-            review.complete();
+            items.advised().step(context, customer -> reviewAdvice(customer, context, out));
         }
     }
 
     /**
      * Decides again about the advised items of the current customer. A long run is reported only when it has doubled, so the next record about a busy item may
-     * be hours away. Only a broadcast record can reach all customers, and the executors send the partitions' statuses every few seconds.
+     * be hours away. Only a broadcast record can reach them sooner, and the executors send the partitions' statuses every few seconds.
+     *
+     * @return how many items were read
      */
-    private void reviewAdvice(String customerId, Context context, Collector<MigrationRequest> out) throws Exception {
+    private int reviewAdvice(String customerId, Context context, Collector<MigrationRequest> out) throws Exception {
         cache.setCurrentKey(customerId);
         for (String itemId : items.movable()) {
             PlannedItem item = items.find(itemId).orElseThrow();
@@ -158,6 +165,7 @@ final class PlacementFunction
                 dispatch.entries().forEach(entry -> context.output(PlannerGraph.ENTRIES, entry));
             }
         }
+        return items.size();
     }
 
     @Override
@@ -365,6 +373,9 @@ final class PlacementFunction
         Optional<Move> leader = dispatch.take(item, decisions, group.orElse(null));
         item.tickAt(decider.nextTick(item.placement(), now));
         writer.write(item);
+        if (dispatch.hasAdvised()) {
+            items.advised().add();
+        }
         if (leader.isPresent() && group.isPresent()) {
             follow(leader.get(), group.get(), now, dispatch, writer);
         }

@@ -12,7 +12,7 @@ import org.apache.flink.api.common.typeinfo.PrimitiveArrayTypeInfo;
 
 /**
  * What all items of one instance have shown, checkpointed. An instance gets its own back; after a change of parallelism
- * every instance begins with what all of them together had learned. Not thread-safe.
+ * every instance begins with an equal share of what all of them had learned. Not thread-safe.
  */
 final class PopulationState {
 
@@ -53,12 +53,12 @@ final class PopulationState {
             boolean same = bytes.getInt() == parallelism;
             byte[] learned = new byte[bytes.remaining()];
             bytes.get(learned);
-            if (!same || writer == index) {
+            if (!same) {
                 all.add(Population.fromBytes(learned));
+            } else if (writer == index) {
+                return Population.fromBytes(learned);
             }
         }
-        Population merged = all.isEmpty() ? new Population() : all.remove(0);
-        all.forEach(merged::add);
-        return merged;
+        return Population.shareOf(all, parallelism);
     }
 }

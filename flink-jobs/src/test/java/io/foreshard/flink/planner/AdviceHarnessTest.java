@@ -93,6 +93,34 @@ class AdviceHarnessTest {
     }
 
     @Test
+    void manyAdvisedItemsMoveInStepsThatARestartContinues() throws Exception {
+        Map<String, Object> advise = Map.of("planner.mode", "advise", "controlGroup.share", 0);
+        Map<String, Object> act = Map.of("controlGroup.share", 0);
+        Instant later = VISIT.plusSeconds(30);
+        try (PlacementHarness advising = PlacementHarness.open(advise).reach(VISIT.plusSeconds(1))) {
+            for (int customer = 0; customer < 1200; customer++) {
+                advising.give(QueriesHarnessTest.run(new ItemId("team-" + customer, "doc"), "us-east", VISIT, 64));
+            }
+            assertEquals(1200, advised(advising).size());
+            try (PlacementHarness acting = PlacementHarness.restore(act, advising.snapshot())) {
+                assertEquals(1000, requested(broadcast(acting.reach(later))).size());
+                try (PlacementHarness restarted = PlacementHarness.restore(act, acting.snapshot())) {
+                    assertEquals(
+                            200, requested(broadcast(restarted.reach(later))).size());
+                }
+            }
+        }
+    }
+
+    @Test
+    void anErasedCustomerLeavesNoAdviceBehind() throws Exception {
+        try (PlacementHarness harness = visited(ADVISE)) {
+            harness.ask(QueryKind.ERASE, DOC.customerId());
+            assertEquals(0, harness.stateEntries());
+        }
+    }
+
+    @Test
     void adviceThatAnEarlierReleaseLeftPendingBlocksNothing() throws Exception {
         assertMovesOnceWithoutFurtherRecord(OperatorSnapshotUtil.readStateHandle(PENDING_ADVICE));
     }

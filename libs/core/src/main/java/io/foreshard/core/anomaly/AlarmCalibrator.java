@@ -26,7 +26,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class AlarmCalibrator {
 
-    private static final int VERSION = 1;
+    private static final int VERSION = 2;
+
+    /** The releases up to 0.5 stored neither the counts by restlessness nor the threshold of new regions. */
+    private static final int WITHOUT_DERIVED = 1;
 
     /** Excursions, and windows, that the prior knowledge is worth. */
     private static final double PRIOR_EXCURSIONS = 8;
@@ -164,10 +167,10 @@ public final class AlarmCalibrator {
         return Math.exp(log - slope.steepness() * Math.max(0, statistic - whole));
     }
 
-    /** Takes in what another instance has learnt. */
-    public void add(AlarmCalibrator other) {
+    /** Takes in a share of what another instance has learnt. */
+    public void add(AlarmCalibrator other, double share) {
         newRegionWindows = 0;
-        other.kinds.forEach((kind, strata) -> strata(kind).add(strata));
+        other.kinds.forEach((kind, strata) -> strata(kind).add(strata, share));
     }
 
     private Strata strata(AnomalyKind kind) {
@@ -178,13 +181,21 @@ public final class AlarmCalibrator {
     public void writeTo(PackedOutput out) {
         out.bits(VERSION, 4);
         kinds.values().forEach(strata -> strata.writeTo(out));
+        out.float64(newRegionThreshold);
+        out.float64(newRegionRate);
+        out.float64(newRegionWindows);
     }
 
     /** Reads what {@link #writeTo} appended. */
     public static AlarmCalibrator readFrom(PackedInput in) {
-        in.version(4, VERSION, "alarm calibrator");
+        int version = in.version(4, WITHOUT_DERIVED, VERSION, "alarm calibrator");
         AlarmCalibrator read = new AlarmCalibrator();
-        read.kinds.values().forEach(strata -> strata.readFrom(in));
+        read.kinds.values().forEach(strata -> strata.readFrom(in, version));
+        if (version > WITHOUT_DERIVED) {
+            read.newRegionThreshold = in.float64();
+            read.newRegionRate = in.float64();
+            read.newRegionWindows = in.float64();
+        }
         return read;
     }
 
@@ -269,15 +280,17 @@ public final class AlarmCalibrator {
             return counts;
         }
 
-        void add(Strata other) {
-            all.add(other.all);
-            reported += other.reported;
-            budgeted += other.budgeted;
+        void add(Strata other, double share) {
+            all.add(other.all, share);
+            reported += (float) (share * other.reported);
+            budgeted += (float) (share * other.budgeted);
+            for (int i = 0; i < byRestlessness.length; i++) {
+                byRestlessness[i].add(other.byRestlessness[i], share);
+            }
             for (int i = 0; i < Stratum.COUNT; i++) {
                 TailCounts counts = other.each[i];
                 if (counts != null) {
-                    of(i).add(counts);
-                    alike(i).add(counts);
+                    of(i).add(counts, share);
                 }
             }
         }
@@ -286,24 +299,31 @@ public final class AlarmCalibrator {
             all.writeTo(out);
             out.float32(reported);
             out.float32(budgeted);
-            for (TailCounts counts : Arrays.asList(each)) {
-                boolean seen = counts != null && !counts.isEmpty();
-                out.flag(seen);
-                if (seen && counts != null) {
-                    counts.writeTo(out);
-                }
+            Arrays.stream(each).forEach(counts -> writeIfSeen(counts, out));
+            // Each count is halved at its own time, so these are not the sums of their strata.
+            Arrays.stream(byRestlessness).forEach(counts -> writeIfSeen(counts, out));
+        }
+
+        private static void writeIfSeen(@Nullable TailCounts counts, PackedOutput out) {
+            boolean seen = counts != null && !counts.isEmpty();
+            out.flag(seen);
+            if (seen && counts != null) {
+                counts.writeTo(out);
             }
         }
 
-        void readFrom(PackedInput in) {
-            all.add(TailCounts.readFrom(in));
+        void readFrom(PackedInput in, int version) {
+            all.add(TailCounts.readFrom(in), 1);
             reported = (float) in.float32();
             budgeted = (float) in.float32();
             for (int i = 0; i < Stratum.COUNT; i++) {
                 if (in.flag()) {
                     each[i] = TailCounts.readFrom(in);
-                    alike(i).add(of(i));
+                    alike(i).add(of(i), 1);
                 }
+            }
+            if (version > WITHOUT_DERIVED) {
+                Arrays.setAll(byRestlessness, unread -> in.flag() ? TailCounts.readFrom(in) : new TailCounts());
             }
         }
     }

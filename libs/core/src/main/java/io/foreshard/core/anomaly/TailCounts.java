@@ -44,11 +44,11 @@ final class TailCounts {
         }
     }
 
-    /** Adds what another one has seen. */
-    void add(TailCounts other) {
-        exposure += other.exposure;
+    /** Adds a share of what another one has seen. */
+    void add(TailCounts other, double share) {
+        exposure += (float) (share * other.exposure);
         for (int i = 0; i < LEVELS; i++) {
-            reached[i] += other.reached[i];
+            reached[i] += (float) (share * other.reached[i]);
         }
     }
 

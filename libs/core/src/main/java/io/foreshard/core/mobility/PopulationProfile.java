@@ -4,6 +4,8 @@ import io.foreshard.core.anomaly.AlarmCalibrator;
 import io.foreshard.core.forecast.Prior;
 import io.foreshard.core.window.PackedInput;
 import io.foreshard.core.window.PackedOutput;
+import java.util.List;
+import java.util.function.DoubleSupplier;
 
 /**
  * What items do in the day after their first access from one region: accesses per window, and how much items differ.
@@ -20,7 +22,10 @@ public final class PopulationProfile {
     private static final int MEMORY = 20_000;
     private static final double DISCOUNT = 1 - 1.0 / MEMORY;
     private static final double PRIOR_WINDOWS = 50;
-    private static final int VERSION = 2;
+    private static final int VERSION = 3;
+
+    /** The releases up to 0.5 stored the sums with single precision. */
+    private static final int ROUNDED = 2;
 
     private double windows = PRIOR_WINDOWS;
     private double sum = PRIOR_WINDOWS * Prior.VAGUE.events() / Prior.VAGUE.windows();
@@ -30,6 +35,25 @@ public final class PopulationProfile {
 
     /** A profile that has seen nothing. */
     public PopulationProfile() {}
+
+    /** Returns what one of so many instances gets when these profiles are pooled and divided equally. The prior fills up a share that weighs less than itself. */
+    public static PopulationProfile shareOf(List<PopulationProfile> parts, int instances) {
+        double share = 1.0 / instances;
+        double sharedWindows =
+                share * parts.stream().mapToDouble(part -> part.windows).sum();
+        double priorShare = Math.max(0, 1 - sharedWindows / PRIOR_WINDOWS);
+        PopulationProfile shared = new PopulationProfile();
+        shared.windows *= priorShare;
+        shared.sum *= priorShare;
+        shared.squares *= priorShare;
+        for (PopulationProfile part : parts) {
+            shared.windows += share * part.windows;
+            shared.sum += share * part.sum;
+            shared.squares += share * part.squares;
+            shared.alarms.add(part.alarms, share);
+        }
+        return shared;
+    }
 
     /**
      * Learns from a closed window.
@@ -64,9 +88,9 @@ public final class PopulationProfile {
     public byte[] toBytes() {
         PackedOutput out = new PackedOutput();
         out.bits(VERSION, 8);
-        out.float32(windows);
-        out.float32(sum);
-        out.float32(squares);
+        out.float64(windows);
+        out.float64(sum);
+        out.float64(squares);
         alarms.writeTo(out);
         return out.toByteArray();
     }
@@ -74,11 +98,12 @@ public final class PopulationProfile {
     /** Reads what {@link #toBytes} returned. */
     public static PopulationProfile fromBytes(byte[] bytes) {
         PackedInput in = new PackedInput(bytes);
-        in.version(8, VERSION, "population profile");
+        int version = in.version(8, ROUNDED, VERSION, "population profile");
         PopulationProfile profile = new PopulationProfile();
-        profile.windows = in.float32();
-        profile.sum = in.float32();
-        profile.squares = in.float32();
+        DoubleSupplier sums = version == ROUNDED ? in::float32 : in::float64;
+        profile.windows = sums.getAsDouble();
+        profile.sum = sums.getAsDouble();
+        profile.squares = sums.getAsDouble();
         profile.alarms = AlarmCalibrator.readFrom(in);
         return profile;
     }

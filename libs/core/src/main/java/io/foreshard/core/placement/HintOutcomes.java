@@ -31,10 +31,10 @@ final class HintOutcomes {
         }
     }
 
-    void add(HintOutcomes other) {
+    void add(HintOutcomes other, double share) {
         for (int group = 0; group < given.length; group++) {
-            given[group] += other.given[group];
-            cameTrue[group] += other.cameTrue[group];
+            given[group] += share * other.given[group];
+            cameTrue[group] += share * other.cameTrue[group];
         }
     }
 

@@ -14,6 +14,7 @@ import io.foreshard.core.placement.rules.StoredRules;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
+import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -64,15 +65,22 @@ public final class Population {
         return trust.factor(target);
     }
 
-    /** Adds what another instance has learned, when the job is rescaled. */
-    public void add(Population other) {
-        other.byPriceClass.forEach(
-                (priceClass, statistics) -> statisticsOf(priceClass).add(statistics));
-        dwell.addAll(other.dwell);
-        trust.add(other.trust);
-        firstVisits.add(other.firstVisits);
-        hints.add(other.hints);
-        singleReads.add(other.singleReads);
+    /** Returns what one of so many instances gets when these populations are pooled and divided equally. The shares together weigh as much as the parts did. */
+    public static Population shareOf(List<Population> parts, int instances) {
+        double share = 1.0 / instances;
+        Population shared = new Population();
+        for (Population part : parts) {
+            part.byPriceClass.forEach(
+                    (priceClass, statistics) -> shared.statisticsOf(priceClass).add(statistics, share));
+            shared.dwell.addAll(part.dwell, share);
+            shared.trust.add(part.trust, share);
+            shared.hints.add(part.hints, share);
+        }
+        shared.firstVisits.takeMeanOf(
+                parts.stream().map(part -> part.firstVisits).toList());
+        shared.singleReads.takeMeanOf(
+                parts.stream().map(part -> part.singleReads).toList());
+        return shared;
     }
 
     public byte[] toBytes() {

@@ -66,6 +66,10 @@ public final class PackedOutput {
         bits(Float.floatToIntBits((float) value), 32);
     }
 
+    public void float64(double value) {
+        bits(Double.doubleToLongBits(value), Long.SIZE);
+    }
+
     /** A number rounded as {@link #float24} stores it. */
     public static double rounded24(double value) {
         return Float.intBitsToFloat((Float.floatToIntBits((float) value) + 0x80) & 0xffffff00);

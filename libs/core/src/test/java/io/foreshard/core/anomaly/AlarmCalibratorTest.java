@@ -49,10 +49,32 @@ class AlarmCalibratorTest {
     void mergedInstancesKnowWhatBothKnew() {
         AlarmCalibrator other = new AlarmCalibrator();
         learn(100_000, 0.2, 0.5, 0);
-        other.add(calibrator);
+        other.add(calibrator, 1);
         assertEquals(threshold(1e-3), other.threshold(AnomalyKind.SPIKE, STRATUM, 1e-3), 1e-9);
-        other.add(calibrator);
+        other.add(calibrator, 1);
         assertEquals(threshold(1e-3), other.threshold(AnomalyKind.SPIKE, STRATUM, 1e-3), 0.05);
+    }
+
+    @Test
+    void twoHalvesWeighAsMuchAsTheWhole() {
+        learn(300, 0.2, 0.5, 0);
+        calibrator.reported(AnomalyKind.SPIKE);
+        AlarmCalibrator halves = new AlarmCalibrator();
+        halves.add(calibrator, 0.5);
+        halves.add(calibrator, 0.5);
+        assertEquals(threshold(1e-3), halves.threshold(AnomalyKind.SPIKE, STRATUM, 1e-3));
+    }
+
+    @Test
+    void aRestoreDoesNotBringBackCountsThatHaveFaded() {
+        learn(1000, 0.2, 0.5, 0);
+        for (int stratum = 0; stratum < Stratum.COUNT; stratum++) {
+            calibrator.expose(AnomalyKind.SPIKE, stratum, stratum == STRATUM ? 0 : 3_000_000);
+        }
+        PackedOutput out = new PackedOutput();
+        calibrator.writeTo(out);
+        AlarmCalibrator read = AlarmCalibrator.readFrom(new PackedInput(out.toByteArray()));
+        assertEquals(threshold(1e-4), read.threshold(AnomalyKind.SPIKE, STRATUM, 1e-4));
     }
 
     @Test

@@ -86,10 +86,10 @@ public final class DwellTable {
         return bucket;
     }
 
-    public void addAll(DwellTable other) {
+    public void addAll(DwellTable other, double share) {
         for (int row = 0; row < ended.length; row++) {
             for (int i = 0; i < EDGES.length; i++) {
-                ended[row][i] += other.ended[row][i];
+                ended[row][i] += (float) (share * other.ended[row][i]);
             }
         }
     }

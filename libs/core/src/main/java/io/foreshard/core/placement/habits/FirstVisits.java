@@ -6,6 +6,7 @@ import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
 import java.util.Arrays;
+import java.util.List;
 
 /**
  * Learns whether new items are used again. Tokens, idempotency keys and the ids that a scanner invents have one short visit and no other, so they have no
@@ -71,9 +72,14 @@ public final class FirstVisits {
         return (reached[(int) later - 1] + PRIOR_VISITS) / (reached[(int) length - 1] + PRIOR_VISITS);
     }
 
-    /** Takes the mean of both, since the memory has a fixed length. */
-    public void add(FirstVisits other) {
-        Arrays.setAll(reached, index -> (reached[index] + other.reached[index]) / 2);
+    /** Takes the mean of what other instances have learned, since the memory has a fixed length. */
+    public void takeMeanOf(List<FirstVisits> parts) {
+        Arrays.setAll(
+                reached,
+                index -> parts.stream()
+                        .mapToDouble(part -> part.reached[index])
+                        .average()
+                        .orElse(MEMORY_VISITS));
     }
 
     public void writeTo(DataOutput out) throws IOException {

@@ -83,11 +83,11 @@ public final class BenefitCalibration {
         regions.computeIfAbsent(stay.home(), home -> new Sums()).add(expected, saved, kept);
     }
 
-    /** Adds what another one has seen. */
-    public void add(BenefitCalibration other) {
-        all.add(other.all.predicted, other.all.saved, 1);
+    /** Adds a share of what another one has seen. */
+    public void add(BenefitCalibration other, double share) {
+        all.add(share * other.all.predicted, share * other.all.saved, 1);
         other.regions.forEach((region, sums) ->
-                regions.computeIfAbsent(region, home -> new Sums()).add(sums.predicted, sums.saved, 1));
+                regions.computeIfAbsent(region, home -> new Sums()).add(share * sums.predicted, share * sums.saved, 1));
     }
 
     public void writeTo(DataOutput out) throws IOException {

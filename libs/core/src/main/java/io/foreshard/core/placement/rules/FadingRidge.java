@@ -96,16 +96,16 @@ public final class FadingRidge {
         unit = 1;
     }
 
-    /** Adds what another one has learned. */
-    void add(FadingRidge other) {
-        double factor = unit / other.unit;
+    /** Adds a share of what another one has learned. */
+    void add(FadingRidge other, double share) {
+        double factor = share * unit / other.unit;
         for (int i = 0; i < weights.length; i++) {
             products[i] += factor * other.products[i];
             for (int j = 0; j <= i; j++) {
                 moments[i][j] += factor * other.moments[i][j];
             }
         }
-        examples += other.examples;
+        examples += share * other.examples;
         solve();
     }
 

@@ -81,7 +81,7 @@ public final class RuleStatistics {
 
     /** Returns how long a move takes in event time, or 0 before the first one. It is a geometric mean, so a move that an operator held for hours counts little. */
     public long moveMillis() {
-        return Math.round(Math.expm1(logMoveMillisSum / Math.max(1, movesTimed)));
+        return movesTimed == 0 ? 0 : Math.round(Math.expm1(logMoveMillisSum / movesTimed));
     }
 
     /**
@@ -103,15 +103,15 @@ public final class RuleStatistics {
         }
     }
 
-    /** Adds what another instance has learned. */
-    public void add(RuleStatistics other) {
-        changes += other.changes;
-        movesTimed += other.movesTimed;
-        logMoveMillisSum += other.logMoveMillisSum;
+    /** Adds a share of what another instance has learned. */
+    public void add(RuleStatistics other, double share) {
+        changes += share * other.changes;
+        movesTimed += share * other.movesTimed;
+        logMoveMillisSum += share * other.logMoveMillisSum;
         for (int rule = 0; rule < ruleCosts.length; rule++) {
-            ruleCosts[rule] += other.ruleCosts[rule];
+            ruleCosts[rule] += share * other.ruleCosts[rule];
         }
-        movePrices.add(other.movePrices);
+        movePrices.add(other.movePrices, share);
     }
 
     public void writeTo(DataOutput out) throws IOException {

@@ -1,0 +1,36 @@
+package io.foreshard.flink.state;
+
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.apache.flink.api.common.state.ListState;
+import org.apache.flink.api.common.state.ListStateDescriptor;
+import org.apache.flink.api.common.typeinfo.Types;
+import org.apache.flink.runtime.state.FunctionInitializationContext;
+
+/**
+ * Remembers whether a {@link CustomerQueue} has been filled from the state of release 0.5 or earlier, which had no such queues. That takes one pass over the
+ * customers. It reads no item, but grows with the state, so no restart may repeat it. Not thread-safe.
+ */
+public final class UpgradePass {
+
+    private final ListState<Boolean> done;
+    private boolean due;
+
+    public UpgradePass(FunctionInitializationContext context, String stateName) throws Exception {
+        done = context.getOperatorStateStore().getUnionListState(new ListStateDescriptor<>(stateName, Types.BOOLEAN));
+        Set<Boolean> ofAllInstances = new HashSet<>();
+        done.get().forEach(ofAllInstances::add);
+        due = context.isRestored() && !ofAllInstances.equals(Set.of(true));
+        done.update(List.of(!due));
+    }
+
+    public boolean isDue() {
+        return due;
+    }
+
+    public void complete() throws Exception {
+        due = false;
+        done.update(List.of(true));
+    }
+}
