@@ -124,4 +124,18 @@
     </plugins>
   </build>
 
+  <profiles>
+    <profile>
+      <!-- Only FlinkSqlIT needs Flink SQL's planner, so other builds do not download it. -->
+      <id>release-tier</id>
+      <activation><property><name>it.test</name><value>FlinkSqlIT</value></property></activation>
+      <dependencies>
+        <dependency><groupId>org.apache.flink</groupId><artifactId>flink-table-planner-loader</artifactId><version>${flink.version}</version><scope>test</scope></dependency>
+        <dependency><groupId>org.apache.flink</groupId><artifactId>flink-table-runtime</artifactId><version>${flink.version}</version><scope>test</scope></dependency>
+        <dependency><groupId>org.apache.flink</groupId><artifactId>flink-table-api-java-bridge</artifactId><version>${flink.version}</version><scope>test</scope></dependency>
+        <dependency><groupId>org.apache.flink</groupId><artifactId>flink-json</artifactId><version>${flink.version}</version><scope>test</scope></dependency>
+      </dependencies>
+    </profile>
+  </profiles>
+
 </project>

@@ -7,7 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.foreshard.servers.ManualPage;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -76,6 +78,12 @@ class RedisClientsIT {
         assertTrue(process.waitFor(60, TimeUnit.SECONDS), output);
         assertEquals(0, process.exitValue(), output);
         return output;
+    }
+
+    @Test
+    void the_guides_program_for_jedis_runs() throws Exception {
+        String printed = new ManualPage(Path.of("../docs/guides/redis-clients.md")).runJava("Cart", "127.0.0.1", port);
+        assertTrue(printed.lines().anyMatch("book"::equals), printed);
     }
 
     @Test

@@ -140,7 +140,10 @@ class NginxLogIT {
     }
 
     /** What the latest report has counted for each region. */
-    private static List<String> counts(List<CustomerReport> reports) {
+    private static List<String> counts(List<CustomerReport> records) {
+        // The topic also carries the updates of anomalies.
+        List<CustomerReport> reports =
+                records.stream().filter(record -> record.getLogs() != null).toList();
         return reports.stream()
                 .skip(Math.max(0, reports.size() - 1))
                 .flatMap(report -> report.getLogs().getRegions().stream())

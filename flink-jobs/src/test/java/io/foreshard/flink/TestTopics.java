@@ -1,6 +1,7 @@
 package io.foreshard.flink;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
 
 import io.foreshard.schemas.codec.RecordCodec;
 import io.foreshard.schemas.codec.Topic;
@@ -90,6 +91,23 @@ public final class TestTopics implements AutoCloseable {
             TopicCreation.create(admin, List.of(new NewTopic(prefix + name, 1, (short) 1)));
         }
         return prefix + name;
+    }
+
+    /** Returns the values that a {@linkplain #createFurther further topic} holds, as text. */
+    public List<String> readFurther(String name) {
+        TopicPartition partition = new TopicPartition(prefix + name, 0);
+        List<String> values = new ArrayList<>();
+        try (var consumer = new KafkaConsumer<>(
+                Map.of("bootstrap.servers", bootstrapServers, "auto.offset.reset", "earliest"),
+                new ByteArrayDeserializer(),
+                new ByteArrayDeserializer())) {
+            consumer.assign(List.of(partition));
+            long end = requireNonNull(consumer.endOffsets(List.of(partition)).get(partition));
+            while (consumer.position(partition) < end) {
+                consumer.poll(Duration.ofMillis(50)).forEach(record -> values.add(new String(record.value(), UTF_8)));
+            }
+        }
+        return values;
     }
 
     /** Writes a line of text to the first partition of a topic that is given by its full name, without waiting. */

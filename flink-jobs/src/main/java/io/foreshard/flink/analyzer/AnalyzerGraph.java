@@ -1,9 +1,12 @@
 package io.foreshard.flink.analyzer;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.foreshard.analysis.AnalyzerSettings;
 import io.foreshard.configuration.AccessLogConfiguration;
 import io.foreshard.configuration.DurationText;
 import io.foreshard.configuration.ForeshardConfiguration;
+import io.foreshard.configuration.JsonTopic;
 import io.foreshard.configuration.Secret;
 import io.foreshard.flink.queries.Queries;
 import io.foreshard.flink.submission.JobRefusedException;
@@ -94,29 +97,38 @@ public final class AnalyzerGraph {
                 .name("log watch")
                 .uid("log-watch");
         wiring.runOnce(reports);
-        // Scores and runs are written in the task that computes them, so only anomalies, alarms and reports travel on.
+        // Only anomalies, alarms and reports travel on. The rest is written in the task that computes it.
         List.of(scores, anomalies, reports).forEach(wiring::unbuffered);
         return new AnalyzerStreams(
                 scores,
                 scores.getSideOutput(ItemAnalysis.RUNS),
                 anomalies,
+                scores.getSideOutput(ItemAnalysis.ANOMALY_UPDATES),
                 anomalies.getSideOutput(RegionWatch.ALARMS),
                 reports);
     }
 
     private static void write(AnalyzerStreams results, JobWiring wiring) {
-        wiring.write(
+        wiring.writeResults(
                 results.scores(),
                 RecordSink.byCustomer(MobilityScore.class, Topic.MOBILITY_SCORES, MobilityScore::getCustomerId),
-                score -> score);
+                JsonTopic.SCORES);
         Queries.writeReports(results.reports(), wiring);
         wiring.writeByCustomer(results.runs(), Topic.ACCESS_RUNS, AccessRun::getCustomerId);
         RecordSink.Keying<RegionAlarm> byRegion = alarm -> RecordKeys.ofRegion(alarm.getRegion());
         wiring.write(results.alarms(), new RecordSink<>(RegionAlarm.class, Topic.REGION_ALARMS, byRegion));
-        wiring.write(
+        wiring.writeResults(
                 results.anomalies(),
                 RecordSink.byCustomer(AccessAnomaly.class, Topic.ACCESS_ANOMALIES, AccessAnomaly::getCustomerId),
-                anomaly -> anomaly);
+                JsonTopic.ANOMALIES);
+        // An open transaction in this topic would hold up the answers to queries.
+        RecordSink.Keying<CustomerReport> byAnomaly =
+                carrier -> carrier.getQueryId().getBytes(UTF_8);
+        wiring.writeResultsAtOnce(
+                results.anomalyUpdates(),
+                new RecordSink<>(CustomerReport.class, Topic.CUSTOMER_REPORTS, byAnomaly),
+                JsonTopic.ANOMALY_UPDATES,
+                "anomaly-updates");
     }
 
     /** Describes how the job reads the topic of accesses. */

@@ -13,5 +13,6 @@ record AnalyzerStreams(
         DataStream<Outgoing<MobilityScore>> scores,
         DataStream<AccessRun> runs,
         DataStream<Outgoing<AccessAnomaly>> anomalies,
+        DataStream<Outgoing<CustomerReport>> anomalyUpdates,
         DataStream<RegionAlarm> alarms,
         DataStream<CustomerReport> reports) {}

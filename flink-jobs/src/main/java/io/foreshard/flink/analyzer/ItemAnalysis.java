@@ -35,7 +35,7 @@ import org.apache.flink.util.OutputTag;
 
 /**
  * Analyzes the items of each customer. Accesses, map entries and queries arrive by key, and the default rule and the operators' parameters by broadcast. Scores are the
- * main output, and runs, anomalies and reports are side outputs. Recent accesses are counted immediately, and those of a backlog when event time reaches the end of
+ * main output, and runs, anomalies, their updates and reports are side outputs. Recent accesses are counted immediately, and those of a backlog when event time reaches the end of
  * their window.
  *
  * <p>Nothing waits for the shard map, since counting needs no home. A score that is due before the rule was read assumes a rule over the configured
@@ -52,6 +52,8 @@ final class ItemAnalysis
     static final OutputTag<AccessRun> RUNS = new OutputTag<>("runs", RecordType.ofRecord(AccessRun.class));
     static final OutputTag<Outgoing<AccessAnomaly>> ANOMALIES =
             new OutputTag<>("anomalies", OutgoingCodec.typeOf(AccessAnomaly.class));
+    static final OutputTag<Outgoing<CustomerReport>> ANOMALY_UPDATES =
+            new OutputTag<>("anomaly-updates", OutgoingCodec.typeOf(CustomerReport.class));
 
     private final AnalyzerSettings settings;
     private final HomeSource homes;
@@ -225,7 +227,8 @@ final class ItemAnalysis
 
     private CustomerSteps.CustomerWork withoutTimer(
             Context context, Collector<Outgoing<MobilityScore>> out, Work work) {
-        ResultEmitter results = new ResultEmitter(out, context::output, metrics);
+        ResultEmitter results =
+                new ResultEmitter(out, context::output, metrics, context.currentProcessingTime(), settings.timeScale());
         OperatorTime moment = moment(context.currentWatermark(), context.currentProcessingTime());
         return customerId -> {
             CustomerVisit visit = visit(customerId, moment, results);
@@ -240,7 +243,11 @@ final class ItemAnalysis
     private CustomerVisit visit(String customerId, ReadOnlyContext context, Collector<Outgoing<MobilityScore>> out)
             throws Exception {
         OperatorTime moment = moment(context.currentWatermark(), context.currentProcessingTime());
-        return visit(customerId, moment, new ResultEmitter(out, context::output, metrics));
+        return visit(
+                customerId,
+                moment,
+                new ResultEmitter(
+                        out, context::output, metrics, context.currentProcessingTime(), settings.timeScale()));
     }
 
     private CustomerVisit visit(String customerId, OperatorTime moment, ResultEmitter results) throws Exception {

@@ -2,11 +2,14 @@ package io.foreshard.flink.analyzer;
 
 import io.foreshard.analysis.ItemResults;
 import io.foreshard.analysis.ItemResults.Omission;
+import io.foreshard.core.TimeScale;
 import io.foreshard.flink.wire.Outgoing;
 import io.foreshard.schemas.AccessAnomaly;
 import io.foreshard.schemas.AccessRun;
+import io.foreshard.schemas.CustomerReport;
 import io.foreshard.schemas.MobilityScore;
 import io.foreshard.schemas.codec.AlignedMeansHeader;
+import io.foreshard.schemas.codec.AnomalyUpdate;
 import io.foreshard.schemas.codec.EvidenceHeader;
 import java.util.List;
 import org.apache.flink.metrics.Counter;
@@ -14,7 +17,12 @@ import org.apache.flink.util.Collector;
 import org.apache.flink.util.OutputTag;
 
 /** Sends what was found out, and counts it. */
-record ResultEmitter(Collector<Outgoing<MobilityScore>> scores, SideOutputs others, AnalyzerMetrics metrics)
+record ResultEmitter(
+        Collector<Outgoing<MobilityScore>> scores,
+        SideOutputs others,
+        AnalyzerMetrics metrics,
+        long clockMillis,
+        TimeScale timeScale)
         implements ItemResults {
 
     /** Of Flink's contexts, which have no common type. */
@@ -36,6 +44,13 @@ record ResultEmitter(Collector<Outgoing<MobilityScore>> scores, SideOutputs othe
         others.output(
                 ItemAnalysis.ANOMALIES,
                 Outgoing.of(anomaly).withHeader(EvidenceHeader.NAME, EvidenceHeader.format(sinceMillis)));
+    }
+
+    @Override
+    public void anomalyUpdate(AnomalyUpdate update) {
+        CustomerReport carrier = update.carrier(clockMillis, timeScale.toEventMillis(clockMillis));
+        others.output(
+                ItemAnalysis.ANOMALY_UPDATES, Outgoing.of(carrier).withHeader(AnomalyUpdate.HEADER, update.format()));
     }
 
     @Override

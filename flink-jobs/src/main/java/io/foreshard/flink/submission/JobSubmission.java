@@ -2,6 +2,7 @@ package io.foreshard.flink.submission;
 
 import io.foreshard.configuration.ConfigurationException;
 import io.foreshard.configuration.ForeshardConfiguration;
+import io.foreshard.configuration.JsonTopic;
 import io.foreshard.configuration.KafkaConfiguration;
 import io.foreshard.configuration.Secret;
 import io.foreshard.flink.topics.JobPace;
@@ -20,6 +21,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.apache.flink.connector.base.DeliveryGuarantee;
 import org.apache.flink.streaming.api.environment.StreamExecutionEnvironment;
 import org.apache.kafka.common.KafkaException;
@@ -141,8 +143,11 @@ public final class JobSubmission {
     private static Map<String, Integer> prepareTopics(ForeshardConfiguration configuration) {
         KafkaConfiguration kafka = configuration.kafka();
         Map<String, String> client = JobWiring.clientProperties(configuration);
-        Map<String, Integer> partitions = TopicChecks.requireExisting(
-                client, Arrays.stream(Topic.values()).map(kafka::name).toList(), TIMEOUT);
+        List<String> names = Stream.concat(
+                        Arrays.stream(Topic.values()).map(kafka::name),
+                        JsonTopic.enabledIn(configuration).stream().map(topic -> topic.nameIn(kafka)))
+                .toList();
+        Map<String, Integer> partitions = TopicChecks.requireExisting(client, names, TIMEOUT);
         TopicChecks.reportUnlessCompacted(client, kafka.name(Topic.PLACEMENT_POLICIES), TIMEOUT);
         SchemaPublisher.publish(client, kafka.name(Topic.SCHEMAS), Topic.schemas(), TIMEOUT);
         return partitions;

@@ -1,6 +1,7 @@
 package io.foreshard.flink.topics;
 
 import io.foreshard.configuration.ForeshardConfiguration;
+import io.foreshard.configuration.JsonTopic;
 import io.foreshard.core.Region;
 import io.foreshard.flink.wire.Incoming;
 import io.foreshard.flink.wire.Outgoing;
@@ -25,6 +26,7 @@ import org.apache.flink.configuration.ConfigOptions;
 import org.apache.flink.configuration.ExecutionOptions;
 import org.apache.flink.configuration.ReadableConfig;
 import org.apache.flink.connector.base.DeliveryGuarantee;
+import org.apache.flink.connector.kafka.sink.KafkaRecordSerializationSchema;
 import org.apache.flink.connector.kafka.sink.KafkaSink;
 import org.apache.flink.connector.kafka.source.KafkaSource;
 import org.apache.flink.connector.kafka.source.enumerator.initializer.OffsetsInitializer;
@@ -172,16 +174,34 @@ public final class JobWiring {
 
     /** Sends records to a topic. */
     public <T extends SpecificRecord> void write(DataStream<T> records, RecordSink<T> sink) {
-        write(records, sink, Outgoing::of);
+        write(records, sink, Outgoing::of, delivery);
     }
 
-    /**
-     * Sends records with Kafka headers to a topic. The packing adds a header that is constant or follows from the record. An operator that knows more
-     * emits {@link Outgoing} records itself, and the packing passes them on.
-     */
-    public <E, T extends SpecificRecord> void write(
-            DataStream<E> elements, RecordSink<T> sink, RecordSink.Packing<E, T> packing) {
-        write(elements, sink, packing, delivery);
+    /** Sends the analyzer's results with their Kafka headers to a topic, and on request to another one in JSON. */
+    public <T extends SpecificRecord> void writeResults(
+            DataStream<Outgoing<T>> records, RecordSink<T> sink, JsonTopic copies) {
+        writeResults(records, sink, copies, sink.topic().topicName(), delivery);
+    }
+
+    /** Does the same without a transaction, under a name that sets this sink apart from the topic's other one. */
+    public <T extends SpecificRecord> void writeResultsAtOnce(
+            DataStream<Outgoing<T>> records, RecordSink<T> sink, JsonTopic copies, String name) {
+        writeResults(records, sink, copies, name, DeliveryGuarantee.AT_LEAST_ONCE);
+    }
+
+    private <T extends SpecificRecord> void writeResults(
+            DataStream<Outgoing<T>> records,
+            RecordSink<T> sink,
+            JsonTopic copies,
+            String name,
+            DeliveryGuarantee guarantee) {
+        RecordSerialization<Outgoing<T>, T> avro = serialization(sink, record -> record);
+        if (configuration.analyzer().jsonTopics()) {
+            JsonCopies<T> both = new JsonCopies<>(avro, copies, configuration.kafka());
+            attach(JsonCopies.doubled(records, name), kafkaSink(sink.topic(), both, guarantee), name);
+        } else {
+            attach(records, kafkaSink(sink.topic(), avro, guarantee), name);
+        }
     }
 
     /** Sends records to a topic without a transaction, whatever the job's delivery is. They may be repeated after a failure. */
@@ -192,10 +212,19 @@ public final class JobWiring {
 
     private <E, T extends SpecificRecord> void write(
             DataStream<E> elements, RecordSink<T> sink, RecordSink.Packing<E, T> packing, DeliveryGuarantee guarantee) {
-        String name = sink.topic().topicName();
-        elements.sinkTo(kafkaSink(sink, packing, guarantee))
-                .name(name + " sink")
-                .uid("sink-" + name);
+        attach(
+                elements,
+                kafkaSink(sink.topic(), serialization(sink, packing), guarantee),
+                sink.topic().topicName());
+    }
+
+    private <E, T extends SpecificRecord> RecordSerialization<E, T> serialization(
+            RecordSink<T> sink, RecordSink.Packing<E, T> packing) {
+        return new RecordSerialization<>(configuration.kafka().name(sink.topic()), sink, packing);
+    }
+
+    private static <E> void attach(DataStream<E> elements, KafkaSink<E> sink, String name) {
+        elements.sinkTo(sink).name(name + " sink").uid("sink-" + name);
     }
 
     /** Sends records to a topic, with their customers as keys. */
@@ -267,20 +296,20 @@ public final class JobWiring {
         return properties;
     }
 
-    private <E, T extends SpecificRecord> KafkaSink<E> kafkaSink(
-            RecordSink<T> sink, RecordSink.Packing<E, T> packing, DeliveryGuarantee guarantee) {
-        String topic = configuration.kafka().name(sink.topic());
+    private <E> KafkaSink<E> kafkaSink(
+            Topic topic, KafkaRecordSerializationSchema<E> serialization, DeliveryGuarantee guarantee) {
         Properties properties = toProperties(ProducerSettings.reliable(client));
-        Duration linger = lingerOf(sink.topic(), client, pace);
+        Duration linger = lingerOf(topic, client, pace);
         properties.setProperty("linger.ms", Long.toString(linger.toMillis()));
         properties.setProperty("batch.size", Integer.toString(BATCH_BYTES));
         properties.setProperty("max.request.size", Integer.toString(2 * 1024 * 1024));
         properties.setProperty("transaction.timeout.ms", Long.toString(TRANSACTION_TIMEOUT.toMillis()));
         return KafkaSink.<E>builder()
                 .setKafkaProducerConfig(properties)
-                .setRecordSerializer(new RecordSerialization<>(topic, sink, packing))
+                .setRecordSerializer(serialization)
                 .setDeliveryGuarantee(guarantee)
-                .setTransactionalIdPrefix(clientName() + "-" + topic)
+                .setTransactionalIdPrefix(
+                        clientName() + "-" + configuration.kafka().name(topic))
                 .build();
     }
 

@@ -257,7 +257,8 @@ public final class AnalysisHarness implements AutoCloseable {
     List<Object> takeAll() {
         List<Object> published = new ArrayList<>(scoresWithHeaders());
         harness.getOutput().clear();
-        for (OutputTag<?> tag : List.of(ItemAnalysis.RUNS, ItemAnalysis.ANOMALIES, Queries.REPORTS)) {
+        for (OutputTag<?> tag :
+                List.of(ItemAnalysis.RUNS, ItemAnalysis.ANOMALIES, ItemAnalysis.ANOMALY_UPDATES, Queries.REPORTS)) {
             if (published.addAll(side(tag))) {
                 harness.getSideOutput(tag).clear();
             }

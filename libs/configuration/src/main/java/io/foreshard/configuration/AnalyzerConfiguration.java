@@ -89,6 +89,12 @@ public record AnalyzerConfiguration(
         @Setting(value = "45d", range = "1h..3650d", text = "How long an item is remembered after its last access")
         Duration stateTimeToLive,
 
+        @Setting(
+                value = "false",
+                text =
+                        "Whether scores and anomalies also go to topics in plain JSON, which foreshard init then creates")
+        boolean jsonTopics,
+
         @Setting(value = "1", range = "1..1024", text = "Parallel instances of the analyzer job")
         int parallelism,
 
@@ -130,6 +136,7 @@ public record AnalyzerConfiguration(
                 family,
                 model,
                 stateTimeToLive,
+                jsonTopics,
                 parallelism,
                 checkpointInterval);
     }

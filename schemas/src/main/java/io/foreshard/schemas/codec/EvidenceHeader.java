@@ -29,6 +29,14 @@ public final class EvidenceHeader {
         headers.add(NAME, format(sinceMillis).getBytes(US_ASCII));
     }
 
+    /** Returns an anomaly's JSON object with the header's time, if there is one, as its last field {@code evidenceSince}. */
+    public static String appendTo(String json, Headers headers) {
+        OptionalLong since = read(headers);
+        return since.isPresent() && json.endsWith("}")
+                ? json.substring(0, json.length() - 1) + ", \"evidenceSince\": " + since.getAsLong() + "}"
+                : json;
+    }
+
     /** Returns the time. A header that holds no number counts as absent. */
     public static OptionalLong read(Headers headers) {
         Header header = headers.lastHeader(NAME);

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.foreshard.cli.CommandFailure;
 import io.foreshard.cli.CompactionBound;
 import io.foreshard.cli.Deployment;
+import io.foreshard.configuration.JsonTopic;
 import io.foreshard.core.PartitionId;
 import io.foreshard.operations.kafka.TopicReading;
 import io.foreshard.schemas.ChangeKind;
@@ -29,7 +30,10 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.Config;
+import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.KafkaException;
@@ -50,8 +54,10 @@ record ErasureTopics(Deployment deployment, Admin admin, Duration timeout) {
 
     /** @throws KafkaException if a topic is missing, or Kafka does not answer */
     void requireAll() {
-        List<String> names =
-                Arrays.stream(Topic.values()).map(deployment::topicName).toList();
+        List<String> names = Stream.concat(
+                        Arrays.stream(Topic.values()).map(deployment::topicName),
+                        JsonTopic.enabledIn(deployment.configuration()).stream().map(this::nameOf))
+                .toList();
         Set<String> existing = await(admin.listTopics().names(), "Describe");
         names.stream().filter(name -> !existing.contains(name)).findFirst().ifPresent(name -> {
             throw new KafkaException("topic '" + name + "' does not exist; run foreshard init");
@@ -63,18 +69,30 @@ record ErasureTopics(Deployment deployment, Admin admin, Duration timeout) {
      * retention and the age of a segment together. The time is empty if the topic has no limit.
      */
     Map<String, Optional<Duration>> retention() {
-        List<ConfigResource> topics = Arrays.stream(Topic.values())
+        Stream<String> inAvro = Arrays.stream(Topic.values())
                 .filter(topic -> !topic.compacted() && topic != Topic.REGION_ALARMS)
-                .map(topic -> new ConfigResource(ConfigResource.Type.TOPIC, deployment.topicName(topic)))
+                .map(deployment::topicName);
+        // These keep their records after analyzer.jsonTopics is turned off.
+        Set<String> existing = await(admin.listTopics().names(), "Describe");
+        Stream<String> inJson =
+                Arrays.stream(JsonTopic.values()).map(this::nameOf).filter(existing::contains);
+        List<ConfigResource> topics = Stream.concat(inAvro, inJson)
+                .map(name -> new ConfigResource(ConfigResource.Type.TOPIC, name))
                 .toList();
         Map<String, Optional<Duration>> kept = new TreeMap<>();
         await(admin.describeConfigs(topics).all(), "DescribeConfigs")
                 .forEach((topic, settings) -> kept.put(
                         topic.name(),
                         CompactionBound.limit(settings, TopicConfig.RETENTION_MS_CONFIG)
+                                .filter(retention -> !isOnlyCompacted(settings))
                                 .flatMap(retention -> CompactionBound.limit(settings, TopicConfig.SEGMENT_MS_CONFIG)
                                         .map(retention::plus))));
         return kept;
+    }
+
+    private static boolean isOnlyCompacted(Config settings) {
+        ConfigEntry policy = settings.get(TopicConfig.CLEANUP_POLICY_CONFIG);
+        return policy != null && TopicConfig.CLEANUP_POLICY_COMPACT.equals(policy.value());
     }
 
     /** Returns the partitions whose publisher has sent a heartbeat beyond the given sequence in time. Kafka then has all changes up to it. */
@@ -167,6 +185,10 @@ record ErasureTopics(Deployment deployment, Admin admin, Duration timeout) {
             }
             records.stream().map(producer::send).toList().forEach(sent -> await(sent, "Write"));
         }
+    }
+
+    private String nameOf(JsonTopic topic) {
+        return topic.nameIn(deployment.configuration().kafka());
     }
 
     private TopicReading reading(Topic topic) {

@@ -18,7 +18,6 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.util.Optional;
-import java.util.OptionalLong;
 import org.apache.avro.Schema;
 import org.apache.avro.generic.GenericDatumReader;
 import org.apache.avro.generic.GenericRecord;
@@ -45,10 +44,7 @@ final class RecordText {
     /** An anomaly gets the time of its {@link EvidenceHeader} as a last field. */
     String of(byte @Nullable [] value, Headers headers) {
         String json = ofValue(value);
-        OptionalLong since = topic == Topic.ACCESS_ANOMALIES ? EvidenceHeader.read(headers) : OptionalLong.empty();
-        return since.isPresent() && json.endsWith("}")
-                ? json.substring(0, json.length() - 1) + ", \"evidenceSince\": " + since.getAsLong() + "}"
-                : json;
+        return topic == Topic.ACCESS_ANOMALIES ? EvidenceHeader.appendTo(json, headers) : json;
     }
 
     private String ofValue(byte @Nullable [] value) {

@@ -6,6 +6,7 @@ import io.foreshard.cli.DeploymentCommand;
 import io.foreshard.configuration.AccessLogConfiguration;
 import io.foreshard.configuration.DurationText;
 import io.foreshard.configuration.ForeshardConfiguration;
+import io.foreshard.configuration.JsonTopic;
 import io.foreshard.configuration.KafkaConfiguration;
 import io.foreshard.configuration.KafkaConfiguration.TopicSettings;
 import io.foreshard.configuration.LogField;
@@ -293,12 +294,17 @@ public abstract class Checkup extends DeploymentCommand {
     }
 
     private void create(Admin admin, ServerChecks checks, Collection<String> missing) {
-        List<NewTopic> topics = Stream.concat(
-                        Arrays.stream(Topic.values()).map(topic -> newTopic(deployment.topicName(topic), topic)),
-                        deployment.configuration().accessLogs().allTopics().stream()
-                                .map(name -> newTopic(name, Topic.ACCESS_LOGS)))
-                .filter(topic -> missing.contains(topic.name()))
-                .toList();
+        KafkaConfiguration kafka = deployment.configuration().kafka();
+        List<NewTopic> topics = new ArrayList<>();
+        Arrays.stream(Topic.values()).forEach(topic -> topics.add(newTopic(kafka.name(topic), topic)));
+        deployment
+                .configuration()
+                .accessLogs()
+                .allTopics()
+                .forEach(name -> topics.add(newTopic(name, Topic.ACCESS_LOGS)));
+        JsonTopic.enabledIn(deployment.configuration())
+                .forEach(topic -> topics.add(newTopic(topic.nameIn(kafka), topic.original())));
+        topics.removeIf(topic -> !missing.contains(topic.name()));
         try {
             TopicCreation.create(admin, topics);
         } catch (KafkaException e) {

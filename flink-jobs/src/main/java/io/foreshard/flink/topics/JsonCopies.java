@@ -1,0 +1,63 @@
+package io.foreshard.flink.topics;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
+
+import io.foreshard.configuration.JsonTopic;
+import io.foreshard.configuration.KafkaConfiguration;
+import io.foreshard.flink.wire.Outgoing;
+import io.foreshard.schemas.codec.AnomalyUpdate;
+import io.foreshard.schemas.codec.EvidenceHeader;
+import org.apache.avro.specific.SpecificRecord;
+import org.apache.flink.api.common.functions.FlatMapFunction;
+import org.apache.flink.api.common.typeinfo.Types;
+import org.apache.flink.api.java.tuple.Tuple2;
+import org.apache.flink.connector.kafka.sink.KafkaRecordSerializationSchema;
+import org.apache.flink.streaming.api.datastream.DataStream;
+import org.apache.kafka.clients.producer.ProducerRecord;
+
+/**
+ * Lets one sink write each record twice: in Avro to its topic, and as {@code foreshard tail} prints it to a {@link JsonTopic}. Both then share a transaction. A
+ * second sink would also have state of its own, for which Flink would refuse the savepoint once the copies are turned off.
+ */
+final class JsonCopies<T extends SpecificRecord>
+        implements KafkaRecordSerializationSchema<Tuple2<Outgoing<T>, Boolean>> {
+
+    private final RecordSerialization<Outgoing<T>, T> originals;
+    private final JsonTopic topic;
+    private final String topicName;
+
+    JsonCopies(RecordSerialization<Outgoing<T>, T> originals, JsonTopic topic, KafkaConfiguration kafka) {
+        this.originals = originals;
+        this.topic = topic;
+        this.topicName = topic.nameIn(kafka);
+    }
+
+    /** Returns each record twice, with a flag that is true for the copy. */
+    static <T> DataStream<Tuple2<Outgoing<T>, Boolean>> doubled(DataStream<Outgoing<T>> records, String name) {
+        FlatMapFunction<Outgoing<T>, Tuple2<Outgoing<T>, Boolean>> twice = (record, out) -> {
+            out.collect(Tuple2.of(record, false));
+            out.collect(Tuple2.of(record, true));
+        };
+        return records.flatMap(twice, Types.TUPLE(records.getType(), Types.BOOLEAN))
+                .name(name + ": JSON copies")
+                .uid("json-" + name);
+    }
+
+    @Override
+    public ProducerRecord<byte[], byte[]> serialize(
+            Tuple2<Outgoing<T>, Boolean> element, KafkaSinkContext context, Long timestamp) {
+        Outgoing<T> record = element.f0;
+        boolean isCopy = element.f1;
+        ProducerRecord<byte[], byte[]> original = originals.serialize(record, context, timestamp);
+        if (!isCopy) {
+            return original;
+        }
+        String json = switch (topic) {
+            case SCORES -> record.value().toString();
+            case ANOMALIES -> EvidenceHeader.appendTo(record.value().toString(), original.headers());
+            case ANOMALY_UPDATES -> requireNonNull(record.headers().get(AnomalyUpdate.HEADER));
+        };
+        return new ProducerRecord<>(topicName, original.key(), json.getBytes(UTF_8));
+    }
+}
