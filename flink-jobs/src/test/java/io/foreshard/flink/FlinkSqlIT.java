@@ -42,7 +42,6 @@ class FlinkSqlIT {
                     .replace("mobility-scores-json", prefix + "mobility-scores-json"));
             try (CloseableIterator<Row> rows = sql.executeSql(statements.get(1)).collect()) {
                 Row row = rows.next();
-                System.out.println("ROW " + row + deployment.topics.readFurther("mobility-scores-json"));
                 assertEquals("alice", row.getField("customerId"));
                 assertEquals("profile", row.getField("itemId"));
                 assertEquals("eu-west", row.getField("homeRegion"));
