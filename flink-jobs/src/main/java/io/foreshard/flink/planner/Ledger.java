@@ -77,11 +77,12 @@ final class Ledger {
         Optional<Region> origin = book.hasMoved() ? Optional.empty() : originOfMoveTo(home, record);
         if (origin.isPresent()) {
             book.cameFrom(origin.get());
-            item.moved(record.value() instanceof MigrationEvent event && item.waitsFor(event.getMigrationId()));
+            item.moved(record.value() instanceof MigrationEvent event
+                    && (triggerOf(event).followsDemand() || item.waitsFor(event.getMigrationId())));
         }
-        boolean corrected = item.wasImposed() && hasMovedWithItsCustomer(item, record);
+        boolean corrected = showsOtherCause(item, record);
         if (corrected) {
-            item.moved(true);
+            item.moved(/* asked= */ item.wasImposed());
         }
         if (record.value() instanceof AccessRun run) {
             RunObservation seen = Observations.of(run);
@@ -98,7 +99,7 @@ final class Ledger {
             Stay open = item.waiting().withoutCachedReads(book.open(prices, now), prices);
             entries.add(entry(item, open, prices)
                     .setId("o:" + idOf(item, open) + ':' + home + ':' + open.accesses() + (open.moved() ? ":moved" : "")
-                            + (corrected ? ":planned" : "") + mark)
+                            + (corrected ? causeOf(item) : "") + mark)
                     .setKind(LedgerKind.OPEN_STAY)
                     .build());
         }
@@ -114,13 +115,29 @@ final class Ledger {
         item.waiting().observe(run.answers(), run.lastAccess().toEpochMilli(), startMillis.orElse(Long.MIN_VALUE));
     }
 
-    /** The planner asks for a whole customer, and the executor then requests its items. Only their events show whose moves these are. */
-    private static boolean hasMovedWithItsCustomer(PlannedItem item, PlannerRecord record) {
-        return record.value() instanceof MigrationEvent event
-                && event.getState() == MigrationState.COMMITTED
-                && event.getEpoch() == item.placement().home().epoch()
-                && event.getMigrationId().startsWith(event.getGroup() + "/")
-                && Trigger.named(event.getTrigger()).followsDemand();
+    /**
+     * Returns whether the record is the event of the move that began this stay, and contradicts its booking. The map often brings a new home first, and the
+     * planner then goes by what it has asked for. That is wrong for the items that move with their customer, and if an operator was faster.
+     */
+    private boolean showsOtherCause(PlannedItem item, PlannerRecord record) {
+        if (!(record.value() instanceof MigrationEvent event)
+                || event.getEpoch() != item.placement().home().epoch()
+                || originOfMoveTo(item.placement().homeRegion(), record).isEmpty()) {
+            return false;
+        }
+        Trigger trigger = triggerOf(event);
+        // A drain may bring a customer's items to a home that an earlier move has chosen.
+        boolean mayKeepHome = trigger == Trigger.DRAIN && event.getState() == MigrationState.DONE;
+        return trigger != Trigger.UNKNOWN && !mayKeepHome && trigger.followsDemand() == item.wasImposed();
+    }
+
+    /** The executors of early releases report none, which gives {@link Trigger#UNKNOWN}. */
+    private static Trigger triggerOf(MigrationEvent event) {
+        return Trigger.named(event.getTrigger());
+    }
+
+    private static String causeOf(PlannedItem item) {
+        return item.wasImposed() ? ":imposed" : ":planned";
     }
 
     /**

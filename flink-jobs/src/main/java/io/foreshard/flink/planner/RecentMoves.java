@@ -24,8 +24,7 @@ final class RecentMoves {
 
     static final int MAX_MOVES = 10;
 
-    private static final Set<MigrationState> OUTCOMES =
-            EnumSet.of(MigrationState.COMMITTED, MigrationState.ABORTED, MigrationState.REFUSED);
+    private static final Set<MigrationState> FAILURES = EnumSet.of(MigrationState.ABORTED, MigrationState.REFUSED);
 
     private final MapState<String, MigrationEvent> byMigration;
 
@@ -40,7 +39,7 @@ final class RecentMoves {
 
     /** Keeps the event if it is an outcome. A request that is delivered again is refused as a repeat, so a refusal replaces nothing. */
     void add(MigrationEvent event) throws Exception {
-        if (!OUTCOMES.contains(event.getState())
+        if (!(PlannerRecord.isSwitchOfHome(event) || FAILURES.contains(event.getState()))
                 || Probation.isRedundantRefusal(
                         event.getMigrationId(), event.getState().name(), event.getCause())
                 || (event.getState() == MigrationState.REFUSED && byMigration.contains(event.getMigrationId()))) {
@@ -55,12 +54,11 @@ final class RecentMoves {
 
     /** Many failed attempts must not push out the move that says why the customer is where it is. */
     private static MigrationEvent dispensable(List<MigrationEvent> oldestFirst) {
-        long commits = oldestFirst.stream().filter(RecentMoves::isCommit).count();
-        return commits == 1 && isCommit(oldestFirst.get(0)) ? oldestFirst.get(1) : oldestFirst.get(0);
-    }
-
-    private static boolean isCommit(MigrationEvent event) {
-        return event.getState() == MigrationState.COMMITTED;
+        long successes =
+                oldestFirst.stream().filter(PlannerRecord::isSwitchOfHome).count();
+        return successes == 1 && PlannerRecord.isSwitchOfHome(oldestFirst.get(0))
+                ? oldestFirst.get(1)
+                : oldestFirst.get(0);
     }
 
     /** Returns the outcomes, oldest first. */

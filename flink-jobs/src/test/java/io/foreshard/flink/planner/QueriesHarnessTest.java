@@ -352,7 +352,7 @@ class QueriesHarnessTest {
             MigrationRequest request = first.requests().get(0);
             second.give(run(DOC, "eu-west", MIDNIGHT, 1))
                     .give(run(DOC, "us-east", VISIT, 5))
-                    .give(entryInAmerica())
+                    .give(entryInAmerica(DOC))
                     .give(outcome(request, MigrationState.COMMITTED, VISIT))
                     .give(outcome(request, MigrationState.DONE, restart.plusSeconds(1))); // its cooldown ends only now
             assertEquals(List.of(), second.ledger());
@@ -376,7 +376,7 @@ class QueriesHarnessTest {
         Instant restart = VISIT.plusSeconds(60);
         try (PlacementHarness harness = PlacementHarness.openAt(DEFAULTS, restart)) {
             harness.give(run(DOC, "eu-west", MIDNIGHT, 1)).give(run(DOC, "us-east", VISIT, 5));
-            harness.give(entryInAmerica())
+            harness.give(entryInAmerica(DOC))
                     .give(outcome(harness.requests().get(0), MigrationState.COMMITTED, restart.plusSeconds(1)));
 
             assertEquals(
@@ -388,11 +388,42 @@ class QueriesHarnessTest {
         }
     }
 
-    private static PlannerRecord entryInAmerica() {
+    /** The planner has asked for the move in each case, but an operator may have been faster. */
+    @ParameterizedTest
+    @CsvSource({
+        "*, DONE, FORECAST, false",
+        "*, DONE, OPERATOR, true",
+        "doc, COMMITTED, RUN, false",
+        "doc, COMMITTED, POLICY, true"
+    })
+    void aMoveIsCreditedToItsTriggerWhenTheMapOvertakesItsEvent(
+            String name, MigrationState end, String trigger, boolean imposed) throws Exception {
+        ItemId item = new ItemId(DOC.customerId(), name);
+        for (Instant start : List.of(MIDNIGHT, VISIT.plusSeconds(60))) {
+            try (PlacementHarness harness = PlacementHarness.openAt(DEFAULTS, start)) {
+                harness.give(run(item, "eu-west", MIDNIGHT, 1)).give(run(item, "us-east", VISIT, 5));
+                MigrationRequest request = harness.requests().get(0);
+                MigrationEvent event = MigrationEvent.newBuilder(
+                                TestCustomers.event(request, end, 9, VISIT.plusSeconds(61)))
+                        .setGroup(end == MigrationState.DONE ? request.getId() : null)
+                        .setTrigger(trigger)
+                        .build();
+
+                harness.give(entryInAmerica(item)).give(PlannerRecord.of(event));
+
+                List<LedgerEntry> open = openStaysInAmerica(harness);
+                assertEquals(imposed, open.get(open.size() - 1).getImposed(), "started at " + start);
+                assertEquals(
+                        List.of(event), harness.ask(EXPLAIN, item.customerId()).getMoves());
+            }
+        }
+    }
+
+    private static PlannerRecord entryInAmerica(ItemId item) {
         return PlannerRecord.of(ShardMapChange.newBuilder()
                 .setScope(MapScope.ITEM)
-                .setCustomerId(DOC.customerId())
-                .setItemId(DOC.itemId())
+                .setCustomerId(item.customerId())
+                .setItemId(item.itemId())
                 .setPartition("us-east-1")
                 .setEpoch(9)
                 .setRevision(9)
