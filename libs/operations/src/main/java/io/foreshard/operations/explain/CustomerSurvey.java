@@ -108,11 +108,14 @@ public final class CustomerSurvey {
                 .limit(MAX_ITEMS)
                 .map(name -> factsOf(name, stored))
                 .toList();
-        List<PastMove> moves = moves(reports, facts);
+        List<PastMove> moves = moves(wantedItem, reports, facts);
         Controls controls = Controls.read(servers, now);
         MovesUnderWay underWay = MovesUnderWay.read(servers, controls, now);
         ItemExplainer explainer = new ItemExplainer(
-                underWay, reports, ofPolicies.await(why -> warn("The policies cannot be read", why)), moves);
+                underWay,
+                reports,
+                ofPolicies.await(why -> warn("The policies cannot be read", why)),
+                withMovesOfCustomer(moves, reports));
         boolean exists = !stored.isEmpty();
         boolean controlGroup = servers.configuration().controlGroup().contains(customer);
 
@@ -235,14 +238,23 @@ public final class CustomerSurvey {
                 new MigrationRecordStore(servers.etcd()).get(item).map(StoredRecord::record));
     }
 
+    /** An item that was asked for by its name may owe its home to a move of the whole customer. */
+    private List<PastMove> withMovesOfCustomer(List<PastMove> moves, JobReports reports) {
+        return wantedItem == null || !reports.hasPlanner()
+                ? moves
+                : Stream.concat(moves.stream(), moves(ItemId.WHOLE_CUSTOMER, reports, List.of()).stream())
+                        .toList();
+    }
+
     /** The planner reports the latest moves. The topic is searched only for those that it does not know. */
-    private List<PastMove> moves(JobReports reports, List<ItemFacts> items) {
-        History.Filter filter = new History.Filter(customer, wantedItem, Instant.EPOCH, null, MAX_MOVES);
+    private List<PastMove> moves(@Nullable String onlyItem, JobReports reports, List<ItemFacts> items) {
+        History.Filter filter = new History.Filter(customer, onlyItem, Instant.EPOCH, null, MAX_MOVES);
         PastMoves moves = new PastMoves(filter, servers::regionOf);
         reports.moves().forEach(moves::add);
         Set<String> reported =
                 reports.moves().stream().map(MigrationEvent::getMigrationId).collect(Collectors.toSet());
         boolean complete = reports.hasPlanner()
+                && !reports.lacksMoveOfCustomer()
                 && items.stream().flatMap(item -> item.movedBy().stream()).allMatch(reported::contains);
         if (!complete) {
             var unused = PendingAnswer.ask(

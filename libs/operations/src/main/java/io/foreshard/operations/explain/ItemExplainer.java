@@ -6,6 +6,7 @@ import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.migration.MigrationRecord;
 import io.foreshard.core.migration.MigrationState;
+import io.foreshard.core.migration.Trigger;
 import io.foreshard.core.policy.OperatorPolicy;
 import io.foreshard.core.policy.PolicySet;
 import io.foreshard.operations.Words;
@@ -21,6 +22,7 @@ import io.foreshard.schemas.MobilityScore;
 import io.foreshard.schemas.PlacementPolicy;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -109,10 +111,31 @@ final class ItemExplainer {
     }
 
     private Optional<PastMove> arrival(ItemFacts facts) {
+        if (facts.item().itemId().equals(ItemId.WHOLE_CUSTOMER)) {
+            return arrivalOfCustomer(facts);
+        }
         return moves.stream()
                 .filter(move -> move.outcome() == PastMove.Outcome.MOVED
                         && facts.movedBy().equals(Optional.of(move.id())))
                 .findFirst();
+    }
+
+    /** The customer's entry in the map names no migration, so its latest move counts. A drain into its home may only have brought items there. */
+    private Optional<PastMove> arrivalOfCustomer(ItemFacts facts) {
+        String home = facts.located().home().partition().name();
+        return moves.stream()
+                .filter(move ->
+                        move.outcome() == PastMove.Outcome.MOVED && move.item().equals(ItemId.WHOLE_CUSTOMER))
+                .filter(move -> !(Trigger.named(move.trigger()) == Trigger.DRAIN
+                        && move.target().equals(home)))
+                .max(Comparator.comparing(PastMove::time))
+                .filter(move -> move.target().equals(home));
+    }
+
+    private String describeArrivalOfCustomer(PastMove move) {
+        return (" The customer moved there at " + Words.time(move.time(), now) + ". "
+                        + PastMoves.why(move.trigger(), move.reason()))
+                .stripTrailing();
     }
 
     private Optional<Instant> since(ItemFacts facts, Optional<ItemStanding> standing) {
@@ -150,7 +173,11 @@ final class ItemExplainer {
         return lives
                 + switch (facts.located().level()) {
                     case RULE -> ", to which the default rule assigns its customer.";
-                    case CUSTOMER -> ", the home of its customer.";
+                    case CUSTOMER ->
+                        ", the home of its customer."
+                                + arrivalOfCustomer(facts)
+                                        .map(this::describeArrivalOfCustomer)
+                                        .orElse("");
                     case ITEM ->
                         facts.movedBy()
                                 .map(id -> ", where migration " + id + " has moved it.")

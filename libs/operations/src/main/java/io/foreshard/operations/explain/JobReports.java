@@ -1,9 +1,11 @@
 package io.foreshard.operations.explain;
 
+import io.foreshard.core.ItemId;
 import io.foreshard.schemas.CustomerReport;
 import io.foreshard.schemas.ItemDemand;
 import io.foreshard.schemas.ItemStanding;
 import io.foreshard.schemas.MigrationEvent;
+import io.foreshard.schemas.MigrationState;
 import io.foreshard.schemas.ReportingJob;
 import java.util.Comparator;
 import java.util.List;
@@ -58,6 +60,12 @@ record JobReports(Map<ReportingJob, CustomerReport> byJob) {
         return reportOf(ReportingJob.PLANNER)
                 .flatMap(report -> report.getMoves().stream())
                 .toList();
+    }
+
+    /** Returns whether the planner knows that the whole customer has moved, but does not have the event, which release 0.5 did not keep. */
+    boolean lacksMoveOfCustomer() {
+        return standingOf(ItemId.WHOLE_CUSTOMER).map(ItemStanding::getMovedAt).isPresent()
+                && moves().stream().noneMatch(event -> event.getState() == MigrationState.DONE);
     }
 
     private Stream<ItemDemand> demands() {

@@ -16,7 +16,9 @@ import io.foreshard.operations.Samples;
 import io.foreshard.operations.actions.Control;
 import io.foreshard.operations.actions.Controls;
 import io.foreshard.operations.actions.KnownPolicies;
+import io.foreshard.operations.moves.History;
 import io.foreshard.operations.moves.MovesUnderWay;
+import io.foreshard.operations.moves.PastMoves;
 import io.foreshard.schemas.CustomerReport;
 import io.foreshard.schemas.ItemDemand;
 import io.foreshard.schemas.ItemStanding;
@@ -49,7 +51,14 @@ class ItemExplainerTest {
     private final List<Control> controls = new ArrayList<>();
     private final SortedMap<String, PlacementPolicy> policies = new TreeMap<>();
 
+    private final PastMoves moves =
+            new PastMoves(new History.Filter(null, null, Instant.EPOCH, null, 10), partition -> "");
+
     private Explanation.Item explain(MigrationRecord... migration) {
+        return explain(CART, migration);
+    }
+
+    private Explanation.Item explain(ItemId item, MigrationRecord... migration) {
         MovesUnderWay underWay =
                 new MovesUnderWay(Samples.servers(document), new Controls(controls), Map.of(), true, NOW);
         Located home = new Located(new Home(Samples.EU, 3), Located.Level.CUSTOMER, 1, 1);
@@ -57,9 +66,9 @@ class ItemExplainerTest {
                         underWay,
                         new JobReports(reports),
                         Optional.of(new KnownPolicies.Content(policies, List.of(), List.of(), List.of())),
-                        List.of())
+                        moves.list())
                 .explain(new ItemFacts(
-                        CART, true, home, Optional.empty(), Stream.of(migration).findFirst()));
+                        item, true, home, Optional.empty(), Stream.of(migration).findFirst()));
     }
 
     private Explanation.Stay stay() {
@@ -222,5 +231,35 @@ class ItemExplainerTest {
         reports.put(
                 ReportingJob.ANALYZER,
                 report(ReportingJob.ANALYZER).setDemands(List.of(demand)).build());
+    }
+
+    @Test
+    void theHomeOfAWholeCustomerHasTheReasonOfItsLatestMove() {
+        customerMoved(600, "eu-1", "FORECAST", "a weekly trip");
+        customerMoved(300, "eu-1", "DRAIN", "old disks");
+        String why = "at 2026-03-01T11:50:00Z (10 min ago). The planner's reason: a weekly trip.";
+
+        assertEquals(
+                "It lives in eu-1 in eu, where it moved " + why,
+                explain(new ItemId("ann", "*")).sentences().get(0));
+        assertEquals(
+                "It lives in eu-1 in eu, the home of its customer. The customer moved there " + why,
+                explain().sentences().get(0));
+
+        customerMoved(60, "us-1", "OPERATOR", "its way back is not on record");
+        assertEquals(
+                "It lives in eu-1 in eu, the home of its customer.",
+                explain().sentences().get(0));
+    }
+
+    private void customerMoved(int secondsAgo, String target, String trigger, String reason) {
+        moves.add(Samples.event("ann", io.foreshard.schemas.MigrationState.DONE, NOW.minusSeconds(secondsAgo))
+                .setItemId("*")
+                .setMigrationId(trigger)
+                .setGroup(trigger)
+                .setTargetPartition(target)
+                .setTrigger(trigger)
+                .setReason(reason)
+                .build());
     }
 }
