@@ -40,6 +40,9 @@ record LogHealth(AccessLogReport report, Instant now, Duration maxDelay) {
     /** Traffic fades out in the evening. If it ends after an hour with so many accesses, the shipper has more likely stopped. */
     private static final long MIN_ACCESSES_BEFORE_STOP = 1_000;
 
+    /** Accesses that are on average this much older than the newest are history, and no batch of a regular shipper. */
+    private static final Duration MIN_BACKFILL_DEPTH = Duration.ofDays(1);
+
     private static final double MAX_REJECTED_SHARE = 0.05;
 
     /** Fewer rejections are left to the row of the dead letters. */
@@ -89,7 +92,7 @@ record LogHealth(AccessLogReport report, Instant now, Duration maxDelay) {
         Status.AccessLog figures = figures(log);
         List<String> warnings = new ArrayList<>();
         stop(log).ifPresent(warnings::add);
-        if (log.getAccepted() > 0 && delayOf(log).compareTo(maxDelay) > 0) {
+        if (log.getAccepted() > 0 && delayOf(log).compareTo(maxDelay) > 0 && !isBackfill(log)) {
             warnings.add("accesses older than analyzer.catchUpBound move nothing");
         }
         if (rejected(log) >= MIN_REJECTED && figures.rejectedShare() > MAX_REJECTED_SHARE) {
@@ -97,12 +100,23 @@ record LogHealth(AccessLogReport report, Instant now, Duration maxDelay) {
         }
         List<String> text = new ArrayList<>();
         if (log.getRegion() != null) {
-            text.add(latest(figures));
+            text.add(latest(figures, isBackfill(log)));
         }
         text.add(counts(log, figures));
         text.addAll(warnings);
         Health health = warnings.isEmpty() ? Health.OK : Health.WARNING;
         return new Part(Kind.ACCESS_LOG, nameOf(log.getRegion()), health, String.join("; ", text), null, figures);
+    }
+
+    /** Returns whether a high mean age comes from old accesses that were added. In a log that is late, the newest access is about as old as the others. */
+    private boolean isBackfill(RegionLog log) {
+        Long access = log.getLatestAccess();
+        Long arrival = log.getLatestArrival();
+        if (access == null || arrival == null || delayOf(log).compareTo(maxDelay) <= 0) {
+            return false;
+        }
+        Duration ofNewest = Duration.ofMillis(arrival - access);
+        return ofNewest.compareTo(maxDelay) <= 0 || delayOf(log).minus(ofNewest).compareTo(MIN_BACKFILL_DEPTH) > 0;
     }
 
     private Status.AccessLog figures(RegionLog log) {
@@ -146,12 +160,13 @@ record LogHealth(AccessLogReport report, Instant now, Duration maxDelay) {
                 + " in an hour while other regions continued, so check its shipper");
     }
 
-    private String latest(Status.AccessLog log) {
+    private String latest(Status.AccessLog log, boolean isBackfill) {
         Instant access = log.latestAccess();
         Long delay = log.delayMillis();
         return access == null || delay == null
                 ? "no access since the analyzer began to count, " + ago(Instant.ofEpochMilli(report.getSince()))
-                : "latest access " + ago(access) + ", delay " + Words.duration(Duration.ofMillis(delay));
+                : "latest access " + ago(access) + (isBackfill ? ", a backfill with a mean age of " : ", delay ")
+                        + Words.duration(Duration.ofMillis(delay));
     }
 
     private String ago(Instant time) {

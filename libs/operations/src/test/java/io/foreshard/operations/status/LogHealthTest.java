@@ -126,4 +126,24 @@ class LogHealthTest {
                 "WARNING log of us: not known: the analyzer was started without this region",
                 rows(judge(log("eu", 0, 0, 1))).get(0));
     }
+
+    @ParameterizedTest(name = "{0}")
+    @CsvSource({
+        "four weeks and a present access, 0, 19000, OK",
+        "four weeks that end three hours ago, 180, 20000, OK",
+        "half a day up to the present, 1, 360, OK",
+        "hourly batches that come three hours late, 180, 210, WARNING",
+        "daily batches that come three hours late, 180, 900, WARNING",
+        "a stream that is two weeks late, 20000, 20000, WARNING"
+    })
+    void aBackfillIsNoDelay(String situation, long newestMinutes, long meanMinutes, Health expected) {
+        RegionLog log = RegionLog.newBuilder(log("eu", 0, meanMinutes, 500))
+                .setLatestAccess(NOW - newestMinutes * MINUTE)
+                .build();
+
+        Status.Part eu = judge(log, without("us", Map.of())).get(0);
+
+        assertEquals(expected, eu.health(), situation + ": " + eu.text());
+        assertEquals(expected == Health.OK, eu.text().contains("backfill"), eu.text());
+    }
 }
