@@ -1,6 +1,7 @@
 package io.foreshard.flink;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.File;
@@ -17,6 +18,8 @@ import java.util.jar.JarFile;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
+import org.apache.flink.client.program.PackagedProgram;
+import org.apache.flink.client.program.ProgramInvocationException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -51,6 +54,20 @@ class ShadedJarIT {
         }
         List<String> unwanted = entries.stream().filter(ShadedJarIT::unwanted).toList();
         assertEquals(List.of(), unwanted.subList(0, Math.min(10, unwanted.size())));
+    }
+
+    @Test
+    void namesItsJobsWhenItIsSubmittedWithoutAClass() throws Exception {
+        try (PackagedProgram program =
+                PackagedProgram.newBuilder().setJarFile(jar().toFile()).build()) {
+            String refusal = assertThrows(ProgramInvocationException.class, program::invokeInteractiveModeForExecution)
+                    .getMessage();
+
+            assertTrue(
+                    refusal.contains(
+                            "io.foreshard.flink.AccessPatternAnalyzer and io.foreshard.flink.MigrationPlanner"),
+                    refusal);
+        }
     }
 
     private static boolean unwanted(String entry) {
