@@ -13,9 +13,11 @@ import io.foreshard.schemas.CustomerQuery;
 import io.foreshard.schemas.CustomerReport;
 import io.foreshard.schemas.QueryKind;
 import io.foreshard.schemas.ReportingJob;
+import io.foreshard.schemas.codec.SubmissionHeader;
 import io.foreshard.schemas.codec.Topic;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Objects;
 import org.apache.flink.api.common.functions.FlatMapFunction;
 import org.apache.flink.streaming.api.TimerService;
@@ -58,7 +60,7 @@ public final class Queries {
                 .uid("queries");
     }
 
-    /** Publishes reports, each with the options that its job runs with. Somebody is waiting for them, so they never wait for a checkpoint. */
+    /** Publishes reports, each with its job's options and time of submission. Somebody is waiting for them, so they never wait for a checkpoint. */
     public static void writeReports(DataStream<CustomerReport> reports, JobWiring wiring) {
         RecordSink.Keying<CustomerReport> byQuery =
                 report -> report.getQueryId().getBytes(StandardCharsets.UTF_8);
@@ -66,7 +68,9 @@ public final class Queries {
                 StartOptions.of(ReportingJob.ANALYZER, wiring.configuration()).encode();
         String ofPlanner =
                 StartOptions.of(ReportingJob.PLANNER, wiring.configuration()).encode();
+        String submitted = Instant.now().toString();
         RecordSink.Packing<CustomerReport, CustomerReport> withOptions = report -> ExcludedRecords.moveToHeader(report)
+                .withHeader(SubmissionHeader.NAME, submitted)
                 .withHeader(StartOptions.HEADER, report.getJob() == ReportingJob.ANALYZER ? ofAnalyzer : ofPlanner);
         wiring.writeAtOnce(
                 reports, new RecordSink<>(CustomerReport.class, Topic.CUSTOMER_REPORTS, byQuery), withOptions);

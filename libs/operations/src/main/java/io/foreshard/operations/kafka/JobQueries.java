@@ -10,8 +10,11 @@ import io.foreshard.schemas.QueryKind;
 import io.foreshard.schemas.ReportingJob;
 import io.foreshard.schemas.codec.RecordCodec;
 import io.foreshard.schemas.codec.RecordKeys;
+import io.foreshard.schemas.codec.SubmissionHeader;
 import io.foreshard.schemas.codec.Topic;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
@@ -19,6 +22,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.header.Header;
 import org.jspecify.annotations.Nullable;
@@ -35,8 +39,21 @@ public record JobQueries(Servers servers, Duration timeout) {
     /** Any id will do, because the jobs also answer for a customer that they do not know. */
     private static final String PROBE = "foreshard-status";
 
-    /** @param options what the job runs with; empty if it is of release 0.4 or earlier */
-    public record JobReply(CustomerReport report, Optional<StartOptions> options) {}
+    /** A second job of a kind gets this long to answer after the first. */
+    private static final Duration GRACE = Duration.ofSeconds(1);
+
+    /**
+     * The answer of one job.
+     *
+     * @param options what the job runs with; empty if it is of release 0.4 or earlier
+     * @param submitted empty if it is of release 0.5 or earlier
+     */
+    public record JobReply(CustomerReport report, Optional<StartOptions> options, Optional<Instant> submitted) {
+
+        private boolean isFromSameJobAs(JobReply other) {
+            return report.getJob() == other.report.getJob() && submitted.equals(other.submitted);
+        }
+    }
 
     public static String nameOf(ReportingJob job) {
         return job.name().toLowerCase(Locale.ROOT);
@@ -60,13 +77,40 @@ public record JobQueries(Servers servers, Duration timeout) {
 
     /** Asks only to learn which jobs run, and with which options. */
     public Map<ReportingJob, JobReply> probe() {
-        return exchange(query(QueryKind.EXPLAIN, PROBE, null), JOBS);
+        return byKind(exchange(probeQuery(), answeredBy(JOBS), Duration.ZERO));
+    }
+
+    /**
+     * Returns a reply of each job that runs, so there are several of a kind that was submitted twice. Two answers to one query do not prove that, because a job
+     * repeats the answers that its predecessor has given since the checkpoint. Both must therefore answer a further query.
+     */
+    public List<JobReply> probeAllSubmissions() {
+        List<JobReply> first = exchange(probeQuery(), answeredBy(JOBS), GRACE);
+        return first.size() == byKind(first).size()
+                ? first
+                : exchange(probeQuery(), replies -> replies.size() >= first.size(), Duration.ZERO);
+    }
+
+    private static CustomerQuery probeQuery() {
+        return query(QueryKind.EXPLAIN, PROBE, null);
+    }
+
+    private static Predicate<List<JobReply>> answeredBy(List<ReportingJob> awaited) {
+        return replies -> byKind(replies).keySet().containsAll(awaited);
+    }
+
+    /** Keeps the last reply of each kind of job. */
+    public static Map<ReportingJob, JobReply> byKind(List<JobReply> replies) {
+        Map<ReportingJob, JobReply> last = new EnumMap<>(ReportingJob.class);
+        replies.forEach(reply -> last.put(reply.report().getJob(), reply));
+        return last;
     }
 
     private Map<ReportingJob, CustomerReport> send(
             QueryKind kind, String customer, @Nullable String item, List<ReportingJob> awaited) {
         Map<ReportingJob, CustomerReport> reports = new EnumMap<>(ReportingJob.class);
-        exchange(query(kind, customer, item), awaited).forEach((job, reply) -> reports.put(job, reply.report()));
+        exchange(query(kind, customer, item), answeredBy(awaited), Duration.ZERO)
+                .forEach(reply -> reports.put(reply.report().getJob(), reply.report()));
         return reports;
     }
 
@@ -80,22 +124,28 @@ public record JobQueries(Servers servers, Duration timeout) {
                 .build();
     }
 
-    private Map<ReportingJob, JobReply> exchange(CustomerQuery query, List<ReportingJob> awaited) {
+    /** @param grace how long it continues to listen once the replies are complete */
+    private List<JobReply> exchange(CustomerQuery query, Predicate<List<JobReply>> isComplete, Duration grace) {
         return servers.read(Topic.CUSTOMER_REPORTS, reports -> {
             reports.seekToEnd();
             byte[] key = RecordKeys.ofCustomer(query.getCustomerId());
             servers.publish(Topic.CUSTOMER_QUERIES, key, CustomerQuery.class, List.of(query));
             RecordCodec<CustomerReport> codec = RecordCodec.of(CustomerReport.class, reports.schemas());
-            Map<ReportingJob, JobReply> replies = new EnumMap<>(ReportingJob.class);
+            List<JobReply> replies = new ArrayList<>();
             Consumer<ConsumerRecord<byte[], byte[]>> reader = record -> codec.tryDecode(record.value())
                     .ifDecodedOrElse(
                             report -> {
                                 if (report.getQueryId().equals(query.getId())) {
-                                    replies.put(report.getJob(), new JobReply(report, optionsOf(record)));
+                                    JobReply reply = new JobReply(
+                                            report, optionsOf(record), SubmissionHeader.read(record.headers()));
+                                    replies.removeIf(reply::isFromSameJobAs);
+                                    replies.add(reply);
                                 }
                             },
                             unreadable -> {});
-            boolean unused = reports.pollUntil(() -> replies.keySet().containsAll(awaited), timeout, reader);
+            if (reports.pollUntil(() -> isComplete.test(replies), timeout, reader)) {
+                boolean unused = reports.pollUntil(() -> false, grace, reader);
+            }
             return replies;
         });
     }

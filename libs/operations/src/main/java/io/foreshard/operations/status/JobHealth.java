@@ -55,16 +55,32 @@ public final class JobHealth {
 
     /** Returns the rows of the jobs, and those of the access logs, whose figures come with the analyzer's answer. */
     public synchronized List<Status.Part> check() {
-        Map<ReportingJob, JobQueries.JobReply> replies = queries.probe();
+        List<JobQueries.JobReply> all = queries.probeAllSubmissions();
+        Map<ReportingJob, JobQueries.JobReply> replies = JobQueries.byKind(all);
         List<Status.Part> parts = new ArrayList<>();
         for (ReportingJob job : JobQueries.JOBS) {
             JobQueries.JobReply reply = replies.get(job);
-            Status.Part part = judge(job, reply != null, lagOf(job));
+            Status.Part part = warnIfRunsTwice(judge(job, reply != null, lagOf(job)), job, all);
             parts.add(job == ReportingJob.PLANNER && reply != null ? withMode(part, reply) : part);
         }
         JobQueries.JobReply analyzer = replies.get(ReportingJob.ANALYZER);
         parts.addAll(LogHealth.judge(servers.configuration(), analyzer == null ? null : analyzer.report()));
         return parts;
+    }
+
+    private static Status.Part warnIfRunsTwice(Status.Part part, ReportingJob job, List<JobQueries.JobReply> replies) {
+        List<String> submissions = replies.stream()
+                .filter(reply -> reply.report().getJob() == job)
+                .map(reply ->
+                        reply.submitted().map(time -> "at " + Words.time(time)).orElse("by an earlier release"))
+                .sorted()
+                .toList();
+        if (submissions.size() < 2) {
+            return part;
+        }
+        String text = "runs " + (submissions.size() == 2 ? "twice" : submissions.size() + " times") + ", submitted "
+                + String.join(" and ", submissions) + ", so cancel all but one in Flink; " + part.text();
+        return new Status.Part(part.kind(), part.name(), Health.WARNING, text, part.lagSeconds(), null);
     }
 
     /** The mode comes from the planner's own reply, since the file may have changed after its start. */
