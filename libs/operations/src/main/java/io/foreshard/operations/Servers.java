@@ -69,6 +69,7 @@ public final class Servers implements AutoCloseable {
 
     private final ForeshardConfiguration configuration;
     private final Region from;
+    private final RefusalCheck brokers;
     private final Resources resources = new Resources();
     private final Map<PartitionId, AsyncPartitionStore> stores = new ConcurrentHashMap<>();
     private final Map<PartitionId, AsyncPartitionStore> unverifiedStores = new ConcurrentHashMap<>();
@@ -95,6 +96,7 @@ public final class Servers implements AutoCloseable {
     public Servers(ForeshardConfiguration configuration, Region from) {
         this.configuration = configuration;
         this.from = from;
+        this.brokers = RefusalCheck.ofKafka(configuration.kafka(), from);
     }
 
     public ForeshardConfiguration configuration() {
@@ -127,8 +129,14 @@ public final class Servers implements AutoCloseable {
         return etcd;
     }
 
+    /** Returns the check that has to pass before a client of Kafka is created. */
+    public RefusalCheck brokers() {
+        return brokers;
+    }
+
     public synchronized Admin admin() {
         if (admin == null) {
+            brokers.requireListening();
             Map<String, Object> properties = new HashMap<>(configuration.kafka().clientProperties(from));
             properties.put("request.timeout.ms", String.valueOf(TIMEOUT.toMillis()));
             properties.put("default.api.timeout.ms", String.valueOf(TIMEOUT.toMillis()));
@@ -230,8 +238,10 @@ public final class Servers implements AutoCloseable {
 
     /** Returns how to reach whatever answers at the partition's address. */
     public PartitionOptions optionsUnverified(PartitionId id) {
-        return ConfiguredPartitions.optionsUnverified(configuration, partition(id), from)
+        PartitionOptions options = ConfiguredPartitions.optionsUnverified(configuration, partition(id), from)
                 .withTimeouts(PATIENT);
+        options.reachability().checkWith(RefusalCheck.ofPartition(options)::requireListening);
+        return options;
     }
 
     /** Returns a sentence for each store that was used although it has not passed its examination. */
@@ -272,6 +282,7 @@ public final class Servers implements AutoCloseable {
 
     /** Lends a reader of the topic for the time of the work. */
     public <T> T read(Topic topic, Function<TopicReading, T> work) {
+        brokers.requireListening();
         Readers pool = readers.computeIfAbsent(
                 topic, unused -> new Readers(new Semaphore(MAX_READERS_PER_TOPIC), new ConcurrentLinkedQueue<>()));
         if (!pool.permits().tryAcquire()) {
@@ -321,6 +332,7 @@ public final class Servers implements AutoCloseable {
     }
 
     private ReliableProducer openProducer(String topic) {
+        brokers.requireListening();
         KafkaConfiguration kafka = configuration.kafka();
         Map<String, Object> properties = ProducerSettings.reliable(new HashMap<>(kafka.clientProperties(from)));
         properties.put("max.block.ms", "10000");

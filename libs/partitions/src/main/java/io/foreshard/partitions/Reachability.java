@@ -22,6 +22,7 @@ public final class Reachability {
     private final Set<Runnable> listeners = ConcurrentHashMap.newKeySet();
     private final AtomicReference<Awaited> awaited = new AtomicReference<>(Awaited.NOTHING);
     private volatile Runnable onDoubt = () -> {};
+    private volatile Runnable precondition = () -> {};
     private volatile boolean suspected;
     private volatile @Nullable Thread exempt;
 
@@ -66,8 +67,14 @@ public final class Reachability {
         listeners.add(listener);
     }
 
+    /** Sets a check for a program without a probe. It runs in {@link #requireUp}, may block, and throws if the partition is down. */
+    public void checkWith(Runnable check) {
+        precondition = check;
+    }
+
     /** @throws StoreException UNREACHABLE while the partition is down */
     public void requireUp() {
+        precondition.run();
         if (isDown() && !Thread.currentThread().equals(exempt)) {
             throw failure();
         }

@@ -97,7 +97,7 @@ public final class KnownPolicies {
         }
         PolicyTopic.Content published = new PolicyTopic.Content(new PublishedPolicies(), List.of());
         try {
-            published = topic.read();
+            published = readTopic();
         } catch (KafkaException e) {
             unread.add(String.valueOf(e.getMessage()));
             if (!stored.complete()) {
@@ -144,7 +144,12 @@ public final class KnownPolicies {
 
     private Copies readBoth() {
         PolicyRegister.Stored stored = register().read();
-        return new Copies(stored, topic.read().policies());
+        return new Copies(stored, readTopic().policies());
+    }
+
+    private PolicyTopic.Content readTopic() {
+        servers.brokers().requireListening();
+        return topic.read();
     }
 
     private long write(Copies copies, PolicyVersions versions) {

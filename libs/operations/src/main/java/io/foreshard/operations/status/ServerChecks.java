@@ -1,6 +1,5 @@
 package io.foreshard.operations.status;
 
-import io.foreshard.configuration.Endpoint;
 import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.configuration.PartitionConfiguration;
 import io.foreshard.controlplane.client.ControlPlaneException;
@@ -16,7 +15,6 @@ import io.foreshard.operations.NoAnswer;
 import io.foreshard.operations.OperationException;
 import io.foreshard.operations.Servers;
 import io.foreshard.partitions.AsyncPartitionStore;
-import io.foreshard.runtime.ClosedPorts;
 import io.foreshard.schemas.codec.Topic;
 import io.foreshard.schemas.topics.MissingRight;
 import io.foreshard.schemas.topics.TopicCreation;
@@ -57,27 +55,19 @@ public final class ServerChecks {
     }
 
     public Set<String> missingTopics() {
+        servers.brokers().requireListening();
         Set<String> missing = topics();
         try {
             missing.removeAll(
                     askKafka("Describe", () -> servers.admin().listTopics().names()));
         } catch (OperationException e) {
-            throw NoAnswer.explains(e) && allBrokersRefuse()
+            // A client that was connected before reports a timeout also if its connections are refused.
+            throw NoAnswer.explains(e) && servers.brokers().isRefused()
                     ? new OperationException(
                             OperationException.Kind.REFUSED, e.getMessage() + "; nothing listens there", e)
                     : e;
         }
         return missing;
-    }
-
-    /** Kafka's client reports a timeout also if its connections are refused. */
-    private boolean allBrokersRefuse() {
-        return Arrays.stream(configuration
-                        .kafka()
-                        .bootstrapServersFrom(servers.from())
-                        .split(",", -1))
-                .map(Endpoint::parse)
-                .allMatch(broker -> ClosedPorts.refusesConnections(broker.host(), broker.port()));
     }
 
     public Set<String> topics() {
