@@ -35,7 +35,7 @@ public final class Deployment {
             names = "--config",
             paramLabel = "FILE",
             defaultValue = "${env:FORESHARD_CONFIG:-foreshard.yaml}",
-            description = "Configuration; default: $FORESHARD_CONFIG or foreshard.yaml")
+            description = "Configuration, or - for standard input; default: $FORESHARD_CONFIG or foreshard.yaml")
     private String config = "foreshard.yaml";
 
     @Option(
@@ -47,7 +47,7 @@ public final class Deployment {
     private NeededServers needed = NeededServers.ALL;
     private @Nullable ForeshardConfiguration loaded;
 
-    /** Keeps the guards of the stores that this class opens. */
+    /** Keeps the guards of the stores that this class opens, and the check of the brokers. */
     private @Nullable Servers guards;
 
     /** Begins the execution of a command. */
@@ -58,10 +58,16 @@ public final class Deployment {
     /** Read at the first call. */
     public ForeshardConfiguration configuration() {
         if (loaded == null) {
-            loaded = ConfigurationDocument.read(Path.of(config.isEmpty() ? "foreshard.yaml" : config))
-                    .toConfiguration(System.getenv(), NeededSecrets.COMMAND, needed);
+            loaded = document().toConfiguration(System.getenv(), NeededSecrets.COMMAND, needed);
         }
         return loaded;
+    }
+
+    private ConfigurationDocument document() {
+        Path file = Path.of(config.isEmpty() ? "foreshard.yaml" : config);
+        return PipedText.isMeantBy(file)
+                ? ConfigurationDocument.parse(PipedText.read("--config"), file)
+                : ConfigurationDocument.readDeployment(file);
     }
 
     public Region region() {
@@ -73,6 +79,7 @@ public final class Deployment {
     }
 
     public Map<String, Object> kafka() {
+        guards().brokers().requireListening();
         return new HashMap<>(configuration().kafka().clientProperties(region()));
     }
 
@@ -131,6 +138,7 @@ public final class Deployment {
     }
 
     public TopicReading reading(Topic topic) {
+        guards().brokers().requireListening();
         return new TopicReading(configuration().kafka(), region(), topic);
     }
 

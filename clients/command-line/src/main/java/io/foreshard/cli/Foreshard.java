@@ -6,6 +6,7 @@ import io.foreshard.cli.erase.EraseCommand;
 import io.foreshard.cli.inspect.ExplainCommand;
 import io.foreshard.cli.inspect.HistoryCommand;
 import io.foreshard.cli.inspect.LedgerCommand;
+import io.foreshard.cli.inspect.ScoresCommand;
 import io.foreshard.cli.inspect.StatusCommand;
 import io.foreshard.cli.inspect.TailCommand;
 import io.foreshard.cli.moves.CancelCommand;
@@ -33,6 +34,7 @@ import io.foreshard.whatif.WhatIf;
 import io.foreshard.whatif.analyze.Analyze;
 import java.io.PrintWriter;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.TimeoutException;
@@ -75,6 +77,7 @@ import picocli.CommandLine.Model.CommandSpec;
             ReloadCommand.class,
             EpochsCommand.class,
             LedgerCommand.class,
+            ScoresCommand.class,
             TailCommand.class
         })
 public final class Foreshard {
@@ -88,12 +91,14 @@ public final class Foreshard {
 
     public static void main(String[] arguments) {
         Service.logWith("log4j2-cli.xml");
-        System.exit(commandLineFor(arguments).execute(arguments));
+        String[] normalized = TypedArguments.normalize(arguments, Foreshard::isGroup);
+        System.exit(commandLineFor(normalized).execute(normalized));
     }
 
     /** Runs one command in this process, and writes all its output to one place; returns the exit code. */
     public static int run(PrintWriter out, String... arguments) {
-        return commandLineFor(arguments).setOut(out).setErr(out).execute(arguments);
+        String[] normalized = TypedArguments.normalize(arguments, Foreshard::isGroup);
+        return commandLineFor(normalized).setOut(out).setErr(out).execute(normalized);
     }
 
     /** For programs that need more than {@link #run}. */
@@ -109,11 +114,17 @@ public final class Foreshard {
         if (HELP_AND_VERSION.containsAll(List.of(arguments))) {
             return withCommands(COMMANDS.stream().map(Foreshard::summaryOf).toList());
         }
+        return named(arguments[0]).map(called -> withCommands(List.of(called))).orElseGet(Foreshard::commandLine);
+    }
+
+    private static Optional<Class<?>> named(String name) {
         return COMMANDS.stream()
-                .filter(command -> declarationOf(command).name().equals(arguments[0]))
-                .findFirst()
-                .map(called -> withCommands(List.of(called)))
-                .orElseGet(Foreshard::commandLine);
+                .filter(command -> declarationOf(command).name().equals(name))
+                .findFirst();
+    }
+
+    private static boolean isGroup(String name) {
+        return named(name).filter(CommandGroup.class::isAssignableFrom).isPresent();
     }
 
     /** Returns as much of a command as the list of commands shows. */

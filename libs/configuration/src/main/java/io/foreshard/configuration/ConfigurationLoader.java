@@ -24,12 +24,12 @@ public final class ConfigurationLoader {
      * @throws ConfigurationException naming everything that is wrong
      */
     public static ForeshardConfiguration load(Path file, Map<String, String> environment) {
-        return ConfigurationDocument.read(file).toConfiguration(environment);
+        return ConfigurationDocument.readDeployment(file).toConfiguration(environment);
     }
 
     /** Reads a file as {@link #load(Path)} does, but only the secret files that one program needs. */
     public static ForeshardConfiguration loadFor(NeededSecrets program, Path file) {
-        return ConfigurationDocument.read(file).toConfiguration(System.getenv(), program);
+        return ConfigurationDocument.readDeployment(file).toConfiguration(System.getenv(), program);
     }
 
     /** Returns the shipped defaults of a replay, overridden by this process's environment. */

@@ -6,6 +6,7 @@ import io.foreshard.schemas.MobilityScore;
 import io.foreshard.schemas.codec.RecordCodec;
 import io.foreshard.schemas.codec.SchemaSource;
 import java.io.PrintWriter;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 
@@ -22,8 +23,16 @@ final class ScoreNotes {
         this.err = new PrintWriter(err, true);
     }
 
-    /** Takes note of a record that is about to be printed. One that cannot be read is reported in its own line of the output. */
-    void see(ConsumerRecord<byte[], byte[]> record) {
+    /** Returns a reader that takes note of each record, and then prints it. */
+    Consumer<ConsumerRecord<byte[], byte[]>> before(Consumer<ConsumerRecord<byte[], byte[]>> printer) {
+        return record -> {
+            see(record);
+            printer.accept(record);
+        };
+    }
+
+    /** A record that cannot be read is reported in its own line of the output. */
+    private void see(ConsumerRecord<byte[], byte[]> record) {
         hasSeenRecord = true;
         if (!hasNotedAssumedHomes) {
             codec.tryDecode(record.value()).ifDecodedOrElse(this::noteIfAssumed, rejected -> {});

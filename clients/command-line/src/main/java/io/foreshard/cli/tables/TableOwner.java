@@ -3,6 +3,7 @@ package io.foreshard.cli.tables;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Sets;
 import io.foreshard.cli.CommandFailure;
+import io.foreshard.cli.PipedText;
 import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.configuration.GroupedTable;
 import io.foreshard.configuration.PartitionConfiguration;
@@ -45,8 +46,10 @@ public final class TableOwner {
             names = "--password-file",
             paramLabel = "FILE",
             description =
-                    "File that contains the password of --user, or a folder with such a file for each partition, named as that")
+                    "File that contains the password of --user, - for standard input, or a folder with such a file for each partition, named as that")
     private @Nullable Path passwordFile;
+
+    private @Nullable Secret pipedPassword;
 
     /** The partitions of a deployment, and the options with which a command reaches each. */
     public record Access(
@@ -67,7 +70,7 @@ public final class TableOwner {
                 PartitionOptions options = access.options().apply(partition);
                 PartitionOptions asOwner = user == null
                         ? options
-                        : options.withCredentials(Optional.of(user), password(passwordFile, partition.id()));
+                        : options.withCredentials(Optional.of(user), passwordFor(partition.id()));
                 all.put(partition.id(), new TableGroupInstallation(asOwner, tables, OwnerCommand.mover(partition)));
             }
             work.accept(all);
@@ -153,6 +156,16 @@ public final class TableOwner {
                 .map(GroupedTable::name)
                 .map(name -> name.contains(".") ? name.substring(0, name.indexOf('.')) : "public")
                 .collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    Optional<Secret> passwordFor(PartitionId partition) {
+        if (passwordFile == null || !PipedText.isMeantBy(passwordFile)) {
+            return password(passwordFile, partition);
+        }
+        if (pipedPassword == null) {
+            pipedPassword = new Secret(PipedText.read("--password-file").strip());
+        }
+        return Optional.of(pipedPassword);
     }
 
     static Optional<Secret> password(@Nullable Path given, PartitionId partition) {

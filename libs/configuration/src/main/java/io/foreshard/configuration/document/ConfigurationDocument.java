@@ -55,11 +55,26 @@ public final class ConfigurationDocument {
      *
      * @throws ConfigurationException if it cannot be read or is no YAML
      */
-    @SuppressWarnings("unchecked")
     public static ConfigurationDocument read(Path file) {
+        return parse(textOf(file, "Create it or give the path of another one."), file);
+    }
+
+    /** Does the same for the programs that find the file by {@code --config} or {@code FORESHARD_CONFIG}. */
+    public static ConfigurationDocument readDeployment(Path file) {
+        return parse(
+                textOf(file, "Name your configuration with --config FILE, or in the variable FORESHARD_CONFIG."), file);
+    }
+
+    /**
+     * Takes the text for the content of this file, beside which relative files are looked for.
+     *
+     * @throws ConfigurationException if it is no YAML
+     */
+    @SuppressWarnings("unchecked")
+    public static ConfigurationDocument parse(String text, Path file) {
         try {
             Path folder = file.toAbsolutePath().getParent();
-            if (YamlText.parse(Files.readString(file)) instanceof Map<?, ?> root) {
+            if (YamlText.parse(text) instanceof Map<?, ?> root) {
                 return new ConfigurationDocument(
                         (Map<String, Object>) root, file.toString(), folder == null ? Path.of("") : folder);
             }
@@ -69,8 +84,14 @@ public final class ConfigurationDocument {
             throw unreadable(file, "YAML", "Correct line " + line + ": " + e.getProblem() + ".");
         } catch (YAMLException e) {
             throw unreadable(file, "YAML", "Correct it: " + e.getMessage());
+        }
+    }
+
+    private static String textOf(Path file, String remedyIfMissing) {
+        try {
+            return Files.readString(file);
         } catch (NoSuchFileException e) {
-            throw unreadable(file, "an existing file", "Create it or give the path of another one.");
+            throw unreadable(file, "an existing file", remedyIfMissing);
         } catch (CharacterCodingException e) {
             throw unreadable(file, "text in UTF-8", "Save it as UTF-8.");
         } catch (IOException e) {

@@ -160,16 +160,26 @@ public final class DemandSurvey {
         return ifAllowed("The alarms of regions", gaps, () -> alarms.read(now.minus(ANOMALY_PERIOD), now, gaps::add));
     }
 
+    /** Returns the highest scores above 0. */
     public ScoreRanking scores(Instant now) {
-        List<String> gaps = new ArrayList<>();
-        List<PublishedScore> current = ifAllowed("The scores", gaps, () -> currentScores(now, gaps));
-        List<ScoreRanking.Entry> highest = current.stream()
-                .map(PublishedScore::entry)
+        ScoreRanking all = scores(any -> true, Integer.MAX_VALUE, now);
+        List<ScoreRanking.Entry> highest = all.highest().stream()
                 .filter(entry -> entry.score() > 0)
-                .sorted(BY_SCORE.reversed())
                 .limit(MAX_SCORES)
                 .toList();
-        return new ScoreRanking(now.minus(scorePeriod), highest, current.size(), gaps);
+        return new ScoreRanking(all.since(), highest, all.total(), all.gaps());
+    }
+
+    /** Ranks the scores that are wanted, also those of 0. */
+    public ScoreRanking scores(Predicate<ScoreRanking.Entry> wanted, int limit, Instant now) {
+        List<String> gaps = new ArrayList<>();
+        List<ScoreRanking.Entry> found = ifAllowed("The scores", gaps, () -> currentScores(now, gaps)).stream()
+                .map(PublishedScore::entry)
+                .filter(wanted)
+                .toList();
+        List<ScoreRanking.Entry> highest =
+                found.stream().sorted(BY_SCORE.reversed()).limit(limit).toList();
+        return new ScoreRanking(now.minus(scorePeriod), highest, found.size(), gaps);
     }
 
     private List<PublishedScore> currentScores(Instant now, List<String> gaps) {

@@ -7,7 +7,7 @@ import java.util.List;
  * The items whose latest published mobility score is highest. Immutable.
  *
  * @param since older scores do not count, because their forecast has passed
- * @param highest a limited number of the scores above 0, the highest first, and the busiest among those that agree to two decimals
+ * @param highest a limited number of the scores, the highest first, and the busiest among those that agree to two decimals
  * @param total how many items were found with a score, also of 0
  * @param gaps a sentence for each thing that could not be read
  */
