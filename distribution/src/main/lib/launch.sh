@@ -2,9 +2,12 @@
 # program needs. Files in conf go before those in the jars, and the jars in extra come last, so that they replace no library of ours.
 # shellcheck shell=sh
 
+home=$(dirname "$(dirname "$(readlink -f "$0")")")
+java=${JAVA_HOME:+$JAVA_HOME/bin/}java
+jars="$home/lib/*:$home/extra/*"
+class_path=$home/conf:$jars
+
 launch() {
-    home=$(dirname "$(dirname "$(readlink -f "$0")")")
-    java=${JAVA_HOME:+$JAVA_HOME/bin/}java
     command -v "$java" >/dev/null || {
         echo "no Java at '$java': install a JRE 17 or later, or set JAVA_HOME" >&2
         exit 1
@@ -13,5 +16,5 @@ launch() {
     flags="-Dsun.net.inetaddr.ttl=1 $1"
     shift
     # shellcheck disable=SC2086
-    exec "$java" $flags ${JAVA_OPTS:-} -cp "$home/conf:$home/lib/*:$home/extra/*" "$@"
+    exec "$java" $flags ${JAVA_OPTS:-} -cp "$class_path" "$@"
 }
