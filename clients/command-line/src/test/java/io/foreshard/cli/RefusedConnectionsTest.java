@@ -53,12 +53,25 @@ class RefusedConnectionsTest {
         assertEquals(3, text.lines().filter(line -> line.startsWith("FAILED ")).count(), text);
     }
 
+    @Test
+    void aCheckAsksAboutRecordsWithoutAnItemEvenWithoutServers() throws IOException {
+        String question = "set accessLogs.withoutItem";
+
+        assertTrue(run("check", "accessLogs: {customer: user, item: page}").contains(question));
+        assertFalse(run("check", "accessLogs: {customer: user, item: page, withoutItem: reject}")
+                .contains(question));
+    }
+
     private String run(String command) throws IOException {
+        return run(command, "");
+    }
+
+    private String run(String command, String furtherOptions) throws IOException {
         try (Socket neverListening = new Socket()) {
             neverListening.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
             Path file = Files.writeString(
                     folder.resolve("foreshard.yaml"),
-                    CONFIGURATION.replace("PORT", Integer.toString(neverListening.getLocalPort())));
+                    (CONFIGURATION + furtherOptions).replace("PORT", Integer.toString(neverListening.getLocalPort())));
             StringWriter out = new StringWriter();
             String[] arguments = Stream.concat(
                             Stream.of(command.split(" ", -1)), Stream.of("--config", file.toString()))

@@ -8,6 +8,7 @@ import io.foreshard.schemas.CustomerQuery;
 import io.foreshard.schemas.CustomerReport;
 import io.foreshard.schemas.QueryKind;
 import io.foreshard.schemas.ReportingJob;
+import io.foreshard.schemas.codec.ExcludedHeader;
 import io.foreshard.schemas.codec.RecordCodec;
 import io.foreshard.schemas.codec.RecordKeys;
 import io.foreshard.schemas.codec.SubmissionHeader;
@@ -47,8 +48,13 @@ public record JobQueries(Servers servers, Duration timeout) {
      *
      * @param options what the job runs with; empty if it is of release 0.4 or earlier
      * @param submitted empty if it is of release 0.5 or earlier
+     * @param excluded the counts of its {@link ExcludedHeader}
      */
-    public record JobReply(CustomerReport report, Optional<StartOptions> options, Optional<Instant> submitted) {
+    public record JobReply(
+            CustomerReport report,
+            Optional<StartOptions> options,
+            Optional<Instant> submitted,
+            Map<String, Long> excluded) {
 
         private boolean isFromSameJobAs(JobReply other) {
             return report.getJob() == other.report.getJob() && submitted.equals(other.submitted);
@@ -137,7 +143,10 @@ public record JobQueries(Servers servers, Duration timeout) {
                             report -> {
                                 if (report.getQueryId().equals(query.getId())) {
                                     JobReply reply = new JobReply(
-                                            report, optionsOf(record), SubmissionHeader.read(record.headers()));
+                                            report,
+                                            optionsOf(record),
+                                            SubmissionHeader.read(record.headers()),
+                                            ExcludedHeader.read(record.headers()));
                                     replies.removeIf(reply::isFromSameJobAs);
                                     replies.add(reply);
                                 }

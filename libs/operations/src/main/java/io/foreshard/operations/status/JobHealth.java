@@ -64,7 +64,7 @@ public final class JobHealth {
             parts.add(job == ReportingJob.PLANNER && reply != null ? withMode(part, reply) : part);
         }
         JobQueries.JobReply analyzer = replies.get(ReportingJob.ANALYZER);
-        parts.addAll(LogHealth.judge(servers.configuration(), analyzer == null ? null : analyzer.report()));
+        parts.addAll(LogHealth.judge(servers.configuration(), analyzer));
         return parts;
     }
 

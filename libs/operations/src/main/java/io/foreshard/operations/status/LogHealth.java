@@ -3,11 +3,13 @@ package io.foreshard.operations.status;
 import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.core.Region;
 import io.foreshard.operations.Words;
+import io.foreshard.operations.kafka.JobQueries;
 import io.foreshard.operations.status.Status.Kind;
 import io.foreshard.operations.status.Status.Part;
 import io.foreshard.schemas.AccessLogReport;
 import io.foreshard.schemas.CustomerReport;
 import io.foreshard.schemas.RegionLog;
+import io.foreshard.schemas.codec.ExcludedHeader;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -26,10 +28,11 @@ import org.jspecify.annotations.Nullable;
  * Judges the access log of each region by the analyzer's figures. Everything is shown, but a region without traffic, a quiet night and a log that is an hour late
  * are normal, and cause no warning. The alerts in {@code alerts.yml} have the same thresholds for silence and rejections. Immutable.
  *
+ * @param excluded the counts of the {@link ExcludedHeader}
  * @param now the analyzer's clock, which has measured the figures
  * @param maxDelay of accesses that can still move data
  */
-record LogHealth(AccessLogReport report, Instant now, Duration maxDelay) {
+record LogHealth(AccessLogReport report, Map<String, Long> excluded, Instant now, Duration maxDelay) {
 
     /** The name of the one row that stands for all logs while nothing is known. */
     static final String ALL = "access logs";
@@ -50,11 +53,12 @@ record LogHealth(AccessLogReport report, Instant now, Duration maxDelay) {
 
     private static final int PERCENT = 100;
 
-    /** @param answer of the analyzer, absent if it has given none */
-    static List<Part> judge(ForeshardConfiguration configuration, @Nullable CustomerReport answer) {
-        if (answer == null) {
+    /** @param reply of the analyzer, absent if it has given none */
+    static List<Part> judge(ForeshardConfiguration configuration, JobQueries.@Nullable JobReply reply) {
+        if (reply == null) {
             return List.of(StatusSurvey.unknown(Kind.ACCESS_LOG, ALL, "the analyzer did not answer"));
         }
+        CustomerReport answer = reply.report();
         if (answer.getLogs() == null) {
             return List.of(uncounted(ALL, "the analyzer is of an earlier release"));
         }
@@ -64,6 +68,7 @@ record LogHealth(AccessLogReport report, Instant now, Duration maxDelay) {
                 .toClockDuration(configuration.analyzer().catchUpBound());
         LogHealth health = new LogHealth(
                 answer.getLogs(),
+                reply.excluded(),
                 Instant.ofEpochMilli(answer.getTimestamp()),
                 Collections.max(List.of(bound, TOLERATED_SILENCE)));
         return Stream.concat(
@@ -103,6 +108,10 @@ record LogHealth(AccessLogReport report, Instant now, Duration maxDelay) {
             text.add(latest(figures, isBackfill(log)));
         }
         text.add(counts(log, figures));
+        Long excludedRecords = figures.excluded();
+        if (excludedRecords != null && excludedRecords > 0) {
+            text.add("accessLogs.only has excluded " + Words.count(excludedRecords, "further record"));
+        }
         text.addAll(warnings);
         Health health = warnings.isEmpty() ? Health.OK : Health.WARNING;
         return new Part(Kind.ACCESS_LOG, nameOf(log.getRegion()), health, String.join("; ", text), null, figures);
@@ -132,7 +141,8 @@ record LogHealth(AccessLogReport report, Instant now, Duration maxDelay) {
                 log.getDelayMillis(),
                 log.getAccepted(),
                 reasons,
-                (double) rejected(log) / (double) Math.max(1, records(log)));
+                (double) rejected(log) / (double) Math.max(1, records(log)),
+                excluded.get(ExcludedHeader.keyOf(log)));
     }
 
     /** Returns the number of records that the share of rejected ones refers to. */

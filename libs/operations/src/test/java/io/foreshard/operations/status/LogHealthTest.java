@@ -5,12 +5,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.operations.OperationsJson;
 import io.foreshard.operations.Samples;
+import io.foreshard.operations.kafka.JobQueries;
 import io.foreshard.schemas.AccessLogReport;
 import io.foreshard.schemas.CustomerReport;
 import io.foreshard.schemas.RegionLog;
 import io.foreshard.schemas.ReportingJob;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -42,11 +44,18 @@ class LogHealthTest {
                 .setEventTimeNow(NOW);
     }
 
+    private static JobQueries.JobReply reply(CustomerReport.Builder answer, Map<String, Long> excluded) {
+        return new JobQueries.JobReply(answer.build(), Optional.empty(), Optional.empty(), excluded);
+    }
+
     private static List<Status.Part> judge(RegionLog... logs) {
+        return judge(Map.of(), logs);
+    }
+
+    private static List<Status.Part> judge(Map<String, Long> excluded, RegionLog... logs) {
         return LogHealth.judge(
                 CONFIGURATION,
-                answer().setLogs(new AccessLogReport(NOW - 300 * MINUTE, List.of(logs)))
-                        .build());
+                reply(answer().setLogs(new AccessLogReport(NOW - 300 * MINUTE, List.of(logs))), excluded));
     }
 
     private static List<String> rows(List<Status.Part> parts) {
@@ -107,7 +116,7 @@ class LogHealthTest {
                 rows(parts));
         assertEquals(
                 "{\"region\":\"eu\",\"latestAccess\":\"2026-03-01T12:00:00Z\",\"latestArrival\":\"2026-03-01T12:00:00Z\",\"delayMillis\":0,"
-                        + "\"accepted\":850,\"rejected\":{\"TOO_LATE\":130,\"MALFORMED_JSON\":20},\"rejectedShare\":0.15}",
+                        + "\"accepted\":850,\"rejected\":{\"TOO_LATE\":130,\"MALFORMED_JSON\":20},\"rejectedShare\":0.15,\"excluded\":null}",
                 OperationsJson.tree(parts.get(0)).path("accessLog").toString());
 
         RegionLog busier = RegionLog.newBuilder(eu).setAccepted(2_850).build();
@@ -121,7 +130,7 @@ class LogHealthTest {
                 rows(LogHealth.judge(CONFIGURATION, null)));
         assertEquals(
                 List.of("WARNING access logs: not known: the analyzer is of an earlier release"),
-                rows(LogHealth.judge(CONFIGURATION, answer().build())));
+                rows(LogHealth.judge(CONFIGURATION, reply(answer(), Map.of()))));
         assertEquals(
                 "WARNING log of us: not known: the analyzer was started without this region",
                 rows(judge(log("eu", 0, 0, 1))).get(0));
@@ -145,5 +154,19 @@ class LogHealthTest {
 
         assertEquals(expected, eu.health(), situation + ": " + eu.text());
         assertEquals(expected == Health.OK, eu.text().contains("backfill"), eu.text());
+    }
+
+    @Test
+    void excludedRecordsAreCountedAndAreNoWarning() {
+        assertEquals(
+                List.of(
+                        "OK log of eu: latest access 0 s ago, delay 0 s; 5 records in the last hour, none rejected; accessLogs.only has excluded 1,200 further records",
+                        "OK log of us: latest access 0 s ago, delay 0 s; 5 records in the last hour, none rejected",
+                        "OK log without region: none in the last hour; accessLogs.only has excluded 1 further record"),
+                rows(judge(
+                        Map.of("eu", 1_200L, "us", 0L, "_unknown", 1L),
+                        log("eu", 0, 0, 5),
+                        log("us", 0, 0, 5),
+                        without(null, Map.of()))));
     }
 }
