@@ -1,6 +1,7 @@
 package io.foreshard.executor;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.foreshard.configuration.ForeshardConfiguration;
@@ -12,6 +13,7 @@ import io.foreshard.core.Region;
 import io.foreshard.operations.Servers;
 import io.foreshard.schemas.Benefit;
 import io.foreshard.schemas.MobilityScore;
+import io.foreshard.schemas.RegionForecast;
 import io.foreshard.schemas.codec.RecordKeys;
 import io.foreshard.schemas.codec.Topic;
 import io.foreshard.servers.SharedKafka;
@@ -43,7 +45,10 @@ class ScoresCommandIT {
                 ConfigurationDocument.read(file).toConfiguration(Map.of(), NeededSecrets.ALL, NeededServers.KAFKA);
         try (Servers servers = new Servers(configuration, new Region("eu"))) {
             for (MobilityScore score : List.of(
-                    score("ann:cart", 0.9), score("ann:cart", 0.25), score("ann:notes", 0), score("anna:cart", 0.6))) {
+                    score("ann:cart", 0.9),
+                    score("ann:cart", 0.25),
+                    score("ann:notes", 0),
+                    score("anna:cart", 1 / 3.0))) {
                 servers.publish(
                         Topic.MOBILITY_SCORES,
                         RecordKeys.ofCustomer(score.getCustomerId()),
@@ -55,8 +60,8 @@ class ScoresCommandIT {
 
     @Test
     void aTableHasTheLatestScoreOfEachItemWithTheHighestFirst() {
-        assertEquals(List.of("anna:cart 0.6", "ann:cart 0.25", "ann:notes 0"), rows("scores", "--top"));
-        assertEquals(List.of("anna:cart 0.6"), rows("scores", "--top", "1"));
+        assertEquals(List.of("anna:cart 0.33", "ann:cart 0.25", "ann:notes 0"), rows("scores", "--top"));
+        assertEquals(List.of("anna:cart 0.33"), rows("scores", "--top", "1"));
         assertEquals(List.of("ann:cart 0.25", "ann:notes 0"), rows("scores", "ann"));
         assertTrue(run("scores", "nobody").err().startsWith("No scores of nobody since"));
     }
@@ -72,6 +77,15 @@ class ScoresCommandIT {
     void theFormsOfEarlierReleasesPrintAllRecords() {
         assertEquals(4, run("scores").out().lines().count());
         assertEquals(4, run("scores", "mobility-scores").out().lines().count());
+    }
+
+    @Test
+    void onlyAScoreThatAVisitHasRaisedHasAReason() {
+        String reason = "raised from 0.25 by a visit: the last access came from us";
+
+        assertTrue(run("scores", "anna").out().strip().endsWith(reason));
+        assertTrue(run("scores", "anna", "--json").out().strip().endsWith("\"reason\": \"" + reason + "\"}"));
+        assertFalse(run("scores", "ann").out().contains("raised"));
     }
 
     private List<String> rows(String... words) {
@@ -105,11 +119,22 @@ class ScoresCommandIT {
                 .setHorizonMillis(1)
                 .setDemandPerHour(3)
                 .setAccesses(7)
-                .setForecasts(List.of())
+                .setForecasts(List.of(forecast("eu", 3), forecast("us", 1)))
                 .setWindowMillis(1)
                 .setBestRegion("us")
                 .setBenefit(new Benefit(0.0, 0.0, 0.0))
                 .setModel("profile")
+                .build();
+    }
+
+    private static RegionForecast forecast(String region, double mean) {
+        return RegionForecast.newBuilder()
+                .setRegion(region)
+                .setMean(mean)
+                .setLower(0)
+                .setUpper(9)
+                .setModel("profile")
+                .setWindowMeans(List.of())
                 .build();
     }
 }

@@ -11,6 +11,7 @@ import io.foreshard.operations.actions.ActionResult;
 import io.foreshard.operations.actions.Author;
 import io.foreshard.operations.actions.Policy;
 import io.foreshard.operations.demand.AnomalyList;
+import io.foreshard.operations.demand.AnomalyList.Rank;
 import io.foreshard.operations.demand.ScoreRanking;
 import io.foreshard.operations.explain.Explanation;
 import io.foreshard.operations.moves.History;
@@ -50,6 +51,8 @@ final class Routes {
             new Parameter("until", false, "Up to when, in the same forms; by default now");
     private static final Parameter LIMIT = new Parameter(
             "limit", false, "How many of the latest moves, up to " + MAX_HISTORY + "; by default " + DEFAULT_HISTORY);
+    private static final Parameter RANK =
+            new Parameter("rank", false, "Which anomalies come first: latest (the default), or excess for the largest");
     private static final Parameter REGION = new Parameter("region", false, "The region; by default all regions");
     private static final Parameter NAME =
             new Parameter("name", false, "The name of a pause of all regions, which only a resume with this name ends");
@@ -91,9 +94,10 @@ final class Routes {
                         ONLY_ITEM),
                 question(
                         "anomalies",
-                        "Returns the latest anomalies of all customers, and the alarms of regions",
+                        "Returns the latest or largest anomalies of all customers, and the alarms of regions",
                         AnomalyList.class,
-                        call -> operations.anomalies()),
+                        call -> operations.anomalies(rank(call)),
+                        RANK),
                 question(
                         "scores",
                         "Returns the items with the highest mobility scores",
@@ -239,5 +243,14 @@ final class Routes {
             throw new IllegalArgumentException("limit '" + text + "': expected 1 to " + MAX_HISTORY);
         }
         return limit;
+    }
+
+    private static Rank rank(Call call) {
+        String name = call.find(RANK).orElse("latest");
+        return switch (name) {
+            case "latest" -> Rank.LATEST;
+            case "excess" -> Rank.EXCESS;
+            default -> throw new IllegalArgumentException("rank '" + name + "': expected latest or excess");
+        };
     }
 }

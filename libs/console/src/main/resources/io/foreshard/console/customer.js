@@ -111,6 +111,6 @@ function itemTable(session, items, selected, select) {
     ['Item', item => h('button', {type: 'button', class: 'tab', 'aria-pressed': String(item === selected), onclick: () => select(item.item)}, id(item.item)), 'name'],
     ['Home', item => place(session, item.partition)],
     ['Score', item => item.score === null ? null : rounded(item.score), 'number'],
-    ['Now', item => prose(item.stay?.text ?? item.move?.text ?? ''), 'text soft'],
+    ['Now', item => [item.scoreReason && `Its score was ${item.scoreReason}. `, prose(item.stay?.text ?? item.move?.text ?? '')], 'text soft'],
   ], items, item => item.item);
 }

@@ -7,13 +7,16 @@ import {badge, card, empty, itemLink, loaded, place, table, time} from './parts.
 
 const ALARM_TONES = {LASTING: 'failed', UNKNOWN: 'warning', ENDED: 'plain'};
 
-export function anomaliesPage() {
+export function anomaliesPage(parameters) {
+  const byExcess = parameters.get('rank') === 'excess';
+  const tab = (label, href, current) => h('a', {class: 'tab', href, 'aria-current': current && 'true'}, label);
   return {
     title: 'Anomalies',
-    sources: {anomalies: {load: () => get('anomalies'), every: 5000}},
+    sources: {anomalies: {load: () => get('anomalies', byExcess ? {rank: 'excess'} : {}), every: 5000}},
     view: (session, {anomalies}) => [
-      h('div', {class: 'page-head'}, h('h1', {}, 'Anomalies')),
-      loaded(anomalies, value => anomalyCards(session, value)),
+      h('div', {class: 'page-head'}, h('h1', {}, 'Anomalies'),
+        h('div', {class: 'tabs'}, tab('Latest', '#/anomalies', !byExcess), tab('Largest excess', '#/anomalies?rank=excess', byExcess))),
+      loaded(anomalies, value => anomalyCards(session, value, byExcess)),
     ],
   };
 }
@@ -35,15 +38,15 @@ export function scoresPage() {
 }
 
 /** An empty list is only called empty if everything could be read. */
-export function anomalyCards(session, {since, latest, total, alarms, gaps}) {
+export function anomalyCards(session, {since, latest, total, alarms, gaps}, byExcess = false) {
   return [
     alarms.length > 0 && card('Alarms of regions', null, alarmTable(session, alarms)),
     card('Recent anomalies', `since ${clock(since)}`,
       gapNotes(gaps),
       latest.length > 0 ? anomalyTable(session, latest) : gaps.length === 0 && empty('The analyzer has reported no anomaly.'),
-      latest.length > 0 && h('p', {class: 'soft small note'}, 'The counts end when the anomaly is raised, so a burst may have grown since.'),
+      latest.length > 0 && h('p', {class: 'soft small note'}, 'The excess is the number of accesses beyond the expected ones, by the latest figures of each anomaly.'),
       total > latest.length && h('p', {class: 'soft small note'},
-        `These are the latest ${latest.length} of ${count(total)}. `, h('code', {}, 'foreshard tail access-anomalies'), ' lists earlier ones.')),
+        `These are the ${byExcess ? 'largest' : 'latest'} ${latest.length} of ${count(total)}. `, h('code', {}, 'foreshard tail access-anomalies'), ' lists the first reports of all.')),
   ];
 }
 
@@ -66,6 +69,7 @@ function anomalyTable(session, anomalies) {
     ['Region', anomaly => place(session, anomaly.region)],
     ['Kind', anomaly => badge(words(anomaly.kind))],
     ['Evidence', anomaly => prose(anomaly.text), 'text soft'],
+    ['Excess', anomaly => count(Math.round(anomaly.observed - anomaly.expected) || 0), 'number'],
     ['Severity', anomaly => rounded(anomaly.severity), 'number'],
   ], anomalies, anomaly => anomaly.id);
 }
@@ -86,5 +90,6 @@ function scoreTable(session, scores) {
     ['95 % interval', score => `${rounded(score.lower)} to ${rounded(score.upper)}`, 'number'],
     ['Demand per hour', score => rounded(score.demandPerHour), 'number'],
     ['Published', score => time(score.time), 'number'],
+    ['Note', score => prose(score.reason ?? ''), 'text soft'],
   ], scores, score => `${score.customer}:${score.item}`);
 }

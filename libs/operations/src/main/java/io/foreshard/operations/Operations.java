@@ -20,6 +20,7 @@ import io.foreshard.operations.actions.MoveActions;
 import io.foreshard.operations.actions.PauseActions;
 import io.foreshard.operations.actions.Policy;
 import io.foreshard.operations.demand.AnomalyList;
+import io.foreshard.operations.demand.AnomalyList.Rank;
 import io.foreshard.operations.demand.DemandSurvey;
 import io.foreshard.operations.demand.ScoreRanking;
 import io.foreshard.operations.explain.CustomerSurvey;
@@ -79,7 +80,8 @@ public final class Operations implements AutoCloseable {
     private final KnownPolicies policies;
     private final RecentFlows flows;
     private final DemandSurvey demand;
-    private final Cached<AnomalyList> anomalies;
+    private final Cached<AnomalyList> latestAnomalies;
+    private final Cached<AnomalyList> largestAnomalies;
     private final Cached<ScoreRanking> scores;
     private final Cached<Benefit> benefit;
     private final Cached<Status> status;
@@ -92,7 +94,8 @@ public final class Operations implements AutoCloseable {
         this.policies = new KnownPolicies(servers);
         this.flows = new RecentFlows(servers);
         this.demand = new DemandSurvey(servers);
-        this.anomalies = new Cached<>(SHARED_BRIEFLY, () -> demand.anomalies(Instant.now()));
+        this.latestAnomalies = new Cached<>(SHARED_BRIEFLY, () -> demand.anomalies(Rank.LATEST, Instant.now()));
+        this.largestAnomalies = new Cached<>(SHARED_BRIEFLY, () -> demand.anomalies(Rank.EXCESS, Instant.now()));
         this.scores = new Cached<>(SHARED_BRIEFLY, () -> demand.scores(Instant.now()));
         RecentLedger ledger = new RecentLedger(servers);
         this.benefit = new Cached<>(SHARED_LONGER, () -> ledger.read(Instant.now()));
@@ -119,12 +122,18 @@ public final class Operations implements AutoCloseable {
 
     /** @param item absent for all items of the customer */
     public Explanation explain(String customer, @Nullable String item) {
-        return guarded(() -> new CustomerSurvey(servers, threads, customer, item).explain(queries, policies, demand));
+        return explain(customer, item, Rank.LATEST);
     }
 
-    /** Returns the latest anomalies of all customers, and the alarms of regions. */
-    public AnomalyList anomalies() {
-        return guarded(anomalies);
+    /** @param rank chooses and orders the customer's anomalies */
+    public Explanation explain(String customer, @Nullable String item, Rank rank) {
+        return guarded(
+                () -> new CustomerSurvey(servers, threads, customer, item).explain(queries, policies, demand, rank));
+    }
+
+    /** Returns the latest or largest anomalies of all customers, and the alarms of regions. */
+    public AnomalyList anomalies(Rank rank) {
+        return guarded(rank == Rank.EXCESS ? largestAnomalies : latestAnomalies);
     }
 
     public ScoreRanking scores() {

@@ -9,6 +9,7 @@ import io.foreshard.operations.Operations;
 import io.foreshard.operations.OperationsJson;
 import io.foreshard.operations.Words;
 import io.foreshard.operations.demand.AnomalyList;
+import io.foreshard.operations.demand.AnomalyList.Rank;
 import io.foreshard.operations.explain.Explanation;
 import io.foreshard.runtime.VisibleText;
 import java.util.ArrayList;
@@ -40,6 +41,12 @@ public final class ExplainCommand extends DeploymentCommand {
     @Option(names = "--json", description = "As a JSON object, with the accesses of each window")
     private boolean json;
 
+    @Option(
+            names = "--rank",
+            paramLabel = "ORDER",
+            description = "Which anomalies are listed: latest (the default), or excess for the largest")
+    private Rank rank = Rank.LATEST;
+
     @Mixin
     private JobTimeout timeout = new JobTimeout();
 
@@ -53,7 +60,7 @@ public final class ExplainCommand extends DeploymentCommand {
         }
         Explanation explanation;
         try (Operations operations = timeout.open(this)) {
-            explanation = operations.explain(names[0], names.length == 2 ? names[1] : null);
+            explanation = operations.explain(names[0], names.length == 2 ? names[1] : null, rank);
         }
         if (json) {
             out().println(OperationsJson.text(explanation));
@@ -87,15 +94,17 @@ public final class ExplainCommand extends DeploymentCommand {
         printSection("This explanation is incomplete", explanation.warnings());
     }
 
-    /** The oldest anomaly comes first, as the oldest move does. */
+    /** The oldest anomaly comes first, as the oldest move does, unless they are ranked by their excess. */
     private void print(AnomalyList anomalies) {
         List<String> lines = new ArrayList<>();
         for (AnomalyList.Entry entry : anomalies.latest()) {
-            lines.add(0, Words.time(entry.time()) + "  " + entry.customer() + ":" + entry.item() + "  " + entry.text());
+            lines.add(
+                    rank == Rank.LATEST ? 0 : lines.size(),
+                    Words.time(entry.time()) + "  " + entry.customer() + ":" + entry.item() + "  " + entry.text());
         }
         if (anomalies.total() > anomalies.latest().size()) {
-            lines.add("These are the latest of " + Words.number(anomalies.total()) + " since "
-                    + Words.time(anomalies.since()) + ".");
+            lines.add("These are the " + (rank == Rank.LATEST ? "latest" : "largest") + " of "
+                    + Words.number(anomalies.total()) + " since " + Words.time(anomalies.since()) + ".");
         }
         lines.addAll(anomalies.gaps());
         printSection("Recent anomalies", lines);

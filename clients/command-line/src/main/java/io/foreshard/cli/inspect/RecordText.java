@@ -3,12 +3,18 @@ package io.foreshard.cli.inspect;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.foreshard.configuration.KafkaConfiguration;
+import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.configuration.Secret;
+import io.foreshard.core.Topology;
+import io.foreshard.operations.demand.RaisedScores;
 import io.foreshard.runtime.VisibleText;
+import io.foreshard.schemas.MobilityScore;
 import io.foreshard.schemas.codec.AccessEventDecoder;
+import io.foreshard.schemas.codec.AnomalyUpdate;
 import io.foreshard.schemas.codec.EvidenceHeader;
+import io.foreshard.schemas.codec.RecordCodec;
 import io.foreshard.schemas.codec.RecordRejectedException;
 import io.foreshard.schemas.codec.SchemaRegistry;
 import io.foreshard.schemas.codec.SchemaSource;
@@ -33,18 +39,48 @@ final class RecordText {
     private final Topic topic;
     private final SchemaSource schemas;
     private final AccessEventDecoder accesses;
+    private final RecordCodec<MobilityScore> scores;
+    private final Topology topology;
 
-    RecordText(Topic topic, SchemaSource schemas, KafkaConfiguration kafka) {
+    RecordText(Topic topic, SchemaSource schemas, ForeshardConfiguration configuration) {
+        this.topology = configuration.toTopology();
+        this.scores = RecordCodec.of(MobilityScore.class, schemas);
         this.topic = topic;
         this.schemas = schemas;
-        @Nullable Secret registry = kafka.schemaRegistryOrNull();
+        @Nullable Secret registry = configuration.kafka().schemaRegistryOrNull();
         this.accesses = new AccessEventDecoder(schemas, registry == null ? null : new SchemaRegistry(registry.value()));
     }
 
-    /** An anomaly gets the time of its {@link EvidenceHeader} as a last field. */
+    /** What a schema has no field for is added as a last one: the start of an anomaly's evidence, its update, or the reason for a raised score. */
     String of(byte @Nullable [] value, Headers headers) {
-        String json = ofValue(value);
-        return topic == Topic.ACCESS_ANOMALIES ? EvidenceHeader.appendTo(json, headers) : json;
+        if (topic == Topic.ACCESS_ANOMALIES) {
+            return EvidenceHeader.appendTo(ofValue(value), headers);
+        }
+        StringBuilder json = new StringBuilder(ofValue(value));
+        switch (topic) {
+            case CUSTOMER_REPORTS ->
+                AnomalyUpdate.read(headers).ifPresent(update -> addField(json, "anomalyUpdate", update));
+            case MOBILITY_SCORES -> addReason(json, value);
+            default -> {}
+        }
+        return json.toString();
+    }
+
+    /** The line of a record that cannot be decoded already has the error. */
+    private void addReason(StringBuilder json, byte @Nullable [] value) {
+        scores.tryDecode(value)
+                .ifDecodedOrElse(
+                        score -> RaisedScores.reasonOf(score.getScore(), score, topology)
+                                .ifPresent(reason -> addField(json, "reason", reason)),
+                        rejected -> {});
+    }
+
+    private static void addField(StringBuilder json, String name, Object value) {
+        int last = json.length() - 1;
+        if (json.charAt(last) == '}') {
+            JsonNode field = JSON.valueToTree(value);
+            json.insert(last, ", \"" + name + "\": " + VisibleText.of(field));
+        }
     }
 
     private String ofValue(byte @Nullable [] value) {

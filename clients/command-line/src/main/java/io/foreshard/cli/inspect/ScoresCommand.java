@@ -10,6 +10,7 @@ import io.foreshard.runtime.TextTable;
 import io.foreshard.runtime.VisibleText;
 import io.foreshard.schemas.codec.Topic;
 import java.time.Instant;
+import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -93,8 +94,8 @@ public final class ScoresCommand extends TopicCommand {
     }
 
     private void printTable(ScoreRanking ranking) {
-        TextTable table =
-                new TextTable("ITEM", "SCORE", "95 % INTERVAL", "HOME", "BEST REGION", "DEMAND PER HOUR", "PUBLISHED");
+        TextTable table = new TextTable(
+                "ITEM", "SCORE", "95 % INTERVAL", "HOME", "BEST REGION", "DEMAND PER HOUR", "PUBLISHED", "NOTE");
         for (ScoreRanking.Entry entry : ranking.highest()) {
             table.add(
                     entry.customer() + ":" + entry.item(),
@@ -103,7 +104,8 @@ public final class ScoresCommand extends TopicCommand {
                     entry.homeRegion(),
                     entry.bestRegion(),
                     Words.decimal(entry.demandPerHour()),
-                    Words.time(entry.time()));
+                    Words.time(entry.time()),
+                    Objects.requireNonNullElse(entry.reason(), ""));
         }
         table.print(out());
         if (ranking.total() > ranking.highest().size()) {

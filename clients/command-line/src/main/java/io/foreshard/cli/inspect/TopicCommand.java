@@ -106,8 +106,7 @@ abstract class TopicCommand extends DeploymentCommand {
     }
 
     private Consumer<ConsumerRecord<byte[], byte[]>> printer(Topic topic, TopicReading reading) {
-        RecordText text = new RecordText(
-                topic, reading.schemas(), deployment.configuration().kafka());
+        RecordText text = new RecordText(topic, reading.schemas(), deployment.configuration());
         PrintWriter lines = new PrintWriter(out(), true);
         return record -> lines.println(text.of(record.value(), record.headers()));
     }

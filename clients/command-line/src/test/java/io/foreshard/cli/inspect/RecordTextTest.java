@@ -39,7 +39,7 @@ class RecordTextTest {
                 .set("kafka.bootstrapServers", "127.0.0.1:9092")
                 .set("etcd.endpoints", "127.0.0.1:2379")
                 .toConfiguration(Map.of());
-        return new RecordText(topic, SchemaSource.NONE, configuration.kafka()).of(value, headers);
+        return new RecordText(topic, SchemaSource.NONE, configuration).of(value, headers);
     }
 
     @Test

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The anomalies that the analyzer has published recently. All times are those of the clock. Immutable.
  *
- * @param latest a limited number of them, the latest first
+ * @param latest a limited number of them, in the {@link Rank} that was asked for
  * @param total how many were found
  * @param alarms the alarms of regions, those that last first
  * @param gaps a sentence for each thing that could not be read; only without any does an empty list mean that nothing has happened
@@ -21,10 +21,13 @@ public record AnomalyList(Instant since, List<Entry> latest, int total, List<Ala
     }
 
     /**
-     * The anomaly of one item. Its figures count the accesses from the region between {@code evidenceSince} and {@code time}.
+     * The anomaly of one item. Its figures count the accesses from the region between {@code evidenceSince} and {@code until}, and are the latest that were published.
      *
+     * @param time when it was raised
      * @param evidenceSince absent if the record does not say it, as those of earlier releases do not
      * @param lower with {@code upper}, the 95 % interval of what was expected
+     * @param excess the accesses beyond the expected ones, which is negative for a drop
+     * @param ended whether the figures are final; absent if there is only the first report
      * @param severity minus the decimal logarithm of the probability of such evidence
      * @param partOf the id of the region's alarm to which it belongs
      * @param text all of this in words
@@ -37,10 +40,13 @@ public record AnomalyList(Instant since, List<Entry> latest, int total, List<Ala
             String region,
             String kind,
             @Nullable Instant evidenceSince,
+            Instant until,
             double observed,
             double expected,
             double lower,
             double upper,
+            double excess,
+            @Nullable Boolean ended,
             double severity,
             @Nullable String partOf,
             String text) {}
@@ -62,6 +68,13 @@ public record AnomalyList(Instant since, List<Entry> latest, int total, List<Ala
             long items,
             double expectedItems,
             String text) {}
+
+    /** Which anomalies come first, and so which ones a limited list has. */
+    public enum Rank {
+        LATEST,
+        /** Those with the most accesses above or below the expected ones. */
+        EXCESS
+    }
 
     /** Whether the alarm of a region is over. */
     public enum AlarmState {

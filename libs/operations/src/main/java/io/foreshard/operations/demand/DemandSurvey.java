@@ -1,6 +1,7 @@
 package io.foreshard.operations.demand;
 
 import com.google.common.collect.Comparators;
+import com.google.common.collect.Maps;
 import io.foreshard.configuration.AnalyzerConfiguration;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.TimeScale;
@@ -9,15 +10,20 @@ import io.foreshard.operations.Servers;
 import io.foreshard.operations.Words;
 import io.foreshard.operations.demand.AnomalyList.Alarm;
 import io.foreshard.operations.demand.AnomalyList.AlarmState;
+import io.foreshard.operations.demand.AnomalyList.Rank;
 import io.foreshard.operations.kafka.TopicView;
 import io.foreshard.schemas.AccessAnomaly;
+import io.foreshard.schemas.CustomerReport;
 import io.foreshard.schemas.MobilityScore;
+import io.foreshard.schemas.codec.AnomalyUpdate;
 import io.foreshard.schemas.codec.Topic;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -49,6 +55,7 @@ public final class DemandSurvey {
 
     private final TopicView<AccessAnomaly, PublishedAnomaly> anomalies;
     private final TopicView<MobilityScore, PublishedScore> scores;
+    private final TopicView<CustomerReport, AnomalyUpdate> updates;
     private final RecentAlarms alarms;
     private final RecentErasures erasures;
 
@@ -64,17 +71,28 @@ public final class DemandSurvey {
         this.anomalies = new TopicView<>(
                 servers, Topic.ACCESS_ANOMALIES, AccessAnomaly.class, new PublishedAnomaly.FirstPerId(), bounds);
         this.scores = new TopicView<>(
-                servers, Topic.MOBILITY_SCORES, MobilityScore.class, new PublishedScore.NewestPerItem(scale), bounds);
+                servers,
+                Topic.MOBILITY_SCORES,
+                MobilityScore.class,
+                new PublishedScore.NewestPerItem(scale, servers.topology()),
+                bounds);
+        this.updates = new TopicView<>(
+                servers,
+                Topic.CUSTOMER_REPORTS,
+                CustomerReport.class,
+                new PublishedAnomaly.LatestUpdatePerId(),
+                bounds);
         this.alarms = new RecentAlarms(servers);
         this.erasures = new RecentErasures(servers, maxPeriod);
     }
 
     /** Returns the anomalies of all customers, and the alarms of all regions. */
-    public AnomalyList anomalies(Instant now) {
+    public AnomalyList anomalies(Rank rank, Instant now) {
         List<String> gaps = new ArrayList<>();
         List<PublishedAnomaly> found = withoutEnded(find(any -> true, now, gaps), now, gaps);
+        List<AnomalyList.Entry> listed = ranked(withUpdates(found, now, gaps), rank, MAX_ANOMALIES);
         List<Alarm> ofRegions = alarms(now, gaps);
-        return new AnomalyList(now.minus(ANOMALY_PERIOD), latest(found, MAX_ANOMALIES), found.size(), ofRegions, gaps);
+        return new AnomalyList(now.minus(ANOMALY_PERIOD), listed, found.size(), ofRegions, gaps);
     }
 
     /**
@@ -83,13 +101,14 @@ public final class DemandSurvey {
      * @param item absent for all items
      * @param trackedItems items that are known not to have ended, which usually spares reading the scores
      */
-    public AnomalyList anomaliesOf(String customer, @Nullable String item, Set<String> trackedItems, Instant now) {
+    public AnomalyList anomaliesOf(
+            String customer, @Nullable String item, Set<String> trackedItems, Rank rank, Instant now) {
         List<String> gaps = new ArrayList<>();
         List<PublishedAnomaly> found = find(anomaly -> concerns(anomaly, customer, item), now, gaps);
         if (!found.stream().allMatch(one -> trackedItems.contains(one.anomaly().getItemId()))) {
             found = withoutEnded(found, now, gaps);
         }
-        List<AnomalyList.Entry> latest = latest(found, MAX_ANOMALIES_OF_CUSTOMER);
+        List<AnomalyList.Entry> latest = ranked(withUpdates(found, now, gaps), rank, MAX_ANOMALIES_OF_CUSTOMER);
         List<Alarm> related = alarms(now, gaps).stream()
                 .filter(alarm -> alarm.state() == AlarmState.LASTING
                         || latest.stream().anyMatch(entry -> alarm.id().equals(entry.partOf())))
@@ -145,10 +164,30 @@ public final class DemandSurvey {
                 .toList();
     }
 
-    private List<AnomalyList.Entry> latest(List<PublishedAnomaly> found, int limit) {
+    /** An update without its first report is not listed, so the checks for erased customers cover the updates too. */
+    private List<PublishedAnomaly> withUpdates(List<PublishedAnomaly> found, Instant now, List<String> gaps) {
+        if (found.isEmpty()) {
+            return found;
+        }
+        List<AnomalyUpdate> published = ifAllowed("The latest figures of anomalies", gaps, () -> {
+            TopicView.Content<AnomalyUpdate> content = updates.read(now.minus(ANOMALY_PERIOD));
+            gaps.addAll(content.gaps());
+            return content.values();
+        });
+        Map<String, AnomalyUpdate> byId = Maps.uniqueIndex(published, AnomalyUpdate::id);
+        return found.stream()
+                .map(first -> Optional.ofNullable(byId.get(first.anomaly().getId()))
+                        .map(first::updatedBy)
+                        .orElse(first))
+                .toList();
+    }
+
+    private List<AnomalyList.Entry> ranked(List<PublishedAnomaly> found, Rank rank, int limit) {
         // The drops of a window all have the same time.
-        Comparator<PublishedAnomaly> order = Comparator.comparing(PublishedAnomaly::eventTime)
+        Comparator<PublishedAnomaly> byTime = Comparator.comparing(PublishedAnomaly::eventTime)
                 .thenComparingDouble(one -> one.anomaly().getSeverity());
+        Comparator<PublishedAnomaly> byExcess = Comparator.comparingDouble(one -> Math.abs(one.excess()));
+        Comparator<PublishedAnomaly> order = rank == Rank.EXCESS ? byExcess.thenComparing(byTime) : byTime;
         return found.stream()
                 .sorted(order.reversed())
                 .limit(limit)

@@ -6,6 +6,8 @@ import io.foreshard.operations.Words;
 import io.foreshard.operations.kafka.TopicView;
 import io.foreshard.schemas.AccessAnomaly;
 import io.foreshard.schemas.AnomalyKind;
+import io.foreshard.schemas.CustomerReport;
+import io.foreshard.schemas.codec.AnomalyUpdate;
 import io.foreshard.schemas.codec.EvidenceHeader;
 import java.time.Duration;
 import java.time.Instant;
@@ -18,9 +20,23 @@ import org.jspecify.annotations.Nullable;
  * An anomaly with what its Kafka record adds.
  *
  * @param evidence the event time that its figures cover; absent if the record does not say it
+ * @param update the one whose figures it has; absent if they are those of the first report
  */
 record PublishedAnomaly(
-        AccessAnomaly anomaly, Instant published, @Nullable Duration evidence) {
+        AccessAnomaly anomaly,
+        Instant published,
+        @Nullable Duration evidence,
+        @Nullable AnomalyUpdate update) {
+
+    /** Returns this first report with the figures of its update. */
+    PublishedAnomaly updatedBy(AnomalyUpdate latest) {
+        Duration longer = evidence == null ? null : evidence.plusMillis(latest.until() - anomaly.getTimestamp());
+        return new PublishedAnomaly(latest.applyTo(anomaly), published, longer, latest);
+    }
+
+    double excess() {
+        return AnomalyUpdate.excessOf(anomaly);
+    }
 
     String itemKey() {
         return anomaly.getCustomerId() + ":" + anomaly.getItemId();
@@ -36,6 +52,7 @@ record PublishedAnomaly(
     }
 
     AnomalyList.Entry describe(TimeScale scale) {
+        Instant until = update == null ? eventTime() : Instant.ofEpochMilli(update.until());
         return new AnomalyList.Entry(
                 anomaly.getId(),
                 scale.toClockTime(eventTime()),
@@ -43,11 +60,14 @@ record PublishedAnomaly(
                 anomaly.getItemId(),
                 anomaly.getRegion(),
                 anomaly.getKind().name(),
-                evidence == null ? null : scale.toClockTime(eventTime().minus(evidence)),
+                evidence == null ? null : scale.toClockTime(until.minus(evidence)),
+                scale.toClockTime(until),
                 anomaly.getObserved(),
                 anomaly.getExpected(),
                 anomaly.getLower(),
                 anomaly.getUpper(),
+                excess(),
+                update == null ? null : update.ended(),
                 anomaly.getSeverity(),
                 anomaly.getPartOf(),
                 text());
@@ -55,7 +75,9 @@ record PublishedAnomaly(
 
     private String text() {
         String period = evidence == null || evidence.toSeconds() < 1 ? "" : " in " + Words.duration(evidence);
-        String observed = Words.count(Math.round(anomaly.getObserved()), "access") + period;
+        String observed = Words.count(Math.round(anomaly.getObserved()), "access")
+                + period
+                + (update == null || update.ended() ? "" : " so far");
         String interval =
                 Words.number(Math.round(anomaly.getLower())) + " to " + Words.number(Math.round(anomaly.getUpper()));
         return "It had " + phrase(anomaly.getKind(), anomaly.getRegion()) + ": " + observed + ", where "
@@ -88,7 +110,7 @@ record PublishedAnomaly(
             Duration evidence = start.isPresent() && start.getAsLong() <= anomaly.getTimestamp()
                     ? Duration.ofMillis(anomaly.getTimestamp() - start.getAsLong())
                     : null;
-            return Optional.of(new PublishedAnomaly(anomaly, Instant.ofEpochMilli(record.timestamp()), evidence));
+            return Optional.of(new PublishedAnomaly(anomaly, Instant.ofEpochMilli(record.timestamp()), evidence, null));
         }
 
         @Override
@@ -99,6 +121,26 @@ record PublishedAnomaly(
         @Override
         public boolean replaces(PublishedAnomaly added, PublishedAnomaly known) {
             return false;
+        }
+    }
+
+    /** Keeps the update of each anomaly that was published last. */
+    record LatestUpdatePerId() implements TopicView.Reduction<CustomerReport, AnomalyUpdate> {
+
+        @Override
+        public Optional<AnomalyUpdate> valueOf(CustomerReport carrier, ConsumerRecord<byte[], byte[]> record) {
+            return AnomalyUpdate.read(record.headers());
+        }
+
+        @Override
+        public String keyOf(AnomalyUpdate update) {
+            return update.id();
+        }
+
+        /** The updates of one anomaly share a Kafka partition, and a job that recovers repeats all of them in order. */
+        @Override
+        public boolean replaces(AnomalyUpdate added, AnomalyUpdate known) {
+            return true;
         }
     }
 }

@@ -2,6 +2,7 @@ package io.foreshard.operations.demand;
 
 import com.google.common.collect.Comparators;
 import io.foreshard.core.TimeScale;
+import io.foreshard.core.Topology;
 import io.foreshard.operations.kafka.TopicView;
 import io.foreshard.schemas.MobilityScore;
 import java.time.Instant;
@@ -26,7 +27,8 @@ record PublishedScore(ScoreRanking.Entry entry, Instant countedUntil, boolean en
     }
 
     /** Keeps the newest score of each item. */
-    record NewestPerItem(TimeScale scale) implements TopicView.Reduction<MobilityScore, PublishedScore> {
+    record NewestPerItem(TimeScale scale, Topology topology)
+            implements TopicView.Reduction<MobilityScore, PublishedScore> {
 
         @Override
         public Optional<PublishedScore> valueOf(MobilityScore score, ConsumerRecord<byte[], byte[]> record) {
@@ -39,7 +41,8 @@ record PublishedScore(ScoreRanking.Entry entry, Instant countedUntil, boolean en
                     score.getScoreUpper(),
                     score.getHomeRegion(),
                     score.getBestRegion(),
-                    score.getDemandPerHour());
+                    score.getDemandPerHour(),
+                    RaisedScores.reasonOf(score.getScore(), score, topology).orElse(null));
             boolean endsItem = score.getAccesses() == 0 && score.getForecasts().isEmpty();
             return Optional.of(
                     new PublishedScore(entry, scale.toClockTime(Instant.ofEpochMilli(score.getWindowEnd())), endsItem));

@@ -2,6 +2,7 @@ package io.foreshard.operations.demand;
 
 import java.time.Instant;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The items whose latest published mobility score is highest. Immutable.
@@ -25,6 +26,7 @@ public record ScoreRanking(Instant since, List<Entry> highest, int total, List<S
      * @param lower with {@code upper}, the 95 % interval of the score
      * @param bestRegion where the home would save most, which may be the home's region
      * @param demandPerHour the weighted accesses that are expected from all regions
+     * @param reason absent unless a visit has raised the score above what the forecasts give
      */
     public record Entry(
             Instant time,
@@ -35,5 +37,6 @@ public record ScoreRanking(Instant since, List<Entry> highest, int total, List<S
             double upper,
             String homeRegion,
             String bestRegion,
-            double demandPerHour) {}
+            double demandPerHour,
+            @Nullable String reason) {}
 }

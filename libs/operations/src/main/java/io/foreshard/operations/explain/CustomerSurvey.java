@@ -18,6 +18,7 @@ import io.foreshard.operations.Words;
 import io.foreshard.operations.actions.Controls;
 import io.foreshard.operations.actions.KnownPolicies;
 import io.foreshard.operations.demand.AnomalyList;
+import io.foreshard.operations.demand.AnomalyList.Rank;
 import io.foreshard.operations.demand.DemandSurvey;
 import io.foreshard.operations.kafka.JobQueries;
 import io.foreshard.operations.moves.History;
@@ -72,7 +73,7 @@ public final class CustomerSurvey {
         this.wantedItem = ItemId.WHOLE_CUSTOMER.equals(item) ? null : item;
     }
 
-    public Explanation explain(JobQueries queries, KnownPolicies knownPolicies, DemandSurvey demand) {
+    public Explanation explain(JobQueries queries, KnownPolicies knownPolicies, DemandSurvey demand, Rank rank) {
         PendingAnswer<Map<ReportingJob, CustomerReport>> ofJobs =
                 PendingAnswer.ask(threads, () -> queries.ask(customer, wantedItem));
         PendingAnswer<KnownPolicies.Content> ofPolicies = PendingAnswer.ask(threads, knownPolicies::read);
@@ -89,7 +90,7 @@ public final class CustomerSurvey {
                 .filter(job -> !known.containsKey(job))
                 .forEach(job -> warnings.add("The " + JobQueries.nameOf(job) + " " + queries.silence() + ".")));
         JobReports reports = new JobReports(answers.orElse(Map.of()));
-        PendingAnswer<AnomalyList> anomalies = PendingAnswer.ask(threads, () -> anomalies(demand, ofJobs));
+        PendingAnswer<AnomalyList> anomalies = PendingAnswer.ask(threads, () -> anomalies(demand, rank, ofJobs));
 
         // The jobs' items come first, since they are the ones in use.
         List<String> names = Stream.concat(reports.items().stream(), stored.stream())
@@ -145,11 +146,12 @@ public final class CustomerSurvey {
     }
 
     /** Programs take a warning for an incomplete explanation, which the lack of anomalies does not make it. */
-    private AnomalyList anomalies(DemandSurvey demand, PendingAnswer<Map<ReportingJob, CustomerReport>> ofJobs) {
+    private AnomalyList anomalies(
+            DemandSurvey demand, Rank rank, PendingAnswer<Map<ReportingJob, CustomerReport>> ofJobs) {
         try {
             // That answer has come. If Kafka has failed it, this throws, and the outage costs no second timeout.
             JobReports reports = new JobReports(ofJobs.get());
-            return demand.anomaliesOf(customer, wantedItem, reports.trackedItems(), now);
+            return demand.anomaliesOf(customer, wantedItem, reports.trackedItems(), rank, now);
         } catch (RuntimeException e) {
             return DemandSurvey.unreadAnomalies(e, now);
         }

@@ -1,6 +1,7 @@
 package io.foreshard.operations.explain;
 
 import io.foreshard.core.TimeScale;
+import io.foreshard.core.forecast.ModelNames;
 import io.foreshard.operations.Words;
 import io.foreshard.operations.explain.Explanation.Demand;
 import io.foreshard.operations.explain.Explanation.Window;
@@ -13,6 +14,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -97,7 +99,7 @@ record DemandReport(ItemDemand reported, TimeScale scale) {
                         + list(regions, demand -> Words.decimal(sum(demand.forecast()))) + "."));
         List<String> models = regions.stream()
                 .filter(demand -> demand.model() != null)
-                .map(demand -> demand.model() + " for " + demand.region())
+                .map(demand -> ModelNames.shortName(Objects.requireNonNull(demand.model())) + " for " + demand.region())
                 .toList();
         if (!models.isEmpty()) {
             sentences.add(

@@ -50,6 +50,7 @@ public record Explanation(
      * @param controls the holds, pauses and drains that concern it
      * @param demand by region; empty if the analyzer knows no access
      * @param score its mobility score, from 0 to 1
+     * @param scoreReason absent unless a visit has raised the score above what the forecasts give
      * @param threshold the score from which it may move
      * @param move the move that is under way or cooling down
      * @param stay why it does not move now; absent while it is being moved
@@ -64,6 +65,7 @@ public record Explanation(
             List<Control> controls,
             List<Demand> demand,
             @Nullable Double score,
+            @Nullable String scoreReason,
             double threshold,
             @Nullable Instant nextScoreAt,
             @Nullable LiveMove move,

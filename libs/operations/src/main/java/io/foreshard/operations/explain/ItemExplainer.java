@@ -12,6 +12,7 @@ import io.foreshard.core.policy.PolicySet;
 import io.foreshard.operations.Words;
 import io.foreshard.operations.actions.Control;
 import io.foreshard.operations.actions.KnownPolicies;
+import io.foreshard.operations.demand.RaisedScores;
 import io.foreshard.operations.explain.Explanation.Stay;
 import io.foreshard.operations.moves.LiveMove;
 import io.foreshard.operations.moves.MovesUnderWay;
@@ -72,6 +73,7 @@ final class ItemExplainer {
         List<Control> controls = underWay.controls().concerning(item, List.of(partition), regions);
         Optional<Double> score = standing.map(ItemStanding::getScore)
                 .or(() -> demand.flatMap(DemandReport::score).map(MobilityScore::getScore));
+        Optional<String> scoreReason = score.flatMap(value -> reasonOf(value, demand));
         double threshold = standing.map(ItemStanding::getScoreThreshold)
                 .or(() -> policy.map(OperatorPolicy::scoreThresholdOrNull))
                 .orElse(configuration.planner().placement().scoreHigh());
@@ -83,7 +85,7 @@ final class ItemExplainer {
         policy.ifPresent(one -> sentences.addAll(describe(one)));
         controls.forEach(control -> sentences.add(control.text()));
         demand.ifPresent(report -> sentences.addAll(report.sentences(now)));
-        score.ifPresent(value -> sentences.add(describeScore(value, threshold, nextScore)));
+        score.ifPresent(value -> sentences.add(describeScore(value, scoreReason, threshold, nextScore)));
         move.filter(one -> isMoving(facts) || one.stuck()).ifPresent(one -> sentences.addAll(describe(one, controls)));
         stay.ifPresent(one -> sentences.add(one.text()));
         return new Explanation.Item(
@@ -97,6 +99,7 @@ final class ItemExplainer {
                 controls,
                 demand.map(DemandReport::byRegion).orElse(List.of()),
                 score.orElse(null),
+                scoreReason.orElse(null),
                 threshold,
                 nextScore.orElse(null),
                 move.orElse(null),
@@ -194,9 +197,15 @@ final class ItemExplainer {
                 .toList();
     }
 
-    private String describeScore(double score, double threshold, Optional<Instant> next) {
+    private Optional<String> reasonOf(double score, Optional<DemandReport> demand) {
+        return demand.flatMap(DemandReport::score)
+                .flatMap(record -> RaisedScores.reasonOf(score, record, configuration.toTopology()));
+    }
+
+    private String describeScore(double score, Optional<String> reason, double threshold, Optional<Instant> next) {
         return "Its mobility score is " + Words.significant(score) + ", and a move needs at least "
                 + Words.significant(threshold) + "."
+                + reason.map(text -> " The score was " + text + ".").orElse("")
                 + next.map(time -> " The next regular score is due at " + Words.time(time, now) + ".")
                         .orElse("");
     }

@@ -1,12 +1,16 @@
 package io.foreshard.operations.demand;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.foreshard.schemas.AccessAnomaly;
 import io.foreshard.schemas.AnomalyKind;
 import io.foreshard.schemas.Benefit;
 import io.foreshard.schemas.CustomerQuery;
+import io.foreshard.schemas.CustomerReport;
 import io.foreshard.schemas.MobilityScore;
 import io.foreshard.schemas.QueryKind;
 import io.foreshard.schemas.RegionAlarm;
+import io.foreshard.schemas.codec.AnomalyUpdate;
 import io.foreshard.schemas.codec.EvidenceHeader;
 import io.foreshard.schemas.codec.RecordCodec;
 import io.foreshard.schemas.codec.RecordKeys;
@@ -58,6 +62,16 @@ record AnalyzerTopics(Producer<byte[], byte[]> producer, String prefix) {
     void anomalyWithEvidence(AccessAnomaly.Builder anomaly, Instant evidenceSince, Instant published) {
         ProducerRecord<byte[], byte[]> record = recordOf(anomaly.build(), published);
         EvidenceHeader.write(record.headers(), evidenceSince.toEpochMilli());
+        send(record);
+    }
+
+    void update(AnomalyUpdate update, Instant published) {
+        ProducerRecord<byte[], byte[]> record = recordOf(
+                Topic.CUSTOMER_REPORTS,
+                "any",
+                RecordCodec.of(CustomerReport.class).encode(update.carrier(0, 0)),
+                published);
+        record.headers().add(AnomalyUpdate.HEADER, update.format().getBytes(UTF_8));
         send(record);
     }
 

@@ -14,11 +14,14 @@ import io.foreshard.controlplane.shardmap.ShardMap;
 import io.foreshard.operations.Operations;
 import io.foreshard.operations.Samples;
 import io.foreshard.operations.Servers;
+import io.foreshard.operations.demand.AnomalyList.Rank;
 import io.foreshard.operations.explain.Explanation;
 import io.foreshard.operations.kafka.TopicReading;
 import io.foreshard.operations.kafka.TopicView;
 import io.foreshard.runtime.Resources;
+import io.foreshard.schemas.AccessAnomaly;
 import io.foreshard.schemas.QueryKind;
+import io.foreshard.schemas.codec.AnomalyUpdate;
 import io.foreshard.schemas.codec.Topic;
 import io.foreshard.schemas.topics.TopicCreation;
 import io.foreshard.servers.Await;
@@ -90,7 +93,12 @@ class DemandSurveyIT {
         resources = new Resources();
         topics = new AnalyzerTopics(producer, SharedKafka.newPrefix());
         servers = resources.add(Samples.servers(document()));
-        create(Topic.ACCESS_ANOMALIES, Topic.REGION_ALARMS, Topic.MOBILITY_SCORES, Topic.CUSTOMER_QUERIES);
+        create(
+                Topic.ACCESS_ANOMALIES,
+                Topic.REGION_ALARMS,
+                Topic.MOBILITY_SCORES,
+                Topic.CUSTOMER_QUERIES,
+                Topic.CUSTOMER_REPORTS);
         survey = new DemandSurvey(servers);
     }
 
@@ -108,11 +116,11 @@ class DemandSurveyIT {
     void eachAnomalyOfTheLastDayIsListedOnceWithItsEvidence() {
         topics.anomaly("old", ago(25 * HOUR));
         topics.anomaly("ann", ago(30));
-        assertEquals(List.of("ann"), customers(survey.anomalies(now)));
+        assertEquals(List.of("ann"), customers(survey.anomalies(Rank.LATEST, now)));
         topics.anomalyWithEvidence(spike("<b>", ago(20)), ago(200), ago(20));
         topics.anomaly(spike("ann", ago(30)), ago(10));
 
-        AnomalyList list = survey.anomalies(now);
+        AnomalyList list = survey.anomalies(Rank.LATEST, now);
         assertEquals(List.of("<b>", "ann"), customers(list));
         assertEquals(List.of(), list.gaps());
         assertEquals(
@@ -122,7 +130,7 @@ class DemandSurveyIT {
                 list.latest().stream().map(AnomalyList.Entry::text).toList());
         assertEquals(ago(200), list.latest().get(0).evidenceSince());
         assertNull(list.latest().get(1).evidenceSince());
-        assertEquals(List.of(), customers(survey.anomalies(now.plus(Duration.ofDays(1)))));
+        assertEquals(List.of(), customers(survey.anomalies(Rank.LATEST, now.plus(Duration.ofDays(1)))));
     }
 
     @Test
@@ -141,6 +149,32 @@ class DemandSurveyIT {
     }
 
     @Test
+    void aBurstIsListedOnceWithItsLatestFiguresAndRanksFirstByExcess() {
+        AccessAnomaly.Builder burst = spike("burst", ago(90)).setObserved(16);
+        topics.anomalyWithEvidence(burst, ago(91), ago(90));
+        topics.anomaly(spike("drop", ago(80)).setObserved(0).setExpected(900), ago(80));
+        IntStream.range(0, 50).forEach(number -> topics.anomaly("later" + number, ago(10)));
+        topics.update(new AnomalyUpdate("without-first-report", 0, 1e6, 1, 0, 2, 99, true), ago(86));
+        topics.update(new AnomalyUpdate(burst.getId(), ago(86).toEpochMilli(), 9_000, 20, 9, 35, 99, false), ago(86));
+        assertEquals(
+                "It had a spike from us: 9,000 accesses in 5 min so far, where 20.0 (9 to 35) were expected.",
+                survey.anomaliesOf("burst", null, Set.of(), Rank.LATEST, now)
+                        .latest()
+                        .get(0)
+                        .text());
+
+        topics.update(new AnomalyUpdate(burst.getId(), ago(81).toEpochMilli(), 20_000, 40, 25, 60, 99, true), ago(30));
+        AnomalyList list = survey.anomalies(Rank.EXCESS, now);
+
+        assertEquals(52, list.total());
+        assertEquals(List.of("burst", "drop"), customers(list).subList(0, 2));
+        AnomalyList.Entry first = list.latest().get(0);
+        assertEquals(List.of(ago(91), ago(90), ago(81)), List.of(first.evidenceSince(), first.time(), first.until()));
+        assertEquals(19_960, first.excess());
+        assertEquals(true, first.ended());
+    }
+
+    @Test
     void aCustomerHasItsOwnLatestAnomalies() {
         for (int minutes = 20; minutes > 8; minutes--) {
             topics.anomaly("ann", ago(minutes));
@@ -148,10 +182,12 @@ class DemandSurveyIT {
         topics.anomaly(spike("ann", ago(5)).setItemId("profile"), ago(5));
         topics.anomaly("anna", ago(1));
 
-        AnomalyList all = survey.anomaliesOf("ann", null, Set.of(), now);
+        AnomalyList all = survey.anomaliesOf("ann", null, Set.of(), Rank.LATEST, now);
         assertEquals(List.of(13, 10), List.of(all.total(), all.latest().size()));
         assertEquals(ago(5), all.latest().get(0).time());
-        assertEquals(1, survey.anomaliesOf("ann", "profile", Set.of(), now).total());
+        assertEquals(
+                1,
+                survey.anomaliesOf("ann", "profile", Set.of(), Rank.LATEST, now).total());
     }
 
     @Test
@@ -161,7 +197,7 @@ class DemandSurveyIT {
         topics.anomalyWithEvidence(spike("ann", Instant.ofEpochSecond(1200)), Instant.ofEpochSecond(240), ago(5));
 
         AnomalyList.Entry entry = new DemandSurvey(resources.add(Samples.servers(replay)))
-                .anomalies(now)
+                .anomalies(Rank.LATEST, now)
                 .latest()
                 .get(0);
         assertEquals(ago(5), entry.time());
@@ -181,7 +217,7 @@ class DemandSurveyIT {
         ScoreRanking ranking = survey.scores(now);
         assertEquals(List.of("bea", "ann"), customers(ranking));
         assertEquals(
-                new ScoreRanking.Entry(ago(10), "ann", "cart", 0.2, 0, 1, "eu", "us", 3),
+                new ScoreRanking.Entry(ago(10), "ann", "cart", 0.2, 0, 1, "eu", "us", 3, null),
                 ranking.highest().get(1));
         assertEquals(3, ranking.total());
 
@@ -195,21 +231,27 @@ class DemandSurveyIT {
             topics.anomaly(customer, ago(30));
             topics.score(customer, 0.5, ago(30));
         }
-        assertEquals(3, survey.anomalies(now).total());
+        assertEquals(3, survey.anomalies(Rank.LATEST, now).total());
         topics.end("ended", ago(29));
         topics.query(QueryKind.ERASE, "erased", ago(20));
         topics.query(QueryKind.EXPLAIN, "explained", ago(20));
         topics.anomaly(spike("erased", ago(21)), ago(19)); // The job had not read the erasure yet.
 
-        assertEquals(List.of("explained"), customers(survey.anomalies(now)));
+        assertEquals(List.of("explained"), customers(survey.anomalies(Rank.LATEST, now)));
         assertEquals(1, survey.scores(now).total());
-        assertEquals(0, survey.anomaliesOf("erased", null, Set.of("cart"), now).total());
-        assertEquals(0, survey.anomaliesOf("ended", null, Set.of(), now).total());
+        assertEquals(
+                0,
+                survey.anomaliesOf("erased", null, Set.of("cart"), Rank.LATEST, now)
+                        .total());
+        assertEquals(
+                0, survey.anomaliesOf("ended", null, Set.of(), Rank.LATEST, now).total());
 
         topics.anomaly("erased", ago(5));
         topics.score("erased", 0.9, ago(5));
         topics.score("ended", 0.7, ago(5));
-        assertEquals(1, survey.anomaliesOf("erased", null, Set.of(), now).total());
+        assertEquals(
+                1,
+                survey.anomaliesOf("erased", null, Set.of(), Rank.LATEST, now).total());
         assertEquals(List.of("erased", "ended", "explained"), customers(survey.scores(now)));
     }
 
@@ -224,9 +266,12 @@ class DemandSurveyIT {
         topics.alarm(outage("short", ago(200)), ago(59)); // The job has recovered, and repeats the beginning.
         topics.anomaly(spike("ann", ago(190)).setPartOf("short"), ago(190));
 
-        assertEquals(List.of("long LASTING", "lost UNKNOWN", "short ENDED"), alarms(survey.anomalies(now)));
-        assertEquals(List.of("long LASTING", "short ENDED"), alarms(survey.anomaliesOf("ann", null, Set.of(), now)));
-        assertEquals(List.of("long LASTING"), alarms(survey.anomaliesOf("bea", null, Set.of(), now)));
+        assertEquals(
+                List.of("long LASTING", "lost UNKNOWN", "short ENDED"), alarms(survey.anomalies(Rank.LATEST, now)));
+        assertEquals(
+                List.of("long LASTING", "short ENDED"),
+                alarms(survey.anomaliesOf("ann", null, Set.of(), Rank.LATEST, now)));
+        assertEquals(List.of("long LASTING"), alarms(survey.anomaliesOf("bea", null, Set.of(), Rank.LATEST, now)));
     }
 
     @Test
@@ -241,7 +286,7 @@ class DemandSurveyIT {
 
         assertEquals(List.of("ann", "bea"), customers(small.scores(now)));
         assertGaps(small.scores(now).gaps(), "some from before " + ago(30) + " are left out");
-        assertGaps(small.anomalies(now).gaps(), "Items that ended before " + ago(30) + " may be included");
+        assertGaps(small.anomalies(Rank.LATEST, now).gaps(), "Items that ended before " + ago(30) + " may be included");
     }
 
     @Test
@@ -252,10 +297,10 @@ class DemandSurveyIT {
         topics.garbage(Topic.ACCESS_ANOMALIES, ago(15));
         topics.anomaly("cyd", ago(10));
 
-        AnomalyList list = small.anomalies(now);
+        AnomalyList list = small.anomalies(Rank.LATEST, now);
         assertEquals(List.of("cyd", "ann"), customers(list));
         assertGaps(list.gaps(), "too many records", "cannot be decoded");
-        assertGaps(small.anomalies(now.plus(Duration.ofDays(1))).gaps());
+        assertGaps(small.anomalies(Rank.LATEST, now.plus(Duration.ofDays(1))).gaps());
     }
 
     @Test
@@ -270,7 +315,7 @@ class DemandSurveyIT {
             return !restricted.scores(now).gaps().isEmpty();
         });
 
-        AnomalyList list = restricted.anomalies(now);
+        AnomalyList list = restricted.anomalies(Rank.LATEST, now);
         assertGaps(list.gaps(), "needs the right Read on the topics [" + name(Topic.CUSTOMER_QUERIES));
         assertEquals(List.of(), customers(list));
         assertEquals(List.of("outage LASTING"), alarms(list));
@@ -295,7 +340,7 @@ class DemandSurveyIT {
     }
 
     private Operations openAsOperator() {
-        create(Topic.SCHEMAS, Topic.CUSTOMER_REPORTS, Topic.MIGRATION_EVENTS, Topic.PLACEMENT_POLICIES);
+        create(Topic.SCHEMAS, Topic.MIGRATION_EVENTS, Topic.PLACEMENT_POLICIES);
         EtcdServer etcd = resources.add(EtcdServer.start(folder.resolve("etcd")));
         RedisServer store = resources.add(RedisServer.start(folder.resolve("eu"), RedisOptions.relaxedStore()));
         Servers all = resources.add(Samples.servers(asOperator(document())

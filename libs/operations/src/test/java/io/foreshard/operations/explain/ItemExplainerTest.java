@@ -3,6 +3,7 @@ package io.foreshard.operations.explain;
 import static io.foreshard.operations.Samples.NOW;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.foreshard.configuration.document.ConfigurationDocument;
 import io.foreshard.controlplane.controls.ControlEntry;
@@ -261,5 +262,31 @@ class ItemExplainerTest {
                 .setTrigger(trigger)
                 .setReason(reason)
                 .build());
+    }
+
+    @Test
+    void aScoreThatAVisitHasRaisedSaysSoAndACombinedModelHasAShortName() {
+        analyzerReports();
+        MobilityScore score =
+                reports.get(ReportingJob.ANALYZER).getDemands().get(0).getScore();
+        RegionForecast.Builder forecast =
+                RegionForecast.newBuilder(score.getForecasts().get(0)).setModel("lags + smoothing");
+        score.put(
+                "forecasts",
+                List.of(
+                        forecast.setMean(1).build(),
+                        forecast.setRegion("eu").setMean(3).build()));
+        score.put("homeRegion", "eu");
+        score.put("score", 0.25);
+        assertNull(explain().scoreReason());
+
+        score.put("score", 10 / 12.0);
+        Explanation.Item item = explain();
+
+        String text = String.join(" ", item.sentences());
+        assertTrue(
+                text.contains("The score was raised from 0.25 by a visit: the last 10 accesses came from us."), text);
+        assertTrue(text.contains("ensemble for us"), text);
+        assertEquals("lags + smoothing", item.demand().get(0).model());
     }
 }
