@@ -4,7 +4,7 @@
 # Until there is an archive, each command records the classes that it loads. When a command that has read from etcd is run again, the archive is
 # written in the background. Whatever goes wrong with it, the command starts as usual and prints nothing about it.
 # To be sourced after launch.sh. The test -O is not in POSIX, but dash, BusyBox and bash have it.
-# shellcheck shell=sh disable=SC2154,SC2012,SC3067
+# shellcheck shell=sh disable=SC2034,SC2154,SC2012,SC3067
 
 # launch_with_class_archive COMMAND FLAGS CLASS ARGUMENT...
 launch_with_class_archive() {

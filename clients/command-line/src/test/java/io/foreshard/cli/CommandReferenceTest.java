@@ -34,7 +34,7 @@ class CommandReferenceTest {
 
             Every command has `--help` and `--version`. Those that talk to a deployment read the configuration that `--config FILE` or the variable
             `FORESHARD_CONFIG` names, or else `foreshard.yaml`. They connect from the first region of the control plane, unless `--from REGION` names another.
-            Both options may also stand before the command, and `foreshard help COMMAND` and `foreshard version` work too. `--config -` reads standard input,
+            Both options may also stand before the command, and the words `help COMMAND` and `version` work too. `--config -` reads standard input,
             and then looks for relative files in the working directory. If a server refuses the first connection, a command reports that immediately.
             """;
 
