@@ -12,7 +12,7 @@ launch_with_class_archive() {
     own_flags=$2
     shift 2
     find_class_cache 2>/dev/null || launch "$own_flags" "$@"
-    if [ -f "$cache/classes.jsa" ]; then
+    if has_whole_class_archive 2>/dev/null; then
         # The JVM accepts no folder ahead of the archived jars, so conf comes last, and its file for logging is named.
         class_path=$jars:$home/conf
         launch "$own_flags" "-XX:SharedArchiveFile=$cache/classes.jsa" -XX:+VerifySharedSpaces '-Xlog:cds*=off,class+path=off' \
@@ -45,6 +45,11 @@ find_class_cache() {
     [ -d "$cache" ] || { mkdir "$cache" && remove_old_class_caches; }
 }
 
+# The JVM verifies the content, but crashes if the file is cut off, as it may be after a loss of power.
+has_whole_class_archive() {
+    [ -f "$cache/classes.jsa" ] && [ "$(wc -c <"$cache/classes.jsa")" = "$(cat "$cache/size")" ]
+}
+
 # Keeps the three newest folders.
 remove_old_class_caches() {
     ls -t "$caches" | tail -n +4 | while read -r old; do rm -rf "${caches:?}/${old:?}"; done
@@ -60,5 +65,6 @@ write_class_archive() {
     done | awk '!seen[$0]++' >"$cache/attempt/classes"
     nice "$java" -Xshare:dump -Xmx256m -XX:+UseSerialGC "-XX:SharedClassListFile=$cache/attempt/classes" \
         "-XX:SharedArchiveFile=$cache/attempt/classes.jsa" "-XX:ErrorFile=$cache/attempt/error.log" -cp "$jars" &&
-        mv "$cache/attempt/classes.jsa" "$cache/classes.jsa"
+        wc -c <"$cache/attempt/classes.jsa" >"$cache/size" &&
+        mv -f "$cache/attempt/classes.jsa" "$cache/classes.jsa"
 }
