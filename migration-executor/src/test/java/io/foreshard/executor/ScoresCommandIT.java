@@ -16,11 +16,14 @@ import io.foreshard.schemas.MobilityScore;
 import io.foreshard.schemas.RegionForecast;
 import io.foreshard.schemas.codec.RecordKeys;
 import io.foreshard.schemas.codec.Topic;
+import io.foreshard.schemas.topics.TopicCreation;
 import io.foreshard.servers.SharedKafka;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.NewTopic;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
@@ -40,10 +43,13 @@ class ScoresCommandIT {
                 .set("kafka.topicPrefix", SharedKafka.newPrefix())
                 .set("kafka.bootstrapServers", List.of(SharedKafka.get().bootstrapServers()))
                 .write(file);
-        run("init");
         ForeshardConfiguration configuration =
                 ConfigurationDocument.read(file).toConfiguration(Map.of(), NeededSecrets.ALL, NeededServers.KAFKA);
         try (Servers servers = new Servers(configuration, new Region("eu"))) {
+            List<NewTopic> topics = Stream.of(Topic.SCHEMAS, Topic.MOBILITY_SCORES, Topic.CUSTOMER_QUERIES)
+                    .map(topic -> new NewTopic(configuration.kafka().name(topic), 1, (short) 1))
+                    .toList();
+            TopicCreation.create(servers.admin(), topics);
             for (MobilityScore score : List.of(
                     score("ann:cart", 0.9),
                     score("ann:cart", 0.25),
