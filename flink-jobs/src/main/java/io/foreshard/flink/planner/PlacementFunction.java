@@ -105,6 +105,7 @@ final class PlacementFunction
     public void open(OpenContext context) {
         cache = new StateCache(getRuntimeContext(), cacheCapacity);
         items = new CustomerItems(getRuntimeContext(), cache, settings.itemTimeToLive(), settings.maximumItems());
+        demands.constraints().protect(StoredNamedItems.of(settings, items));
         MoveUnit unit = settings.planner().groupMoves() ? MoveUnit.GROUP : MoveUnit.ITEM;
         decider = PlacementDecider.of(settings.placement(), demands.constraints(), population.population(), unit);
         intake = new ItemIntake(settings.topology(), decider);
