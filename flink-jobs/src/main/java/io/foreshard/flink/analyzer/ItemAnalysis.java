@@ -178,6 +178,7 @@ final class ItemAnalysis
         if (visit.moment().endOfTime()) {
             visit.countAllPending();
             visit.customer().save(); // a drained job: windows end for ever, and each would ask for the next
+            untimed.addIfUntimed(visit.customer());
         } else {
             visit.catchUp(directives.revision());
             visit.closeWindows();
