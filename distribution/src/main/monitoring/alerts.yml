@@ -230,8 +230,12 @@ groups:
           summary: 'The job {{ $labels.job_name }} does not run, or Flink is not scraped.'
           runbook_url: docs/runbook.md#scores-and-moves-are-late
 
+      # Flink also counts the checkpoints that it skips while tasks start, so the failures have to continue. One that times out takes five minutes.
       - alert: ForeshardCheckpointsFail
-        expr: increase(flink_jobmanager_job_numberOfFailedCheckpoints{job_name=~"AccessPatternAnalyzer|MigrationPlanner"}[15m]) > 2
+        expr: |
+          increase(flink_jobmanager_job_numberOfFailedCheckpoints{job_name=~"AccessPatternAnalyzer|MigrationPlanner"}[15m]) > 2
+          and increase(flink_jobmanager_job_numberOfFailedCheckpoints{job_name=~"AccessPatternAnalyzer|MigrationPlanner"}[7m]) > 0
+        for: 10m
         labels: {severity: warning}
         annotations:
           summary: 'Checkpoints of {{ $labels.job_name }} fail.'

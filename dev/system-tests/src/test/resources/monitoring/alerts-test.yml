@@ -400,3 +400,19 @@ tests:
               summary: Far more items than usual have the anomaly SPIKE in us_east.
               runbook_url: docs/runbook.md#a-region-has-an-alarm
       - {eval_time: 16m, alertname: ForeshardRegionAlarm, exp_alerts: []}
+
+  - name: checkpoints that keep failing are reported, and those that Flink skipped during a slow start are not
+    interval: 1m
+    input_series:
+      - {series: 'flink_jobmanager_job_numberOfFailedCheckpoints{job_name="AccessPatternAnalyzer"}', values: '0 6 12 18x30'}
+      - {series: 'flink_jobmanager_job_numberOfFailedCheckpoints{job_name="MigrationPlanner"}', values: '0x4 1x4 2x4 3x4 4x4 5x4 6x4'}
+    alert_rule_test:
+      - {eval_time: 4m, alertname: ForeshardCheckpointsFail, exp_alerts: []}
+      - {eval_time: 12m, alertname: ForeshardCheckpointsFail, exp_alerts: []}
+      - eval_time: 28m
+        alertname: ForeshardCheckpointsFail
+        exp_alerts:
+          - exp_labels: {severity: warning, job_name: MigrationPlanner}
+            exp_annotations:
+              summary: Checkpoints of MigrationPlanner fail.
+              runbook_url: docs/runbook.md#scores-and-moves-are-late
