@@ -23,7 +23,7 @@ final class ComposeFile {
      * @param buildFile path of its Dockerfile, or empty
      * @param dependencies condition by service
      * @param healthCheck the words of its command, or none
-     * @param publishedPorts HOST_ADDRESS:HOST_PORT:CONTAINER_PORT
+     * @param publishedPorts HOST_ADDRESS:HOST_PORT:CONTAINER_PORT, with its variables as they are written
      */
     record Service(
             String name,
@@ -36,6 +36,7 @@ final class ComposeFile {
             List<String> healthCheck,
             List<String> volumes,
             List<String> publishedPorts,
+            String memoryLimit,
             String restart) {
 
         /** Ends by itself, and is not started again. */
@@ -98,6 +99,7 @@ final class ComposeFile {
                 texts(section(given, "healthcheck"), "test"),
                 texts(given, "volumes"),
                 texts(given, "ports"),
+                text(given, "mem_limit"),
                 text(given, "restart"));
     }
 

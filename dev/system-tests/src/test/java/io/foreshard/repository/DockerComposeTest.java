@@ -17,16 +17,19 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 
-/** No Docker runs where this is built: the files of the composition are held against the code instead. */
+/** Compares the files of the composition with the code, without an engine. {@link CompositionIT} runs them. */
 class DockerComposeTest {
 
     private static final Path PROJECT = Repository.ROOT;
-    private static final String CONFIGURATION = "/etc/foreshard/foreshard.yaml";
+    private static final String CONFIGURATION = "/etc/foreshard/readable.yaml";
+    private static final List<String> COMPILING_DOCKERFILES =
+            List.of("docker/Dockerfile", "docker/flink.Dockerfile", "docker/shop.Dockerfile");
 
     /** Where the official images listen by default. */
     private static final Map<String, Integer> PORTS_OF_IMAGES = Map.of("postgres", 5432, "redis", 6379);
@@ -146,14 +149,49 @@ class DockerComposeTest {
     }
 
     @Test
-    void everyHostPortIsOnLoopbackAndUsedOnce() {
-        Set<String> used = new HashSet<>();
+    void everyReleasedPortIsOnLoopbackOnceAndHasAVariable() {
+        Pattern form = Pattern.compile("127\\.0\\.0\\.1:\\$\\{HOST_PORT_([0-9]+):-\\1}:[0-9]+");
+        Set<String> used = new TreeSet<>();
         for (ComposeFile.Service service : compose.services().values()) {
             for (String port : service.publishedPorts()) {
-                assertTrue(port.matches("127\\.0\\.0\\.1:[0-9]+:[0-9]+"), service.name() + " " + port);
-                assertTrue(used.add(port.split(":", -1)[1]), service.name() + " " + port);
+                var parts = form.matcher(port);
+                assertTrue(parts.matches() && used.add(parts.group(1)), service.name() + " " + port);
             }
         }
+        assertEquals(
+                "2379 3000 5441 5442 5443 6401 6402 6403 8001 8002 8003 8081 8091 8092 8471 8472 9090 9094 9401 9402 9403",
+                String.join(" ", used));
+        assertTrue(environment("kafka", "KAFKA_ADVERTISED_LISTENERS").endsWith(":${HOST_PORT_9094:-9094}"));
+    }
+
+    @Test
+    void everyServiceHasAMemoryLimitAndTheirSumSuitsALaptop() {
+        int mebibytes = 0;
+        for (ComposeFile.Service service : compose.services().values()) {
+            assertTrue(service.memoryLimit().matches("[1-9][0-9]*m"), service.name());
+            mebibytes += Integer.parseInt(service.memoryLimit().replace("m", ""));
+        }
+        assertTrue(mebibytes < 8 * 1024, mebibytes + " MiB");
+    }
+
+    @Test
+    void noHealthCheckStartsAJvm() {
+        Pattern light = Pattern.compile(
+                "CMD(-SHELL)? (healthy |curl |wget |pg_isready |redis-cli |etcdctl |submit-jobs --check |bash -c : </dev/tcp/).*");
+        for (ComposeFile.Service service : compose.services().values()) {
+            String check = String.join(" ", service.healthCheck());
+            assertTrue(service.isOneShot() || light.matcher(check).matches(), service.name() + ": " + check);
+        }
+    }
+
+    @Test
+    void theImagesShareTheStageThatCompiles() {
+        List<String> stages = COMPILING_DOCKERFILES.stream()
+                .map(file -> read(PROJECT.resolve(file)))
+                .map(text -> text.substring(text.indexOf("\nFROM "), text.lastIndexOf("\nFROM ")))
+                .distinct()
+                .toList();
+        assertEquals(1, stages.size(), stages.toString());
     }
 
     @Test
@@ -180,7 +218,12 @@ class DockerComposeTest {
 
     @Test
     void eachOfOurImagesIsBuiltByOneServiceAndNeverPulled() {
-        for (String image : List.of("foreshard/services", "foreshard/flink", "foreshard/shop")) {
+        for (String image : List.of(
+                "foreshard/services",
+                "foreshard/flink",
+                "foreshard/shop",
+                "foreshard/prometheus",
+                "foreshard/grafana")) {
             assertEquals(
                     1,
                     of(image).stream()
@@ -208,10 +251,12 @@ class DockerComposeTest {
         Set<String> files = new HashSet<>();
         compose.services().values().forEach(service -> files.add(service.buildFile()));
         files.remove("");
-        assertEquals(Set.of("docker/Dockerfile", "docker/flink.Dockerfile", "docker/shop.Dockerfile"), files);
+        assertTrue(files.containsAll(COMPILING_DOCKERFILES), files.toString());
         for (String file : files) {
             List<String> lines = Files.readAllLines(PROJECT.resolve(file));
-            lines.stream().filter(line -> line.startsWith("COPY ")).forEach(line -> assertCopies(file, line));
+            lines.stream()
+                    .filter(line -> line.startsWith("COPY ") && !line.equals("COPY . ."))
+                    .forEach(line -> assertCopies(file, line));
         }
     }
 
@@ -246,11 +291,14 @@ class DockerComposeTest {
     private static void assertCopies(String file, String line) {
         List<String> words = List.of(line.split(" +", -1));
         boolean built = words.get(1).equals("--from=build");
-        for (String source : words.subList(built ? 2 : 1, words.size() - 1)) {
+        assertTrue(built || words.get(1).startsWith("--chmod="), file + " depends on the umask: " + line);
+        for (String source : words.subList(2, words.size() - 1)) {
             if (!built) {
                 assertTrue(Files.exists(PROJECT.resolve(source)), file + ": " + line);
             } else {
-                assertTrue(source.startsWith("/src/target/dist/foreshard"), file + ": " + line);
+                assertTrue(
+                        source.startsWith("/src/target/dist/foreshard") || source.equals("/src/docker/extra"),
+                        file + ": " + line);
             }
         }
     }
