@@ -27,7 +27,7 @@ jobs:
 
   composition:
     runs-on: ubuntu-24.04
-    timeout-minutes: 45
+    timeout-minutes: 60
     steps:
       - uses: actions/checkout@v5
       - uses: actions/setup-java@v5
@@ -37,13 +37,7 @@ jobs:
         with: {name: archive, path: target/dist/*.tar.gz}
       - uses: actions/upload-artifact@v6
         with: {name: sandbox, path: target/dist/sandbox/*.tar.gz}
-      - run: docker compose build
-      - run: docker compose up --detach
-      - name: Wait until the planner has moved a customer
-        timeout-minutes: 10
-        run: |
-          until docker compose exec -T executor-1 foreshard history | grep ' moved .*leading rule'; do
-            sleep 5
-          done
-      - run: docker compose logs --tail 200
+      - run: scripts/test-composition --images real
+      - uses: actions/upload-artifact@v6
         if: failure()
+        with: {name: composition-logs, path: target/composition/*.log}
