@@ -15,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -35,8 +36,7 @@ class RefusedConnectionsTest {
     Path folder;
 
     @ParameterizedTest
-    @ValueSource(
-            strings = {"status", "check", "init", "history", "ledger", "tail", "scores anna", "reload", "policy list"})
+    @ValueSource(strings = {"status", "check", "history", "ledger", "tail", "scores anna", "reload", "policy list"})
     void kafkaIsReportedAsRefusing(String command) throws IOException {
         String text = run(command);
 
@@ -51,6 +51,17 @@ class RefusedConnectionsTest {
         String text = assertTimeout(Duration.ofSeconds(8), () -> run("check"));
 
         assertEquals(3, text.lines().filter(line -> line.startsWith("FAILED ")).count(), text);
+    }
+
+    @Test
+    @Tag("release")
+    void initReportsARefusalAndThenWaitsForTheServer() throws IOException {
+        long start = System.nanoTime();
+
+        String text = run("init");
+
+        assertTrue(text.startsWith("waiting Kafka at 127.0.0.1"), text);
+        assertTrue(System.nanoTime() - start > Duration.ofSeconds(10).toNanos(), text);
     }
 
     @Test

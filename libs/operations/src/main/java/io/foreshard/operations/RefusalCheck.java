@@ -8,7 +8,7 @@ import io.foreshard.partitions.PartitionOptions;
 import io.foreshard.runtime.ClosedPorts;
 import java.util.Arrays;
 import java.util.List;
-import java.util.function.Supplier;
+import java.util.function.Consumer;
 import org.apache.kafka.common.KafkaException;
 
 /**
@@ -18,35 +18,36 @@ import org.apache.kafka.common.KafkaException;
 public final class RefusalCheck {
 
     private final List<Endpoint> endpoints;
-    private final Supplier<RuntimeException> failure;
+    private final Runnable onRefusal;
     private volatile boolean hasPassed;
 
-    private RefusalCheck(List<Endpoint> endpoints, Supplier<RuntimeException> failure) {
+    private RefusalCheck(List<Endpoint> endpoints, Runnable onRefusal) {
         this.endpoints = endpoints;
-        this.failure = failure;
+        this.onRefusal = onRefusal;
     }
 
-    /** Returns a check that throws a {@link KafkaException}. */
-    public static RefusalCheck ofKafka(KafkaConfiguration kafka, Region from) {
+    /** Returns a check whose failure is a {@link KafkaException}. */
+    static RefusalCheck ofKafka(KafkaConfiguration kafka, Region from, Consumer<RuntimeException> onRefusal) {
         String brokers = kafka.bootstrapServersFrom(from);
         return new RefusalCheck(
                 Arrays.stream(brokers.split(",", -1)).map(Endpoint::parse).toList(),
-                () -> new KafkaException("Kafka at " + brokers + " refuses connections; is it running?"));
+                () -> onRefusal.accept(
+                        new KafkaException("Kafka at " + brokers + " refuses connections; is it running?")));
     }
 
-    /** Returns a check that throws a {@link StoreException}. */
-    static RefusalCheck ofPartition(PartitionOptions options) {
+    /** Returns a check whose failure is a {@link StoreException}. */
+    static RefusalCheck ofPartition(PartitionOptions options, Consumer<RuntimeException> onRefusal) {
         return new RefusalCheck(
                 options.endpoints(),
-                () -> options.failure(
+                () -> onRefusal.accept(options.failure(
                         StoreException.Code.UNREACHABLE,
                         "cannot be reached, because it refuses connections; is it running?",
-                        null));
+                        null)));
     }
 
     public void requireListening() {
         if (!hasPassed && isRefused()) {
-            throw failure.get();
+            onRefusal.run();
         }
         hasPassed = true;
     }

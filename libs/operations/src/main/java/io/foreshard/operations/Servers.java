@@ -70,6 +70,7 @@ public final class Servers implements AutoCloseable {
     private final ForeshardConfiguration configuration;
     private final Region from;
     private final RefusalCheck brokers;
+    private volatile @Nullable Consumer<String> refusalListener;
     private final Resources resources = new Resources();
     private final Map<PartitionId, AsyncPartitionStore> stores = new ConcurrentHashMap<>();
     private final Map<PartitionId, AsyncPartitionStore> unverifiedStores = new ConcurrentHashMap<>();
@@ -96,7 +97,7 @@ public final class Servers implements AutoCloseable {
     public Servers(ForeshardConfiguration configuration, Region from) {
         this.configuration = configuration;
         this.from = from;
-        this.brokers = RefusalCheck.ofKafka(configuration.kafka(), from);
+        this.brokers = RefusalCheck.ofKafka(configuration.kafka(), from, this::refused);
     }
 
     public ForeshardConfiguration configuration() {
@@ -127,6 +128,19 @@ public final class Servers implements AutoCloseable {
             etcd = resources.add(EtcdClient.open(options.withCallTimeout(timeout)));
         }
         return etcd;
+    }
+
+    /** Reports refused connections to the listener instead of failing, so that the clients wait until their timeouts for a server that is starting. */
+    public void waitAfterRefusals(Consumer<String> listener) {
+        refusalListener = listener;
+    }
+
+    private void refused(RuntimeException failure) {
+        Consumer<String> listener = refusalListener;
+        if (listener == null) {
+            throw failure;
+        }
+        listener.accept(String.valueOf(failure.getMessage()));
     }
 
     /** Returns the check that has to pass before a client of Kafka is created. */
@@ -240,7 +254,7 @@ public final class Servers implements AutoCloseable {
     public PartitionOptions optionsUnverified(PartitionId id) {
         PartitionOptions options = ConfiguredPartitions.optionsUnverified(configuration, partition(id), from)
                 .withTimeouts(PATIENT);
-        options.reachability().checkWith(RefusalCheck.ofPartition(options)::requireListening);
+        options.reachability().checkWith(RefusalCheck.ofPartition(options, this::refused)::requireListening);
         return options;
     }
 

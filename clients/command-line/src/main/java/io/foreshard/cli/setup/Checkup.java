@@ -89,6 +89,11 @@ public abstract class Checkup extends DeploymentCommand {
     @Override
     protected int run() {
         try (Servers servers = deployment.servers()) {
+            if (create) {
+                // Scripts run init right after they have started the servers.
+                servers.waitAfterRefusals(
+                        text -> err().printf("waiting %s%n", text).flush());
+            }
             checkAll(servers, new ServerChecks(servers));
         }
         return failures == 0 ? 0 : 1;

@@ -125,7 +125,9 @@ record LogHealth(AccessLogReport report, Map<String, Long> excluded, Instant now
             return false;
         }
         Duration ofNewest = Duration.ofMillis(arrival - access);
-        return ofNewest.compareTo(maxDelay) <= 0 || delayOf(log).minus(ofNewest).compareTo(MIN_BACKFILL_DEPTH) > 0;
+        return ofNewest.compareTo(maxDelay) <= 0
+                || (ofNewest.compareTo(MIN_BACKFILL_DEPTH) < 0
+                        && delayOf(log).minus(ofNewest).compareTo(MIN_BACKFILL_DEPTH) > 0);
     }
 
     private Status.AccessLog figures(RegionLog log) {

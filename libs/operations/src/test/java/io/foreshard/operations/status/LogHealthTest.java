@@ -143,6 +143,7 @@ class LogHealthTest {
         "half a day up to the present, 1, 360, OK",
         "hourly batches that come three hours late, 180, 210, WARNING",
         "daily batches that come three hours late, 180, 900, WARNING",
+        "weekly batches that come three days late, 4320, 9360, WARNING",
         "a stream that is two weeks late, 20000, 20000, WARNING"
     })
     void aBackfillIsNoDelay(String situation, long newestMinutes, long meanMinutes, Health expected) {
