@@ -234,20 +234,17 @@ final class Customer {
                 .toList();
     }
 
-    /** Forgets the least recently used items if there are more than a maximum; returns how many. */
-    int limitTo(int maximumItems) throws Exception {
+    /** Returns the least recently used items, which have to be forgotten because the customer has too many. */
+    List<String> surplus(int maximumItems) throws Exception {
         if (dues.size() <= maximumItems) {
-            return 0;
+            return List.of();
         }
         List<String> byAge = dues.all().entrySet().stream()
                 .sorted(BY_AGE)
                 .map(Map.Entry::getKey)
                 .toList();
         int forgotten = Math.min(Math.max(1, maximumItems / FORGOTTEN_SHARE), byAge.size() - 1);
-        for (String itemId : byAge.subList(0, forgotten)) {
-            forget(itemId);
-        }
-        return forgotten;
+        return byAge.subList(0, forgotten);
     }
 
     void timerFired() {

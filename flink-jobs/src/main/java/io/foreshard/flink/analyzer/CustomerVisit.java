@@ -59,7 +59,15 @@ record CustomerVisit(
                 ? before.forgetAtMillis()
                 : forgetAt(accesses, item);
         customer.put(itemId, item, evaluation.dueAfter(segments, before, moment).forgottenAt(forgetAt));
-        results.metrics().forgottenItems.inc(customer.limitTo(maximumItems));
+        for (String oldest : customer.surplus(maximumItems)) {
+            evaluation.endAnomalies(context(oldest, item(oldest), rule));
+            forget(oldest);
+        }
+    }
+
+    private void forget(String itemId) throws Exception {
+        customer.forget(itemId);
+        results.metrics().forgottenItems.inc();
     }
 
     /** An item that is not known gets no state. One that is known is forgotten earlier, and further misses do not put that off. */
@@ -182,17 +190,18 @@ record CustomerVisit(
 
     private void onWindowEnd(String itemId, long windowEnd) throws Exception {
         Due due = requireNonNull(customer.dueOf(itemId));
-        boolean ended = windowEnd >= due.forgetAtMillis();
-        if (ended) {
-            evaluation.onEnd(context(itemId, item(itemId), rule), windowEnd);
-        }
-        if (ended || evaluation.expired(due, windowEnd)) {
-            customer.forget(itemId);
-            results.metrics().forgottenItems.inc();
-            return;
-        }
         TrackedItem item = item(itemId);
         ItemContext context = context(itemId, item, rule);
+        if (windowEnd >= due.forgetAtMillis()) {
+            evaluation.onEnd(context, windowEnd);
+            forget(itemId);
+            return;
+        }
+        if (evaluation.expired(due, windowEnd)) {
+            evaluation.endAnomalies(context);
+            forget(itemId);
+            return;
+        }
         long begin = System.nanoTime();
         Due next = evaluation.onWindowEnd(context, due, windowEnd);
         results.metrics().forecastNanos.inc(System.nanoTime() - begin);

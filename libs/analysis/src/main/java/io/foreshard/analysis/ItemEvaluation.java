@@ -68,6 +68,11 @@ public final class ItemEvaluation {
         return settings;
     }
 
+    /** Publishes the final figures of the anomalies of an item that is forgotten although it has not ended. */
+    public void endAnomalies(ItemContext item) {
+        updates.endAll(item);
+    }
+
     /** Publishes that an item which has expired or was deleted is forgotten, so that the planner forgets it too. */
     public void onEnd(ItemContext item, long windowEndMillis) {
         updates.endAll(item);
