@@ -65,6 +65,9 @@ public record StartOptions(Map<String, String> texts) {
             "sidecars\\.[^.]*\\.drainDelay",
             "shardMap\\.(firstHome|localEntries)");
 
+    /** Release 0.5 does not report these, so they are left out while they are off. An unchanged file then needs no restart. */
+    private static final List<String> LATER_SWITCHES = List.of("analyzer.jsonTopics", "accessLogs.strictOwnJson");
+
     public StartOptions {
         texts = Collections.unmodifiableMap(new TreeMap<>(texts));
     }
@@ -94,6 +97,7 @@ public record StartOptions(Map<String, String> texts) {
 
     private static StartOptions select(Pattern used, Map<String, String> texts) {
         texts.keySet().removeIf(used.asMatchPredicate().negate());
+        LATER_SWITCHES.forEach(path -> texts.remove(path, "false"));
         texts.replaceAll((path, text) -> text.length() <= MAX_TEXT_LENGTH
                 ? text
                 : "a long value with the hash " + UUID.nameUUIDFromBytes(text.getBytes(UTF_8)));
