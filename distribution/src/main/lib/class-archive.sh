@@ -42,6 +42,7 @@ find_class_cache() {
     [ -O "$caches" ] || return 1
     case $(ls -ld "$caches") in drwx--[-S]---*) ;; *) return 1 ;; esac
     cache=$caches/$(LC_ALL=C TZ=UTC ls -nLci "$(command -v "$java")" "$home"/lib/*.jar "$home"/extra/*.jar | cksum | tr -c '0-9\n' -)
+    [ "$cache" != "$caches/" ] || return 1
     [ -d "$cache" ] || { mkdir "$cache" && remove_old_class_caches; }
 }
 
