@@ -7,6 +7,7 @@ public final class JobChoice {
 
     private JobChoice() {}
 
+    @SuppressWarnings("DoNotCallSuggester") // Flink calls it for its exception
     public static void main(String[] arguments) {
         throw new JobRefusedException("this jar has two jobs, " + AccessPatternAnalyzer.class.getName() + " and "
                 + MigrationPlanner.class.getName()
