@@ -43,7 +43,7 @@ final class RecordText {
     private final Topology topology;
 
     RecordText(Topic topic, SchemaSource schemas, ForeshardConfiguration configuration) {
-        this.topology = configuration.toTopology();
+        this.topology = RaisedScores.distancesOf(configuration);
         this.scores = RecordCodec.of(MobilityScore.class, schemas);
         this.topic = topic;
         this.schemas = schemas;

@@ -74,7 +74,7 @@ public final class DemandSurvey {
                 servers,
                 Topic.MOBILITY_SCORES,
                 MobilityScore.class,
-                new PublishedScore.NewestPerItem(scale, servers.topology()),
+                new PublishedScore.NewestPerItem(scale, RaisedScores.distancesOf(servers.configuration())),
                 bounds);
         this.updates = new TopicView<>(
                 servers,
