@@ -5,8 +5,8 @@ import io.foreshard.analysis.TrackedItem;
 import io.foreshard.core.DefaultRule;
 import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
+import io.foreshard.flink.state.BoundedVisits;
 import io.foreshard.flink.state.CachedValueState;
-import io.foreshard.flink.state.CustomerSteps;
 import io.foreshard.flink.state.StateCache;
 import io.foreshard.flink.wire.RecordType;
 import io.foreshard.schemas.MapScope;
@@ -149,7 +149,7 @@ final class Customer {
     void advanceTo(long firstMillis, long windowMillis) throws Exception {
         int advanced = 0;
         for (Map.Entry<String, Due> item : dues.all().entrySet()) {
-            long dueMillis = firstMillis + advanced / CustomerSteps.ITEMS_PER_STEP * windowMillis;
+            long dueMillis = firstMillis + advanced / BoundedVisits.ITEMS_PER_STEP * windowMillis;
             if (item.getValue().millis() > dueMillis) {
                 dues.put(item.getKey(), item.getValue().at(dueMillis));
                 advanced++;

@@ -14,7 +14,7 @@ import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.flink.queries.Queries;
-import io.foreshard.flink.state.CustomerSteps;
+import io.foreshard.flink.state.BoundedVisits;
 import io.foreshard.schemas.ItemDemand;
 import io.foreshard.schemas.MapScope;
 import io.foreshard.schemas.ShardMapChange;
@@ -125,7 +125,7 @@ record CustomerVisit(
 
     /** Publishes scores for homes by a new rule; what is pending is counted with the homes that items had. A large customer is left to {@link #catchUp}. */
     void onNewRule(DefaultRule before) throws Exception {
-        if (customer.itemCount() > CustomerSteps.ITEMS_PER_STEP) {
+        if (customer.itemCount() > BoundedVisits.ITEMS_PER_STEP) {
             return;
         }
         for (String itemId : customer.itemIds()) {

@@ -7,7 +7,7 @@ import io.foreshard.analysis.OperatorTime;
 import io.foreshard.core.DefaultRule;
 import io.foreshard.flink.queries.ErasureMemory;
 import io.foreshard.flink.queries.Queries;
-import io.foreshard.flink.state.CustomerSteps;
+import io.foreshard.flink.state.BoundedVisits;
 import io.foreshard.flink.state.StateCache;
 import io.foreshard.flink.state.UpgradePass;
 import io.foreshard.flink.wire.Outgoing;
@@ -41,7 +41,7 @@ import org.apache.flink.util.OutputTag;
  * <p>Nothing waits for the shard map, since counting needs no home. A score that is due before the rule was read assumes a rule over the configured
  * partitions, and is published again when the true home is known.
  *
- * <p>A new rule or new parameters reach only one {@linkplain CustomerSteps step} of customers immediately. That covers those which were scored while a new job
+ * <p>A new rule or new parameters reach only one {@linkplain BoundedVisits step} of customers immediately. That covers those which were scored while a new job
  * was still reading the rule. Every other customer {@linkplain CustomerVisit#catchUp catches up} at its next record or timer.
  */
 @SuppressWarnings("NullAway.Init") // transient fields are set when Flink starts the function
@@ -191,11 +191,11 @@ final class ItemAnalysis
             throws Exception {
         DefaultRule before = directives.rule();
         if (directive instanceof Directive.Rule rule && directives.take(rule.change())) {
-            CustomerSteps.visitFirst(
+            BoundedVisits.visitFirst(
                     context, Customer.AGENDA, withoutTimer(context, out, visit -> visit.onNewRule(before)));
         } else if (directive instanceof Directive.Parameters given && directives.take(given.parameters())) {
             evaluation = new ItemEvaluation(directives.settings(), profiles);
-            CustomerSteps.visitFirst(
+            BoundedVisits.visitFirst(
                     context,
                     Customer.AGENDA,
                     withoutTimer(context, out, visit -> visit.catchUp(directives.revision())));
@@ -226,7 +226,7 @@ final class ItemAnalysis
         void on(CustomerVisit visit) throws Exception;
     }
 
-    private CustomerSteps.CustomerWork withoutTimer(
+    private BoundedVisits.CustomerWork withoutTimer(
             Context context, Collector<Outgoing<MobilityScore>> out, Work work) {
         ResultEmitter results =
                 new ResultEmitter(out, context::output, metrics, context.currentProcessingTime(), settings.timeScale());

@@ -1,7 +1,7 @@
 package io.foreshard.flink.analyzer;
 
+import io.foreshard.flink.state.BoundedVisits;
 import io.foreshard.flink.state.CustomerQueue;
-import io.foreshard.flink.state.CustomerSteps;
 import java.io.IOException;
 import org.apache.flink.api.common.functions.RuntimeContext;
 import org.apache.flink.streaming.api.functions.co.KeyedBroadcastProcessFunction;
@@ -39,7 +39,7 @@ final class UntimedCustomers {
     void step(
             KeyedBroadcastProcessFunction<String, ?, ?, ?>.Context context,
             long openWindowEnd,
-            CustomerSteps.CustomerWork work)
+            BoundedVisits.CustomerWork work)
             throws Exception {
         thisRound.step(context, work);
         if (thisRound.isDrained() && openWindowEnd > roundWindowEnd) {

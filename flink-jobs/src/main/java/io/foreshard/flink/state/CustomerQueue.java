@@ -38,11 +38,11 @@ public final class CustomerQueue {
         return drained;
     }
 
-    /** Removes and visits the customers of one {@linkplain CustomerSteps step}. The work must not add to this queue. */
-    public void step(KeyedBroadcastProcessFunction<String, ?, ?, ?>.Context context, CustomerSteps.CustomerWork work)
+    /** Removes and visits the customers of one {@linkplain BoundedVisits step}. The work must not add to this queue. */
+    public void step(KeyedBroadcastProcessFunction<String, ?, ?, ?>.Context context, BoundedVisits.CustomerWork work)
             throws Exception {
         if (!drained) {
-            drained = CustomerSteps.visitFirst(context, descriptor, customerId -> {
+            drained = BoundedVisits.visitFirst(context, descriptor, customerId -> {
                 remove();
                 return work.visit(customerId);
             });

@@ -4,12 +4,12 @@ import org.apache.flink.api.common.state.ValueStateDescriptor;
 import org.apache.flink.streaming.api.functions.co.KeyedBroadcastProcessFunction;
 
 /** Visits customers from a broadcast record in steps of a bounded size, because an operator handles no record and no checkpoint during a visit. */
-public final class CustomerSteps {
+public final class BoundedVisits {
 
     /** A step ends with the customer at which it has visited this many items. */
     public static final int ITEMS_PER_STEP = 1000;
 
-    private CustomerSteps() {}
+    private BoundedVisits() {}
 
     /** The work for one customer, which is Flink's current key. Flink allows no timers to be set during it. */
     @FunctionalInterface
