@@ -271,16 +271,17 @@ class ItemAnalysisHarnessTest {
 
     @Test
     void silentItemsAreScoredWhileTheirForecastMattersAndThenLeftAlone() throws Exception {
+        long monday = START + 3 * 24 * HOUR; // a silence on the first weekend is no drop
         try (AnalysisHarness analysis = AnalysisHarness.open(ON_TIME)) {
             for (int i = 0; i < 30; i++) {
-                analysis.reach(START + i * HOUR);
+                analysis.reach(monday + i * HOUR);
                 for (int j = 0; j < 12; j++) {
-                    analysis.access("anna", "cart", ASIA, START + i * HOUR + j * MINUTE);
+                    analysis.access("anna", "cart", ASIA, monday + i * HOUR + j * MINUTE);
                 }
             }
             int before = analysis.scores().size();
             for (int hour = 30; hour < 30 + 44 * 24; hour++) {
-                analysis.reach(START + hour * HOUR);
+                analysis.reach(monday + hour * HOUR);
             }
             List<MobilityScore> silent =
                     analysis.scores().subList(before, analysis.scores().size());
