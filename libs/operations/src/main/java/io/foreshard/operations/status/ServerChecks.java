@@ -1,6 +1,7 @@
 package io.foreshard.operations.status;
 
 import io.foreshard.configuration.ForeshardConfiguration;
+import io.foreshard.configuration.JsonTopic;
 import io.foreshard.configuration.PartitionConfiguration;
 import io.foreshard.controlplane.client.ControlPlaneException;
 import io.foreshard.controlplane.client.EtcdCheck;
@@ -72,6 +73,7 @@ public final class ServerChecks {
 
     public Set<String> topics() {
         Set<String> names = new TreeSet<>(configuration.accessLogs().allTopics());
+        JsonTopic.enabledIn(configuration).forEach(topic -> names.add(topic.nameIn(configuration.kafka())));
         Arrays.stream(Topic.values()).map(configuration.kafka()::name).forEach(names::add);
         return names;
     }
