@@ -18,12 +18,13 @@ public interface RecordDecoding<T> extends Serializable {
     }
 
     /** Takes what a decoder has found. */
+    @FunctionalInterface
     interface Output<T> {
         /** @param regionOrNull the configured region whose log the record belongs to; null if that is not known, and for topics that are no logs */
         void accept(Decoded<T> decoded, @Nullable String regionOrNull);
 
-        /** Notes a sound record of a log that the mapping excludes. */
-        void exclude(@Nullable String regionOrNull);
+        /** Notes a sound record of a log that the mapping excludes. Other topics have none. */
+        default void exclude(@Nullable String regionOrNull) {}
     }
 
     /** @param schemas knows the schemas of other writers */
