@@ -72,6 +72,7 @@ record PublishedRun(String name, String command) {
             runs.add(bench(habit, "placement --customers 20 --habit " + habit));
             runs.add(bench(habit + "-late", "placement --customers 20 --log-delay 1h --habit " + habit));
         }
+        runs.add(bench("commuters-journey", "placement --customers 20 --habit commuters_with_journey"));
         for (String trace : TRACES) {
             String option = " --trace TRACES/" + trace + ".csv.gz";
             runs.add(bench("placement-" + trace, "placement" + option));
