@@ -47,8 +47,9 @@ class JsonTopicsCommandIT {
         assertTrue(run(true, 0, "init").contains("mobility-scores-json"));
         compact("access-anomalies-json");
 
+        // No store knows this customer, so the exit code is 3.
         JsonNode record =
-                new ObjectMapper().readTree(run(false, 0, "erase", "alice", "--yes", "--json", "--timeout", "1"));
+                new ObjectMapper().readTree(run(false, 3, "erase", "alice", "--yes", "--json", "--timeout", "1"));
 
         assertTrue(record.path("expires").toString().contains("mobility-scores-json"), record::toString);
         assertTrue(record.path("expires").toString().contains("anomaly-updates-json"), record::toString);
