@@ -388,6 +388,27 @@ class ItemAnalysisHarnessTest {
     }
 
     @Test
+    void theAnomalyOfAnItemThatIsPushedOutEnds() throws Exception {
+        Map<String, String> settings = Map.of("analyzer.lateness", "0s", "analyzer.maximumItemsPerCustomer", "16");
+        try (AnalysisHarness analysis = AnalysisHarness.open(settings)) {
+            long now = START + 30 * HOUR;
+            for (long time = START; time < now; time += 10 * MINUTE) {
+                analysis.reach(time).access("anna", "cart", EUROPE, time);
+            }
+            analysis.reach(now).takeAll();
+            for (int i = 0; i < 100; i++) {
+                analysis.access("anna", "cart", EUROPE, now + i);
+            }
+            String duringTheBurst = analysis.takeAll().toString();
+            for (int i = 0; i < 16; i++) {
+                analysis.access("anna", "item" + i, EUROPE, now + MINUTE);
+            }
+            assertTrue(duringTheBurst.contains("\"ended\":false"), duringTheBurst);
+            assertTrue(analysis.takeAll().toString().contains("\"ended\":true"));
+        }
+    }
+
+    @Test
     void aDrainedJobEnds() throws Exception {
         try (AnalysisHarness analysis = AnalysisHarness.open(ON_TIME)) {
             analysis.access("anna", "cart", ASIA, START).watermark(Long.MAX_VALUE);
