@@ -9,8 +9,8 @@ import java.util.List;
  * The mobility score and the benefit of a move, from the forecasts of all regions. Pure functions.
  *
  * <p>Score: {@code S = Σ w_r f_r / Σ f_r}, {@code w_r} the remoteness of region {@code r} from the home and {@code f_r}
- * its predicted weighted accesses per hour. Its variance by the delta method is {@code Σ (w_r − S)² Var f_r / (Σ f_r)²};
- * the interval is taken on the logit scale, so it never leaves [0, 1].
+ * its predicted weighted accesses per hour. For its interval, each region in turn is set to the ends of its own, skewed
+ * interval, and the changes of the score in each direction add as independent errors do.
  *
  * <p>Benefit of moving from {@code h} to {@code t}: {@code Σ n_r (rtt(r,h) − rtt(r,t)) − cost}, {@code n_r} the accesses
  * of region {@code r} over the horizon; its interval recovers variances from the regions' own, skewed intervals (MOVER:
@@ -18,10 +18,8 @@ import java.util.List;
  */
 final class Mobility {
 
-    private static final double MIN_VARIANCE = 1e-12;
-
-    /** Standard normal quantile of 97.5 %. */
-    private static final double Z = 1.959963984540054;
+    /** A smaller remainder of the total demand is a rounding error. */
+    private static final double MIN_SHARE = 1e-9;
 
     private Mobility() {}
 
@@ -40,13 +38,16 @@ final class Mobility {
             return MobilityScore.ZERO;
         }
         double score = Math.min(1, Math.max(0, weighted / total));
-        double variance = 0;
+        double below = 0;
+        double above = 0;
         for (RegionForecast forecast : forecasts) {
-            double deviation = (forecast.upper() - forecast.lower()) / (2 * Z);
-            double lever = (topology.remoteness(home, forecast.region()) - score) * deviation / total;
-            variance += lever * lever;
+            double pull = topology.remoteness(home, forecast.region()) - score;
+            double atLower = pull * shareOfChange(forecast.lower() - forecast.mean(), total);
+            double atUpper = pull * shareOfChange(forecast.upper() - forecast.mean(), total);
+            below += square(Math.min(0, Math.min(atLower, atUpper)));
+            above += square(Math.max(0, Math.max(atLower, atUpper)));
         }
-        return withInterval(score, variance);
+        return new MobilityScore(score, Math.max(0, score - Math.sqrt(below)), Math.min(1, score + Math.sqrt(above)));
     }
 
     /**
@@ -95,18 +96,9 @@ final class Mobility {
         return topology.roundTripMillis(from, home) - topology.roundTripMillis(from, target);
     }
 
-    private static MobilityScore withInterval(double score, double variance) {
-        double most = score * (1 - score);
-        if (most <= MIN_VARIANCE || variance <= MIN_VARIANCE) {
-            return new MobilityScore(score, score, score);
-        }
-        double logit = Math.log(score / (1 - score));
-        double reach = Z * Math.sqrt(variance) / most;
-        return new MobilityScore(score, inverseLogit(logit - reach), inverseLogit(logit + reach));
-    }
-
-    private static double inverseLogit(double logit) {
-        return 1 / (1 + Math.exp(-logit));
+    /** Returns a change of demand as a share of the total after it, or 0 if no demand is left. */
+    private static double shareOfChange(double change, double total) {
+        return total + change > MIN_SHARE * total ? change / (total + change) : 0;
     }
 
     private static double square(double value) {

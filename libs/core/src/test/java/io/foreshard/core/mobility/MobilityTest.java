@@ -66,6 +66,21 @@ class MobilityTest {
     }
 
     @Test
+    void itsIntervalAgreesWithSkewedForecasts() {
+        RegionForecast mayStop = new RegionForecast(AMERICA, 1600, 0, 8800, "mean", List.of(), 1);
+        assertEquals(
+                0,
+                Mobility.score(TOPOLOGY, EUROPE, List.of(demand(EUROPE, 28), mayStop), 0)
+                        .lower(),
+                1e-9);
+
+        RegionForecast left = new RegionForecast(EUROPE, 1, 0, 10, "mean", List.of(), 1);
+        MobilityScore relocated = Mobility.score(TOPOLOGY, EUROPE, List.of(left, demand(ASIA, 40)), 0);
+        assertEquals(40.0 / (40 + 10), relocated.lower(), 0.001);
+        assertEquals(1, relocated.upper(), 1e-9);
+    }
+
+    @Test
     void theBestRegionSavesTheMostRoundTripsAmongThoseWithAPartition() {
         List<RegionForecast> forecasts = List.of(demand(NOWHERE, 10), demand(EUROPE, 1));
         Mobility.Best best = Mobility.best(TOPOLOGY, EUROPE, forecasts, 24, new MoveCost(0));
