@@ -77,7 +77,7 @@ public final class Notes {
 
     static String ofExcluded(long records) {
         return "The mapping's 'only' leaves out " + WhatIfVerdict.count(records, "request")
-                + ", such as refused ones; --count-refused counts them.";
+                + ". To count them, give --count-refused and no --only.";
     }
 
     static List<String> ofLog(AccessLog log) {

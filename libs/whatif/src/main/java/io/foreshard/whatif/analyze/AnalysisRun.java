@@ -7,6 +7,7 @@ import io.foreshard.configuration.DurationText;
 import io.foreshard.configuration.ForecastModel;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.Region;
+import io.foreshard.core.Topology;
 import io.foreshard.schemas.MobilityScore;
 import io.foreshard.whatif.Access;
 import io.foreshard.whatif.AccessLog;
@@ -20,6 +21,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.NavigableSet;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -145,6 +147,10 @@ final class AnalysisRun {
                         : "All data is assumed to live in " + home + ".");
         notes.add(
                 "A score is the share of the forecast demand that comes from afar, weighted by distance and by writes, or more during a visit.");
+        leading.stream()
+                .map(score -> new Region(score.getHomeRegion()))
+                .distinct()
+                .forEach(region -> weightsFrom(region).ifPresent(notes::add));
         if (scored < itemCount) {
             notes.add("There is no score for " + WhatIfVerdict.count(itemCount - scored, "item")
                     + " without an access in the log's last "
@@ -157,6 +163,21 @@ final class AnalysisRun {
         StrayEnd.of(log).map(StrayEnd::warning).ifPresent(notes::add);
         notes.addAll(input.notes(log, home));
         return notes;
+    }
+
+    /** Returns the weights by distance in the scores of a home's items, unless all other regions count fully. */
+    private Optional<String> weightsFrom(Region itemHome) {
+        Topology topology = settings.topology();
+        List<Region> others = log.regions().stream()
+                .filter(region -> !region.equals(itemHome))
+                .toList();
+        if (others.stream().allMatch(region -> topology.remoteness(itemHome, region) == 1)) {
+            return Optional.empty();
+        }
+        return Optional.of(others.stream()
+                .map(region ->
+                        String.format(Locale.ROOT, "%.2f from %s", topology.remoteness(itemHome, region), region))
+                .collect(Collectors.joining(", ", "For a home in " + itemHome + ", demand has the weight ", ".")));
     }
 
     private static ItemId idOf(MobilityScore score) {

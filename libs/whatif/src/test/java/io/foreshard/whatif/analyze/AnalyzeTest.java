@@ -58,6 +58,18 @@ class AnalyzeTest {
         sample.group(1).lines().forEach(line -> assertPrinted(Pattern.quote(line)));
     }
 
+    @Test
+    void theWeightsOfNearerRegionsArePrinted() throws IOException {
+        add("anna", "eu-west", 0, 5);
+        add("anna", "us-east", 1, 5);
+        add("anna", "ap-northeast", 2, 5);
+
+        assertEquals(0, run(written()), printed::toString);
+
+        // Dublin is 9,600 km from Tokyo and 5,500 km from Virginia, which are 10,900 km apart.
+        assertPrinted("For a home in eu-west, demand has the weight 0.88 from ap-northeast, 0.50 from us-east");
+    }
+
     /** There are two accesses per hour for a week, and then three. The one origin is at the change, so last week's hour is always one too low. */
     @Test
     void theForecastsAreCheckedBesideLastWeekWithoutKnowingTheFuture() throws IOException {
