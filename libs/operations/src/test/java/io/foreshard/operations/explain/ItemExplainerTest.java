@@ -1,6 +1,7 @@
 package io.foreshard.operations.explain;
 
 import static io.foreshard.operations.Samples.NOW;
+import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -267,8 +268,10 @@ class ItemExplainerTest {
     @Test
     void aScoreThatAVisitHasRaisedSaysSoAndACombinedModelHasAShortName() {
         analyzerReports();
-        MobilityScore score =
-                reports.get(ReportingJob.ANALYZER).getDemands().get(0).getScore();
+        MobilityScore score = requireNonNull(reports.get(ReportingJob.ANALYZER))
+                .getDemands()
+                .get(0)
+                .getScore();
         RegionForecast.Builder forecast =
                 RegionForecast.newBuilder(score.getForecasts().get(0)).setModel("lags + smoothing");
         score.put(
