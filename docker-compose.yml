@@ -45,8 +45,9 @@ x-foreshard: &foreshard
 
 x-executor: &executor
   <<: *foreshard
-  # The heap leaves memory for a command such as "docker compose exec executor-1 foreshard status".
-  environment: {<<: *foreshard-environment, JAVA_OPTS: "-XX:MaxRAMPercentage=35"}
+  # The heap leaves memory for a command such as "docker compose exec executor-1 foreshard status". With -Xshare, that command starts no
+  # further JVM to archive its classes.
+  environment: {<<: *foreshard-environment, JAVA_OPTS: "-XX:MaxRAMPercentage=35 -Xshare:auto"}
   mem_limit: 432m
   healthcheck: {<<: *check, test: ["CMD", "healthy", "127.0.0.1", "8090", "/health"]}
 
