@@ -175,8 +175,11 @@ final class ReleasedDeployment implements AutoCloseable {
             for (Topic topic : Topic.values()) {
                 Path file = saved.resolve(topic.topicName() + ".jsonl");
                 boolean wanted = Files.exists(file) && !List.of(leftOut).contains(topic);
-                for (String line : wanted ? Files.readAllLines(file) : List.<String>of()) {
-                    sent.add(producer.send(recordOf(topic, json.readTree(line))));
+                List<String> lines = wanted ? Files.readAllLines(file) : List.of();
+                // The option --limit takes the latest records, and those of one millisecond have no order.
+                long timestamp = System.currentTimeMillis() - lines.size();
+                for (String line : lines) {
+                    sent.add(producer.send(recordOf(topic, timestamp++, json.readTree(line))));
                 }
             }
         }
@@ -187,9 +190,11 @@ final class ReleasedDeployment implements AutoCloseable {
     }
 
     /** Headers that are saved as text are left out, because only the analyzer reads them. */
-    private ProducerRecord<byte[], byte[]> recordOf(Topic topic, JsonNode saved) throws IOException {
+    private ProducerRecord<byte[], byte[]> recordOf(Topic topic, long timestamp, JsonNode saved) throws IOException {
         var record = new ProducerRecord<>(
                 nameOf(topic),
+                /* partition= */ null,
+                timestamp,
                 saved.path("key").binaryValue(),
                 saved.path("value").binaryValue());
         for (Map.Entry<String, JsonNode> header : saved.path("headersBase64").properties()) {
