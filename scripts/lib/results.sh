@@ -75,6 +75,9 @@ show_errors() {
     # Maven reports a wrong option before it has set up its logging, and then lists all options.
     grep -q '^\[[A-Z]*\] ' "$logs/$1.log" || awk '/^usage:/ { exit } NF && shown++ < 10 { print "  " $0 }' "$logs/$1.log"
     awk '
+        # In the summary of the failures, only the first line of a message has a level.
+        /^\[[A-Z]+\] / { further = /^\[ERROR\]   [^ ]/ ? 12 : 0 }
+        !/^\[[A-Z]+\] / && NF && further-- > 0 && shown < 40 { print "    " substr($0, 1, 300) }
         !/^\[ERROR\] +[^ ]|^\[WARNING\] .*\.java:/ { next }
         /Time elapsed|\[Help [0-9]|Re-run Maven|full stack trace|For more information|After correcting|mvn <args>|dump files|Command was|\tat / { next }
         !seen[$0]++ && shown++ < 40 { print "  " substr($0, 1, 300) }' "$logs/$1.log"

@@ -104,6 +104,17 @@ class TestResultsScriptTest {
                 "counts as a failure: CartTest\nFAILED: first/stacks");
     }
 
+    @Test
+    void aFailureIsShownWithTheFurtherLinesOfItsMessage() throws IOException {
+        writeUnitTestReport("");
+        Files.writeString(
+                Files.createDirectories(project.resolve("target/test-logs/first"))
+                        .resolve("unit.log"),
+                "[ERROR]   CartTest.isEmptyAtFirst:9 It holds:\na book\n[INFO] \nother output\n");
+
+        assertFails("record_failure first/unit; finish first", "It holds:\n    a book\n\n1 tests");
+    }
+
     private void assertFails(String commands, String message) {
         Programs.Result result = call(commands);
         assertEquals(1, result.exitCode(), result.output());
