@@ -21,6 +21,8 @@ public final class StateTraffic implements RocksDBOptionsFactory {
     public StateBackend backend() {
         EmbeddedRocksDBStateBackend backend = new EmbeddedRocksDBStateBackend();
         backend.setRocksDBOptions(this);
+        // A harness has 3 MiB of managed memory, with which RocksDB stalls the writes of a large state.
+        backend.getMemoryConfiguration().setUseManagedMemory(false);
         return backend;
     }
 

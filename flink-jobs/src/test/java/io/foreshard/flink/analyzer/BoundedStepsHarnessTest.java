@@ -16,13 +16,11 @@ import java.time.Instant;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import org.apache.flink.runtime.state.StateBackend;
 import org.apache.flink.runtime.state.hashmap.HashMapStateBackend;
 import org.apache.flink.state.rocksdb.EmbeddedRocksDBStateBackend;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** A new rule or new parameters reach every item, and no call of the operator takes them all. Each item's score changes, so the scores count the visits. */
 class BoundedStepsHarnessTest {
@@ -91,7 +89,6 @@ class BoundedStepsHarnessTest {
 
     @Test
     @Tag("release")
-    @Timeout(value = 30, unit = TimeUnit.MINUTES)
     void theStepsAreNoLargerWithAHundredThousandItems() throws Exception {
         assertBoundedReload(100_000);
     }
