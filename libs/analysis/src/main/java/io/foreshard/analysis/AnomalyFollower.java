@@ -80,7 +80,9 @@ record AnomalyFollower(ItemAnalyzer analyzer) {
 
     /** Publishes the final figures of an item that is forgotten. */
     void endAll(ItemContext item) {
-        item.tracked().followed.forEach(entry -> publish(item, entry, entry.anomaly.end()));
+        for (Entry entry : item.tracked().followed) {
+            publish(item, entry, entry.anomaly.endAt(item.moment().now(), demand(item, entry)));
+        }
         item.tracked().followed = List.of();
     }
 

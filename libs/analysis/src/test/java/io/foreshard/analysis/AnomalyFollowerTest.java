@@ -94,6 +94,21 @@ class AnomalyFollowerTest {
         assertEquals(List.of(), item.followed);
     }
 
+    @Test
+    void anItemThatIsForgottenDuringABurstEndsWithTheAccessesOfItsOpenWindow() throws IOException {
+        play(1, 600);
+        play(1, 20_000);
+
+        evaluation.endAnomalies(context());
+
+        assertEquals(20_600, latest().observed());
+        assertTrue(latest().ended());
+    }
+
+    private ItemContext context() {
+        return new ItemContext(new ItemId("bob", "*"), item, HOME, new OperatorTime(now - 300_000, now), new Results());
+    }
+
     private AnomalyUpdate latest() {
         return updates.stream()
                 .filter(update -> update.id().equals(alarms.get(0).getId()))
@@ -103,10 +118,8 @@ class AnomalyFollowerTest {
 
     private void play(int hours, int perHour) throws IOException {
         for (int batch = 0; batch < hours * BATCHES; batch++) {
-            ItemContext context = new ItemContext(
-                    new ItemId("bob", "*"), item, HOME, new OperatorTime(now - 300_000, now), new Results());
             evaluation.onAccesses(
-                    context,
+                    context(),
                     perHour == 0
                             ? List.of()
                             : List.of(new AccessSegment("eu-west", now, now, perHour / BATCHES, 0, 0, now)));

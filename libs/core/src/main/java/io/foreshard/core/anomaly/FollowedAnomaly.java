@@ -188,7 +188,7 @@ public final class FollowedAnomaly {
     public Optional<Update> soFar(long millis, Demand demand) {
         takeAdded();
         long window = demand.windows().indexOf(millis);
-        AnomalySize size = kind == AnomalyKind.DROP ? progress.size : judge(window + 1, millis, demand).size;
+        AnomalySize size = sizeAt(millis, demand);
         if (size.magnitude() == publishedMagnitude) {
             accessesUntilUpdate = step(demand.count(window));
             return Optional.empty();
@@ -212,12 +212,28 @@ public final class FollowedAnomaly {
                 : Optional.empty();
     }
 
-    /** Returns the final figures of an anomaly that is not followed further, unless they are published. */
+    /** Returns the final figures, unless they are published. The open windows are left to the anomaly that takes this one's place. */
     public Optional<Update> end() {
         takeAdded();
-        return progress.ended && progress.size.magnitude() == publishedMagnitude
+        return endWith(progress.size);
+    }
+
+    /** Returns the final figures with the open windows up to an event time, unless they are published. */
+    public Optional<Update> endAt(long millis, Demand demand) {
+        takeAdded();
+        return endWith(sizeAt(millis, demand));
+    }
+
+    private Optional<Update> endWith(AnomalySize size) {
+        return progress.ended && size.equals(progress.size) && size.magnitude() == publishedMagnitude
                 ? Optional.empty()
-                : Optional.of(publish(progress.size, /* ended= */ true));
+                : Optional.of(publish(size, /* ended= */ true));
+    }
+
+    private AnomalySize sizeAt(long millis, Demand demand) {
+        return kind == AnomalyKind.DROP
+                ? progress.size
+                : judge(demand.windows().indexOf(millis) + 1, millis, demand).size;
     }
 
     private void takeAdded() {
