@@ -10,6 +10,8 @@ import io.foreshard.configuration.document.ConfigurationDocument;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.Region;
+import io.foreshard.schemas.MigrationEvent;
+import io.foreshard.schemas.MigrationState;
 import io.foreshard.schemas.Verdict;
 import io.foreshard.servers.PostgresServer;
 import java.io.IOException;
@@ -114,6 +116,32 @@ class MoveOutcomeIT {
         } finally {
             succeed("drain", "ap-1", "--end");
         }
+    }
+
+    @Test
+    void anAbortThatHasEndedIsRetriedBeforeItsLastEventArrives() {
+        ItemId item = itemInEurope("cancelled");
+        long now = System.currentTimeMillis();
+        client.publish(MigrationEvent.newBuilder()
+                .setId("cancelled/ABORTING")
+                .setMigrationId("cancelled")
+                .setCustomerId(item.customerId())
+                .setItemId(item.itemId())
+                .setSourcePartition("eu-1")
+                .setTargetPartition("us-1")
+                .setFromState("READY")
+                .setState(MigrationState.ABORTING)
+                .setCause("CANCELLED")
+                .setEpoch(1)
+                .setClaim(1)
+                .setExecutor("executor-1")
+                .setTimestamp(now)
+                .setEventTime(now)
+                .build());
+
+        succeed("retry", item.key(), "--wait");
+
+        assertEquals("us-1", client.home(item).partition().name());
     }
 
     @Test

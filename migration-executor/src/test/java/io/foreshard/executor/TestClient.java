@@ -21,6 +21,7 @@ import io.foreshard.core.store.WriteOutcome;
 import io.foreshard.partitions.AsyncPartitionStore;
 import io.foreshard.partitions.ConfiguredPartitions;
 import io.foreshard.partitions.PartitionStores;
+import io.foreshard.schemas.MigrationEvent;
 import io.foreshard.schemas.MigrationRequest;
 import io.foreshard.schemas.RequestTrigger;
 import io.foreshard.schemas.Verdict;
@@ -199,9 +200,21 @@ public final class TestClient implements AutoCloseable {
         }
     }
 
+    /** Publishes an event as an executor would. */
+    public void publish(MigrationEvent event) {
+        sendTo(
+                Topic.MIGRATION_EVENTS,
+                RecordKeys.ofCustomer(event.getCustomerId()),
+                RecordCodec.of(MigrationEvent.class).encode(event));
+    }
+
     public void sendRaw(byte[] key, byte[] value) {
+        sendTo(Topic.MIGRATION_REQUESTS, key, value);
+    }
+
+    private void sendTo(Topic topic, byte[] key, byte[] value) {
         try {
-            producer.send(new ProducerRecord<>(configuration.kafka().name(Topic.MIGRATION_REQUESTS), key, value))
+            producer.send(new ProducerRecord<>(configuration.kafka().name(topic), key, value))
                     .get(20, TimeUnit.SECONDS);
         } catch (Exception e) {
             fail(e);

@@ -3,6 +3,7 @@ package io.foreshard.cli.moves;
 import io.foreshard.cli.CommandFailure;
 import io.foreshard.cli.Deployment;
 import io.foreshard.controlplane.client.EtcdClient;
+import io.foreshard.controlplane.migrations.MigrationRecordStore;
 import io.foreshard.controlplane.shardmap.ShardMap;
 import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
@@ -39,7 +40,7 @@ public final class RetryCommand extends RequestCommand {
         if (latest == null) {
             throw new CommandFailure("no migration of " + item + " is on record");
         }
-        MigrationState state = latest.getState();
+        MigrationState state = stateOf(latest, id, client);
         if (state != MigrationState.ABORTED && state != MigrationState.REFUSED) {
             throw new CommandFailure("the latest migration of " + item + ", " + latest.getMigrationId() + " to "
                     + latest.getTargetPartition()
@@ -57,5 +58,12 @@ public final class RetryCommand extends RequestCommand {
         String description = request.getId() + " to " + target + ", since " + latest.getMigrationId() + " was " + state
                 + " (" + latest.getCause() + ")";
         return request(client, List.of(request), description);
+    }
+
+    /** An abort is complete when its record has left etcd, which is what "cancel" waits for. Its last event can reach Kafka later. */
+    private static MigrationState stateOf(MigrationEvent latest, ItemId item, EtcdClient client) {
+        boolean abortIsComplete = latest.getState() == MigrationState.ABORTING
+                && new MigrationRecordStore(client).get(item).isEmpty();
+        return abortIsComplete ? MigrationState.ABORTED : latest.getState();
     }
 }
