@@ -304,7 +304,7 @@ public final class AccessMapping {
         }
         String sibling =
                 field.name().replace("time", "date").replace("Time", "Date").replace("TIME", "DATE");
-        return Stream.of("date", "Date", sibling, "day")
+        return Stream.of(sibling, "date", "Date", "day")
                 .filter(name -> !name.equals(field.name()) && record.containsKey(name))
                 .findFirst()
                 .map(name -> record.get(name) + " " + time)

@@ -86,6 +86,7 @@ class MisleadingLogsTest {
                 "tenant.created_at,started_at; 1700000000,%1$tQ",
                 "requested_at; %1$ts",
                 "event_date,event_time; %1$tF,%1$tT",
+                "date,event_date,event_time; 2020-02-02,%1$tF,%1$tT",
                 "time; %1$tY%1$tm%1$td%1$tH",
                 "time; %1$tY%1$tm%1$td%1$tH%1$tM"
             })
