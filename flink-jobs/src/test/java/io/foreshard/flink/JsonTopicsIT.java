@@ -33,6 +33,8 @@ class JsonTopicsIT {
             JsonNode score = deployment.await("mobility-scores-json", "alice");
             assertEquals("eu-west", score.at("/forecasts/0/region").asText());
             assertABurstIsOneAnomalyWithUpdates(deployment);
+            JsonNode raised = deployment.await("mobility-scores-json", "by a visit");
+            assertTrue(raised.required("reason").asText().endsWith("came from us-east"), raised::toString);
 
             String savepoint = deployment.flink.stop(job, folder.resolve("savepoints"));
             int copies = deployment.topics.readFurther("mobility-scores-json").size();

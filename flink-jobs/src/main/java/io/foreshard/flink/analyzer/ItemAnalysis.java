@@ -228,8 +228,8 @@ final class ItemAnalysis
 
     private BoundedVisits.CustomerWork withoutTimer(
             Context context, Collector<Outgoing<MobilityScore>> out, Work work) {
-        ResultEmitter results =
-                new ResultEmitter(out, context::output, metrics, context.currentProcessingTime(), settings.timeScale());
+        ResultEmitter results = new ResultEmitter(
+                out, context::output, metrics, context.currentProcessingTime(), directives.settings());
         OperatorTime moment = moment(context.currentWatermark(), context.currentProcessingTime());
         return customerId -> {
             CustomerVisit visit = visit(customerId, moment, results);
@@ -248,7 +248,7 @@ final class ItemAnalysis
                 customerId,
                 moment,
                 new ResultEmitter(
-                        out, context::output, metrics, context.currentProcessingTime(), settings.timeScale()));
+                        out, context::output, metrics, context.currentProcessingTime(), directives.settings()));
     }
 
     private CustomerVisit visit(String customerId, OperatorTime moment, ResultEmitter results) throws Exception {

@@ -1,8 +1,10 @@
 package io.foreshard.flink.analyzer;
 
+import io.foreshard.analysis.AnalyzerRecords;
+import io.foreshard.analysis.AnalyzerSettings;
 import io.foreshard.analysis.ItemResults;
 import io.foreshard.analysis.ItemResults.Omission;
-import io.foreshard.core.TimeScale;
+import io.foreshard.flink.topics.ReasonHeader;
 import io.foreshard.flink.wire.Outgoing;
 import io.foreshard.schemas.AccessAnomaly;
 import io.foreshard.schemas.AccessRun;
@@ -22,7 +24,7 @@ record ResultEmitter(
         SideOutputs others,
         AnalyzerMetrics metrics,
         long clockMillis,
-        TimeScale timeScale)
+        AnalyzerSettings settings)
         implements ItemResults {
 
     /** Of Flink's contexts, which have no common type. */
@@ -48,7 +50,8 @@ record ResultEmitter(
 
     @Override
     public void anomalyUpdate(AnomalyUpdate update) {
-        CustomerReport carrier = update.carrier(clockMillis, timeScale.toEventMillis(clockMillis));
+        CustomerReport carrier =
+                update.carrier(clockMillis, settings.timeScale().toEventMillis(clockMillis));
         others.output(
                 ItemAnalysis.ANOMALY_UPDATES, Outgoing.of(carrier).withHeader(AnomalyUpdate.HEADER, update.format()));
     }
@@ -56,10 +59,18 @@ record ResultEmitter(
     @Override
     public void score(MobilityScore score, List<Float> alignedMeans) {
         metrics.scores.inc();
-        Outgoing<MobilityScore> bare = Outgoing.of(score);
+        Outgoing<MobilityScore> bare = settings.analyzer().jsonTopics() ? withReason(score) : Outgoing.of(score);
         scores.collect(AlignedMeansHeader.format(alignedMeans)
                 .map(text -> bare.withHeader(AlignedMeansHeader.NAME, text))
                 .orElse(bare));
+    }
+
+    /** The reason depends on the round trips, and only this operator knows them as a reload has left them. */
+    private Outgoing<MobilityScore> withReason(MobilityScore score) {
+        Outgoing<MobilityScore> bare = Outgoing.of(score);
+        return AnalyzerRecords.reasonOf(score, settings.topology())
+                .map(reason -> bare.withHeader(ReasonHeader.NAME, reason))
+                .orElse(bare);
     }
 
     @Override

@@ -54,7 +54,7 @@ final class JsonCopies<T extends SpecificRecord>
             return original;
         }
         String json = switch (topic) {
-            case SCORES -> record.value().toString();
+            case SCORES -> ReasonHeader.appendTo(record.value().toString(), record.headers());
             case ANOMALIES -> EvidenceHeader.appendTo(record.value().toString(), original.headers());
             case ANOMALY_UPDATES -> requireNonNull(record.headers().get(AnomalyUpdate.HEADER));
         };

@@ -3,6 +3,7 @@ package io.foreshard.analysis;
 import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.Region;
+import io.foreshard.core.Topology;
 import io.foreshard.core.anomaly.Anomaly;
 import io.foreshard.core.anomaly.AnomalySize;
 import io.foreshard.core.anomaly.FollowedAnomaly;
@@ -11,6 +12,7 @@ import io.foreshard.core.mobility.Assessment;
 import io.foreshard.core.mobility.ItemState;
 import io.foreshard.core.mobility.Run;
 import io.foreshard.core.mobility.RunChange;
+import io.foreshard.core.mobility.ScoreReason;
 import io.foreshard.core.window.WindowSize;
 import io.foreshard.schemas.AccessAnomaly;
 import io.foreshard.schemas.AccessRun;
@@ -28,7 +30,10 @@ import io.foreshard.schemas.ScoreTrigger;
 import io.foreshard.schemas.codec.AnomalyUpdate;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -304,5 +309,12 @@ public final class AnalyzerRecords {
 
     private static String id(ItemId item, String trigger, String cause) {
         return item.customerId() + ':' + item.itemId() + "|" + trigger + "|" + cause;
+    }
+
+    /** Returns why a score is higher than its forecasts suggest, if a visit has raised it. */
+    public static Optional<String> reasonOf(MobilityScore score, Topology topology) {
+        Map<String, Double> demand = score.getForecasts().stream()
+                .collect(Collectors.toMap(forecast -> forecast.getRegion(), forecast -> forecast.getMean()));
+        return ScoreReason.of(score.getScore(), score.getHomeRegion(), demand, topology);
     }
 }

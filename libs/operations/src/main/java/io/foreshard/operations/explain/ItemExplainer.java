@@ -199,7 +199,7 @@ final class ItemExplainer {
 
     private Optional<String> reasonOf(double score, Optional<DemandReport> demand) {
         return demand.flatMap(DemandReport::score)
-                .flatMap(record -> RaisedScores.reasonOf(score, record, configuration.toTopology()));
+                .flatMap(record -> RaisedScores.reasonOf(score, record, RaisedScores.distancesOf(configuration)));
     }
 
     private String describeScore(double score, Optional<String> reason, double threshold, Optional<Instant> next) {

@@ -1,11 +1,8 @@
 package io.foreshard.whatif.analyze;
 
+import io.foreshard.analysis.AnalyzerRecords;
 import io.foreshard.core.Topology;
-import io.foreshard.core.mobility.ScoreReason;
 import io.foreshard.schemas.MobilityScore;
-import io.foreshard.schemas.RegionForecast;
-import java.util.Map;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,8 +26,6 @@ record ScoreRow(
         @Nullable String reason) {
 
     static ScoreRow of(MobilityScore score, Topology topology) {
-        Map<String, Double> demand = score.getForecasts().stream()
-                .collect(Collectors.toMap(RegionForecast::getRegion, RegionForecast::getMean));
         return new ScoreRow(
                 score.getCustomerId(),
                 score.getItemId(),
@@ -42,7 +37,6 @@ record ScoreRow(
                 score.getBestRegion(),
                 RowValues.rounded(score.getDemandPerHour()),
                 score.getAccesses(),
-                ScoreReason.of(score.getScore(), score.getHomeRegion(), demand, topology)
-                        .orElse(null));
+                AnalyzerRecords.reasonOf(score, topology).orElse(null));
     }
 }
