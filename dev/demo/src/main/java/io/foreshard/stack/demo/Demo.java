@@ -30,7 +30,7 @@ import picocli.CommandLine.TypeConversionException;
         description = {
             "Starts the whole system on this machine, replays a workload through the sidecars with a real Redis client, or with "
                     + "--tables through a shop that uses SQL, compressed in time, and compares customers that Foreshard manages with a control group.",
-            "Exit code 0 if no acknowledged write was lost and no item had two owners, 1 if so, 2 for a mistake in the options."
+            "Exit code 0 if no acknowledged write was lost and no item had two owners, 1 if so, 2 for a mistake in the options or a run that could not be completed."
         })
 public final class Demo implements Callable<Integer> {
 
@@ -47,8 +47,10 @@ public final class Demo implements Callable<Integer> {
     }
 
     static CommandLine commandLine() {
-        return CommandLines.of(new Demo(), CommandLine.ExitCode.USAGE)
-                .registerConverter(Duration.class, Demo::duration);
+        CommandLine line = CommandLines.of(new Demo(), CommandLine.ExitCode.USAGE);
+        // The default for a defect is 1, which would stand for a lost write.
+        line.getCommandSpec().exitCodeOnExecutionException(CommandLine.ExitCode.USAGE);
+        return line.registerConverter(Duration.class, Demo::duration);
     }
 
     @Override

@@ -4,6 +4,7 @@ import io.foreshard.core.ItemId;
 import io.foreshard.core.Region;
 import io.foreshard.core.TimeScale;
 import io.foreshard.runtime.DaemonThreads;
+import io.foreshard.stack.StackException;
 import io.foreshard.stack.demo.DemoResult.Writes;
 import io.foreshard.whatif.Access;
 import java.time.Duration;
@@ -142,7 +143,7 @@ final class Replayer implements AutoCloseable {
                 results.addAll(share.get());
             }
         } catch (ExecutionException e) {
-            throw new IllegalStateException(what + " failed: " + e.getCause(), e);
+            throw new StackException(what + " failed: " + e.getCause(), e);
         }
         return results;
     }
