@@ -56,6 +56,7 @@ import io.foreshard.sidecar.items.HomeMap;
 import io.foreshard.sidecar.items.HomeRouter;
 import io.foreshard.sidecar.items.LocalShadows;
 import io.foreshard.sidecar.items.RegionalCache;
+import io.foreshard.sidecar.items.RouterSettings;
 import io.foreshard.sidecar.policy.FirstHomes;
 import io.foreshard.sidecar.policy.LocalCustomers;
 import io.foreshard.sidecar.policy.NearestHome;
@@ -324,7 +325,7 @@ final class SidecarProcess implements Service {
             LocalShadows shadows,
             RegionPolicies policies) {
         SidecarSettings settings = configuration.sidecar();
-        var asking = HomeRouter.Settings.of(
+        var asking = RouterSettings.of(
                         settings,
                         partitions.local().keySet(),
                         connectionsPerHome(),

@@ -21,6 +21,7 @@ import io.foreshard.sidecar.items.HomeMap;
 import io.foreshard.sidecar.items.HomeRouter;
 import io.foreshard.sidecar.items.LocalShadows;
 import io.foreshard.sidecar.items.RegionalCache;
+import io.foreshard.sidecar.items.RouterSettings;
 import io.foreshard.sidecar.items.StoreWrites;
 import io.foreshard.sidecar.server.RequestLog;
 import io.foreshard.sidecar.transport.EventLoops;
@@ -145,7 +146,7 @@ final class ModelSidecar implements AutoCloseable {
             }
         };
         SidecarSettings settings = configuration.sidecar();
-        var asking = HomeRouter.Settings.of(settings, Set.of(EU_1), 8, writes, HomeAssigner.BY_RULE);
+        var asking = RouterSettings.of(settings, Set.of(EU_1), 8, writes, HomeAssigner.BY_RULE);
         HomeRouter homes =
                 new HomeRouter(distant(distanceMillis), map, asking, ChangeLogWatermarks.none(), timer, clock);
         LocalShadows shadows = new LocalShadows(Map.of(), map, key -> true, new SimpleMeterRegistry());

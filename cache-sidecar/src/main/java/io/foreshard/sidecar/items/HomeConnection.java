@@ -45,7 +45,7 @@ final class HomeConnection implements AutoCloseable {
 
     private final PartitionStore store;
     private final HomeRouter homes;
-    private final HomeRouter.Settings settings;
+    private final RouterSettings settings;
     private final BatchWorkerPool<List<HomeRequest.Read>> reads;
     private final BatchWorkerPool<HomeRequest.Write> prompt;
     private final BatchWorkerPool<HomeRequest.Write> pipelined;
@@ -57,7 +57,7 @@ final class HomeConnection implements AutoCloseable {
     /** A store's errors go to the log, because clients get no details of them. */
     private final LimitedLog warnings = LimitedLog.oncePer(Duration.ofSeconds(10), LOG);
 
-    HomeConnection(PartitionStore store, HomeRouter.Settings settings, HomeRouter homes) {
+    HomeConnection(PartitionStore store, RouterSettings settings, HomeRouter homes) {
         this.store = store;
         this.homes = homes;
         this.settings = settings;

@@ -1,6 +1,5 @@
 package io.foreshard.sidecar.items;
 
-import io.foreshard.configuration.SidecarSettings;
 import io.foreshard.controlplane.homes.ErasureRegister;
 import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
@@ -23,7 +22,6 @@ import io.foreshard.partitions.redis.RedisFailures;
 import io.foreshard.runtime.Callbacks;
 import io.foreshard.sidecar.memory.ByteBudget;
 import io.foreshard.sidecar.memory.HeapShare;
-import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -31,7 +29,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
@@ -56,64 +53,17 @@ public final class HomeRouter implements AutoCloseable {
     private volatile BiConsumer<Key, Home> redirects = (key, home) -> {};
     private final ByteBudget loaded = new ByteBudget(HeapShare.FROM_HOMES.bytes());
     private final Map<PartitionId, HomeConnection> connections = new HashMap<>();
-    private final Settings settings;
+    private final RouterSettings settings;
     private final Routing routing;
     private final ChangeLogWatermarks watermarks;
     private final ScheduledExecutorService timer;
     private final InstantSource clock;
 
-    /**
-     * How homes are asked.
-     *
-     * @param nearby partitions of this region
-     * @param readers threads that read from one home, each a batch at a time
-     * @param writers threads that write to one home, each a batch at a time; a third of them for pipelines
-     * @param maxQueued groups of reads, and writes, that wait for one home
-     */
-    public record Settings(
-            Set<PartitionId> nearby,
-            Routing routing,
-            int readers,
-            int writers,
-            int maxQueued,
-            StoreWrites writes,
-            HomeAssigner newCustomers,
-            Function<PartitionId, Reachability> reachability) {
-
-        private static final int MAX_QUEUED = 10_000;
-        private static final Duration FIRST_RETRY = Duration.ofMillis(2);
-        private static final Duration MAX_RETRY_PAUSE = Duration.ofMillis(50);
-
-        /** @param connections to each partition; half of them read, and half write */
-        public static Settings of(
-                SidecarSettings settings,
-                Set<PartitionId> nearby,
-                int connections,
-                StoreWrites writes,
-                HomeAssigner newCustomers) {
-            Routing routing =
-                    new Routing(settings.freezeWaitBound(), settings.requestTimeout(), FIRST_RETRY, MAX_RETRY_PAUSE);
-            int half = Math.max(1, connections / 2);
-            return new Settings(nearby, routing, half, half, MAX_QUEUED, writes, newCustomers, Reachability::new);
-        }
-
-        /** New customers stay where the default rule says. */
-        public Settings(
-                Set<PartitionId> nearby, Routing routing, int readers, int writers, int maxQueued, StoreWrites writes) {
-            this(nearby, routing, readers, writers, maxQueued, writes, HomeAssigner.BY_RULE, Reachability::new);
-        }
-
-        /** Without this, no home ever counts as down. */
-        public Settings withReachability(Function<PartitionId, Reachability> probed) {
-            return new Settings(nearby, routing, readers, writers, maxQueued, writes, newCustomers, probed);
-        }
-    }
-
     /** @param stores every partition there is; they stay the caller's to close */
     public HomeRouter(
             Map<PartitionId, ? extends PartitionStore> stores,
             HomeMap map,
-            Settings settings,
+            RouterSettings settings,
             ChangeLogWatermarks watermarks,
             ScheduledExecutorService timer,
             InstantSource clock) {

@@ -42,7 +42,7 @@ class ClosedHomeTest {
     private final HomeRouter homes = new HomeRouter(
             Map.of(),
             new OneHomeMap(),
-            new HomeRouter.Settings(Set.of(), NO_TIME, 1, 1, 1, StoreWrites::direct),
+            new RouterSettings(Set.of(), NO_TIME, 1, 1, 1, StoreWrites::direct),
             ChangeLogWatermarks.none(),
             timer,
             InstantSource.system());

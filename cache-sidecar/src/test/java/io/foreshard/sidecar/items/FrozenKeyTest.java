@@ -67,7 +67,7 @@ class FrozenKeyTest {
 
     private HomeRouter homes() {
         Routing routing = new Routing(Duration.ofMillis(200), TIMEOUT, Duration.ofMillis(1), Duration.ofMillis(10));
-        var settings = new HomeRouter.Settings(Set.of(PARTITION), routing, 1, 1, 10, StoreWrites::direct);
+        var settings = new RouterSettings(Set.of(PARTITION), routing, 1, 1, 10, StoreWrites::direct);
         return new HomeRouter(Map.of(PARTITION, store), map, settings, ChangeLogWatermarks.none(), timer, CLOCK);
     }
 

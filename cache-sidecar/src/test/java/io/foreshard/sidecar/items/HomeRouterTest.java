@@ -99,7 +99,7 @@ class HomeRouterTest {
         return new HomeRouter(
                 stores,
                 map,
-                new HomeRouter.Settings(Set.of(), routing, 1, 1, queued, StoreWrites::direct)
+                new RouterSettings(Set.of(), routing, 1, 1, queued, StoreWrites::direct)
                         .withReachability(id -> id.equals(PARTITION) ? reachability : new Reachability(id)),
                 ChangeLogWatermarks.none(),
                 timer,

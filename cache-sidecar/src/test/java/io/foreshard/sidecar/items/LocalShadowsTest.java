@@ -112,7 +112,7 @@ class LocalShadowsTest {
         watermarks.compareClocks(HOME, clocksAgree ? 0 : 8000, clocksAgree);
         Duration patience = Duration.ofMinutes(1);
         var routing = new Routing(Duration.ZERO, patience, Duration.ofMillis(1), Duration.ofMillis(10));
-        var settings = new HomeRouter.Settings(Set.of(), routing, 1, 1, 100, StoreWrites::direct);
+        var settings = new RouterSettings(Set.of(), routing, 1, 1, 100, StoreWrites::direct);
         ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
         try (var home = new ModelPartitionStore(HOME, clock, patience);
                 var homes = new HomeRouter(Map.of(HOME, home), map, settings, watermarks, timer, clock)) {
@@ -148,7 +148,7 @@ class LocalShadowsTest {
         try (HomeRouter homes = new HomeRouter(
                 Map.of(),
                 map,
-                new HomeRouter.Settings(Set.of(), routing, 1, 1, 1, StoreWrites::direct),
+                new RouterSettings(Set.of(), routing, 1, 1, 1, StoreWrites::direct),
                 ChangeLogWatermarks.none(),
                 timer,
                 clock)) {

@@ -81,7 +81,7 @@ class MovingItemTest {
         return new HomeRouter(
                 Map.of(OLD, forgetful(source), NEW, target),
                 map,
-                new HomeRouter.Settings(Set.of(), routing, 2, 2, 100, StoreWrites::direct),
+                new RouterSettings(Set.of(), routing, 2, 2, 100, StoreWrites::direct),
                 ChangeLogWatermarks.none(),
                 timer,
                 CLOCK);

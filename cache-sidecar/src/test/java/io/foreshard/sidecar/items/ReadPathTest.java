@@ -98,7 +98,7 @@ class ReadPathTest {
     }
 
     private HomeRouter homes(PartitionStore of) {
-        HomeRouter.Settings settings = new HomeRouter.Settings(Set.of(), routing, 2, 1, 100, StoreWrites::direct);
+        RouterSettings settings = new RouterSettings(Set.of(), routing, 2, 1, 100, StoreWrites::direct);
         return new HomeRouter(Map.of(HOME, of), map, settings, watermarks, timer, clock);
     }
 
@@ -189,7 +189,7 @@ class ReadPathTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void a_copy_from_when_the_clock_was_ahead_does_not_look_young_later(boolean isLeftBySet) {
-        var settings = new HomeRouter.Settings(Set.of(HOME), routing, 1, 1, 100, StoreWrites::direct);
+        var settings = new RouterSettings(Set.of(HOME), routing, 1, 1, 100, StoreWrites::direct);
         try (var here = new HomeRouter(Map.of(HOME, withClockAtStart()), map, settings, watermarks, timer, clock)) {
             ReadPath reads = reads(here, Duration.ofSeconds(5));
             ahead = Duration.ofSeconds(8);
@@ -304,7 +304,7 @@ class ReadPathTest {
     void a_write_with_an_unknown_outcome_drops_the_copy_from_both_caches() throws Exception {
         assertEquals(Tier.REMOTE_HOME, read());
         Routing noRetry = new Routing(Duration.ZERO, Duration.ofMinutes(5), Duration.ofHours(1), Duration.ofHours(1));
-        var unanswered = new HomeRouter.Settings(Set.of(), noRetry, 1, 1, 100, (to, writes) -> {
+        var unanswered = new RouterSettings(Set.of(), noRetry, 1, 1, 100, (to, writes) -> {
             throw new StoreException(StoreException.Code.OUTCOME_UNKNOWN, "no answer", null);
         });
         try (HomeRouter silent = new HomeRouter(Map.of(HOME, store), map, unanswered, watermarks, timer, clock)) {
@@ -336,7 +336,7 @@ class ReadPathTest {
     }
 
     private HomeRouter localHomes(StoreWrites writes) {
-        var settings = new HomeRouter.Settings(Set.of(HOME), routing, 1, 1, 100, writes);
+        var settings = new RouterSettings(Set.of(HOME), routing, 1, 1, 100, writes);
         return new HomeRouter(Map.of(HOME, store), map, settings, watermarks, timer, clock);
     }
 
