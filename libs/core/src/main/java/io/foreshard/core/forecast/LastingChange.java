@@ -20,6 +20,9 @@ record LastingChange(int days, double factor) {
     /** A day shows a change if it differs by this factor. */
     private static final double MIN_RATIO = 1.5;
 
+    /** So thin a use has many empty days, so the day after a trip's end would not show that it was only a trip. */
+    private static final double MIN_DAILY_ACCESSES_OF_RISE = 2;
+
     private static final double MIN_SHARE_OF_DAYS = 0.75;
     private static final double MIN_DEVIANCE = 9;
 
@@ -52,7 +55,9 @@ record LastingChange(int days, double factor) {
             earlier.add(days, counts[days]);
             recent -= counts[days];
             double usual = earlier.usualOfLatest(days);
+            boolean isThinRise = recent > usual && recent < MIN_DAILY_ACCESSES_OF_RISE * days;
             if (earlier.days < WEEK
+                    || isThinRise
                     || Math.max(recent, usual) <= Math.max(MIN_DAYS, MIN_RATIO * Math.min(recent, usual))) {
                 continue;
             }

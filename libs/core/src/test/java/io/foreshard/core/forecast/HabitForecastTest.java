@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.foreshard.core.window.LocalSlots;
 import io.foreshard.core.window.WindowSize;
+import java.util.Arrays;
 import java.util.Random;
 import java.util.function.IntUnaryOperator;
 import org.junit.jupiter.api.Test;
@@ -36,6 +37,16 @@ class HabitForecastTest {
     @CsvSource({"10, 30", "30, 10", "1, 50"})
     void aNewLevelIsForecastAfterAWeek(int before, int after) {
         assertEquals(20 * after, forecast(35, day -> day < 28 ? before : after).mean(), 3 * after);
+    }
+
+    @Test
+    void aRiseToOneAccessPerDayIsNoNewLevelButAFallFromThereIs() {
+        double[] rise = new double[42];
+        Arrays.fill(rise, 0, 10, 1);
+        double[] fall = Arrays.stream(rise).map(count -> 1 - count).toArray();
+
+        assertEquals(LastingChange.NONE, LastingChange.in(rise));
+        assertEquals(10, LastingChange.in(fall).days());
     }
 
     @Test
