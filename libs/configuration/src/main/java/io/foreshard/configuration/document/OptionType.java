@@ -39,7 +39,7 @@ public record OptionType(String name, String expected, boolean list, Function<St
 
     /** A pattern may contain commas, so only a YAML list names several fields. */
     static final OptionType FIELDS = new OptionType(
-            "field or list of fields",
+            "field",
             "the name of a field, perhaps followed by ~ and a regular expression, or a list of such",
             true,
             LogField::parse);
