@@ -4,6 +4,7 @@ import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.controlplane.controls.ControlEntry;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
+import io.foreshard.core.Topology;
 import io.foreshard.core.migration.MigrationRecord;
 import io.foreshard.core.migration.MigrationState;
 import io.foreshard.core.migration.Trigger;
@@ -34,6 +35,8 @@ import java.util.stream.Stream;
 
 /** Combines what all sources know about the items of one customer, and puts it into sentences. It asks no server. For one thread. */
 final class ItemExplainer {
+
+    private static final double MIN_NOTED_CHANGE = 0.05;
 
     private final MovesUnderWay underWay;
     private final ForeshardConfiguration configuration;
@@ -86,6 +89,7 @@ final class ItemExplainer {
         controls.forEach(control -> sentences.add(control.text()));
         demand.ifPresent(report -> sentences.addAll(report.sentences(now)));
         score.ifPresent(value -> sentences.add(describeScore(value, scoreReason, threshold, nextScore)));
+        score.flatMap(value -> describeChange(value, demand)).ifPresent(sentences::add);
         move.filter(one -> isMoving(facts) || one.stuck()).ifPresent(one -> sentences.addAll(describe(one, controls)));
         stay.ifPresent(one -> sentences.add(one.text()));
         return new Explanation.Item(
@@ -197,9 +201,22 @@ final class ItemExplainer {
                 .toList();
     }
 
+    /** The planner's score is older than the reported forecasts, and may fit a visit by chance. The analyzer's present score has to show one too. */
     private Optional<String> reasonOf(double score, Optional<DemandReport> demand) {
+        Topology distances = RaisedScores.distancesOf(configuration);
         return demand.flatMap(DemandReport::score)
-                .flatMap(record -> RaisedScores.reasonOf(score, record, RaisedScores.distancesOf(configuration)));
+                .filter(present ->
+                        RaisedScores.reasonOf(score, present, distances).isPresent())
+                .flatMap(present -> RaisedScores.reasonOf(present.getScore(), present, distances));
+    }
+
+    /** Says why a score does not follow from the forecasts beside it, if they have changed since. */
+    private Optional<String> describeChange(double score, Optional<DemandReport> demand) {
+        return demand.flatMap(DemandReport::score)
+                .map(MobilityScore::getScore)
+                .filter(present -> Math.abs(present - score) >= MIN_NOTED_CHANGE)
+                .map(present -> "That score is the last published one. By now it would be " + Words.significant(present)
+                        + reasonOf(present, demand).map(reason -> ", " + reason).orElse("") + ".");
     }
 
     private String describeScore(double score, Optional<String> reason, double threshold, Optional<Instant> next) {

@@ -265,8 +265,8 @@ class ItemExplainerTest {
                 .build());
     }
 
-    @Test
-    void aScoreThatAVisitHasRaisedSaysSoAndACombinedModelHasAShortName() {
+    /** Returns the analyzer's present score, with a quarter of the demand from afar. */
+    private MobilityScore analyzerReportsAQuarter() {
         analyzerReports();
         MobilityScore score = requireNonNull(reports.get(ReportingJob.ANALYZER))
                 .getDemands()
@@ -281,6 +281,27 @@ class ItemExplainerTest {
                         forecast.setRegion("eu").setMean(3).build()));
         score.put("homeRegion", "eu");
         score.put("score", 0.25);
+        return score;
+    }
+
+    /** Two thirds are also the score of a visit with four accesses. */
+    @Test
+    void anOlderScoreOfThePlannerIsNotTakenForAVisit() {
+        analyzerReportsAQuarter();
+        plannerReports("cart", "SCORE", null);
+        requireNonNull(reports.get(ReportingJob.PLANNER)).getPlacements().get(0).put("score", 2 / 3.0);
+
+        Explanation.Item item = explain();
+
+        assertNull(item.scoreReason());
+        assertTrue(
+                item.sentences().contains("That score is the last published one. By now it would be 0.25."),
+                item::toString);
+    }
+
+    @Test
+    void aScoreThatAVisitHasRaisedSaysSoAndACombinedModelHasAShortName() {
+        MobilityScore score = analyzerReportsAQuarter();
         assertNull(explain().scoreReason());
 
         score.put("score", 10 / 12.0);
