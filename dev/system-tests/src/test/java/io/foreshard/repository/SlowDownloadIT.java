@@ -8,6 +8,7 @@ import com.sun.net.httpserver.HttpServer;
 import io.foreshard.servers.Programs;
 import java.io.IOException;
 import java.io.InterruptedIOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,7 +33,7 @@ class SlowDownloadIT {
 
     @Test
     void aModuleWaitsForTheDownloadOfAnother() throws IOException {
-        HttpServer repository = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+        HttpServer repository = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         repository.createContext("/", SlowDownloadIT::serveOnlyTheLibrary);
         repository.start();
         try {
