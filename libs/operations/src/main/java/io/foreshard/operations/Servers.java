@@ -193,7 +193,17 @@ public final class Servers implements AutoCloseable {
 
     /** As {@link #ask}, with the store of {@link #openUnverified}. */
     public <T> T askUnverified(PartitionId id, Function<AsyncPartitionStore, T> question) {
+        if (refusalListener == null && !unverifiedStores.containsKey(id)) {
+            requireListeningIfPostgres(optionsUnverified(id));
+        }
         return whileOpen(() -> question.apply(openUnverified(id)));
+    }
+
+    /** PostgreSQL's pool connects from the moment it is opened, and closing it waits for the pause between two attempts. */
+    private void requireListeningIfPostgres(PartitionOptions options) {
+        if (options.kind() == PartitionOptions.Kind.POSTGRES) {
+            RefusalCheck.ofPartition(options, this::refused).requireListening();
+        }
     }
 
     private <T> T whileOpen(Supplier<T> work) {

@@ -138,7 +138,7 @@ public abstract class Checkup extends DeploymentCommand {
                     "partition " + partition.id(),
                     () -> create
                             ? initialize(partition, setup, checks)
-                            : check(partition, servers.openUnverified(partition.id()), checks));
+                            : servers.askUnverified(partition.id(), store -> check(partition, store, checks)));
         }
         configuration.caches().forEach((region, cache) -> attempt("cache of " + region, () -> servers.askCache(cache)));
     }
