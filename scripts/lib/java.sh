@@ -31,8 +31,10 @@ java_on_path() {
     dirname "$(dirname "$(readlink -f "$javac")")"
 }
 
+# Reads the JDK's file "release" if there is one, because starting the compiler would delay every command by a third of a second.
 java_version() {
-    "$1/bin/javac" -version 2>&1 | sed -n 's/^javac \([0-9]*\).*/\1/p'
+    sed -n 's/^JAVA_VERSION="\([0-9]*\).*/\1/p' "$1/release" 2>/dev/null | grep . \
+        || "$1/bin/javac" -version 2>&1 | sed -n 's/^javac \([0-9]*\).*/\1/p'
 }
 
 # Sets JAVA_HOME for this shell and its children.
