@@ -5,7 +5,7 @@ package io.foreshard.core.forecast;
  *
  * <p>Every day is tried as the first of the change. The one with the largest two-sample Poisson deviance wins, if that is large against the variation of the
  * earlier days (quasi-likelihood: Wedderburn 1974). A change also needs {@value #MIN_DAYS} days that show it, the latest relevant one among them. So a cancelled
- * trip or a burst is none, and a holiday stops being one on the first day back. The cost is O(days²).
+ * trip or a burst is none, and a holiday, a long trip or a sale stops being one on the first ordinary day. The cost is O(days²).
  *
  * @param days for how many days it has lasted
  * @param factor what the counts before it are to be multiplied by
@@ -26,7 +26,7 @@ record LastingChange(int days, double factor) {
     private static final double MIN_SHARE_OF_DAYS = 0.75;
     private static final double MIN_DEVIANCE = 9;
 
-    /** A day is relevant if it had, or usually has, this share of a mean day's accesses. */
+    /** A day is relevant if it had, usually has or would have at the new level this share of a mean day's accesses. */
     private static final double MIN_RELEVANT = 0.4;
 
     /** Until the earlier days show otherwise, their variance is this share of the squared mean. That guess is worth two days. */
@@ -36,6 +36,9 @@ record LastingChange(int days, double factor) {
 
     /** Beyond this growth, the earlier counts are too few to give the pattern of the week. */
     private static final double MAX_FACTOR = 4;
+
+    /** In a region that was hardly used, a rise may be a business trip until it has outlasted a working week. */
+    private static final int MAX_DAYS_OF_TRIP = 5;
 
     /** Whether the days before the change are better left out. */
     boolean startsAnew() {
@@ -63,39 +66,66 @@ record LastingChange(int days, double factor) {
             }
             double deviance = earlier.deviance(recent, usual, days);
             if (deviance > best && deviance >= MIN_DEVIANCE * earlier.dispersion()) {
-                int showing = daysThatShow(counts, days, earlier, recent);
-                if (showing >= MIN_DAYS) {
+                Evidence evidence = evidence(counts, days, earlier, recent);
+                boolean mayBeTrip = recent > usual
+                        && usual < MIN_DAILY_ACCESSES_OF_RISE * days
+                        && evidence.span <= MAX_DAYS_OF_TRIP;
+                if (evidence.days >= MIN_DAYS && !mayBeTrip) {
                     best = deviance;
-                    found = new LastingChange(days, factor(recent / Math.max(1, usual), showing));
+                    found = new LastingChange(days, evidence.factor(recent / Math.max(1, usual)));
                 }
             }
         }
         return found;
     }
 
-    /** A holiday begins as a relocation does, so each day halves what is left of the old level. */
-    private static double factor(double ratio, int daysThatShow) {
-        return ratio + Math.scalb(1 - ratio, MIN_DAYS - 1 - daysThatShow);
+    /**
+     * @param days how many days show the change
+     * @param span the days from the first of them to the last
+     */
+    private record Evidence(int days, int span) {
+        static final Evidence NONE = new Evidence(0, 0);
+
+        /** A holiday begins as a relocation does, so each day halves what is left of the old level. */
+        double factor(double ratio) {
+            return ratio + Math.scalb(1 - ratio, MIN_DAYS - 1 - days);
+        }
     }
 
-    /** Returns 0 if the latest relevant day, or too many of them, contradict the change. */
-    private static int daysThatShow(double[] counts, int days, EarlierDays earlier, double recent) {
+    /** Returns none if the latest relevant day, or too many of them, contradict the change. */
+    private static Evidence evidence(double[] counts, int days, EarlierDays earlier, double recent) {
         double usualSum = earlier.usualOfLatest(days);
+        boolean isRise = recent > usualSum;
         double minRelevant = MIN_RELEVANT * Math.max(recent, usualSum) / days;
         int relevant = 0;
         int showing = 0;
+        int latest = days;
+        int earliest = 0;
         for (int day = 0; day < days; day++) {
             double usual = earlier.means[day % WEEK];
-            if (Math.max(counts[day], usual) >= minRelevant) {
-                boolean shows = recent > usualSum ? counts[day] > MIN_RATIO * usual : usual > MIN_RATIO * counts[day];
+            double atNewLevel = isRise ? raised(counts, day, days, usual, recent / Math.max(1, usualSum)) : 0;
+            if (Math.max(counts[day], Math.max(usual, atNewLevel)) >= minRelevant) {
+                boolean shows = isRise ? counts[day] > MIN_RATIO * usual : usual > MIN_RATIO * counts[day];
                 relevant++;
                 showing += shows ? 1 : 0;
                 if (showing == 0) {
-                    return 0;
+                    return Evidence.NONE;
+                }
+                if (shows) {
+                    latest = Math.min(latest, day);
+                    earliest = day;
                 }
             }
         }
-        return showing >= MIN_SHARE_OF_DAYS * relevant ? showing : 0;
+        return showing >= MIN_SHARE_OF_DAYS * relevant ? new Evidence(showing, earliest - latest + 1) : Evidence.NONE;
+    }
+
+    /** Returns what a day would have if a rise still lasted: what its weekday had a week earlier in that rise, or else its usual count at the new level. */
+    private static double raised(double[] counts, int day, int days, double usual, double ratio) {
+        if (day + WEEK < days) {
+            return counts[day + WEEK];
+        }
+        return usual >= MIN_DAILY_ACCESSES_OF_RISE ? ratio * usual : 0;
     }
 
     /** The days before a change, with a running mean for each weekday (Welford 1962). */

@@ -49,6 +49,26 @@ class HabitForecastTest {
         assertEquals(10, LastingChange.in(fall).days());
     }
 
+    /** A day of the trip has 30 accesses. */
+    @ParameterizedTest
+    @CsvSource({"5, 2", "5, 5", "5, 10", "12, 3", "12, 10"})
+    void aTripThatHasEndedIsNoNewLevel(int length, int daysSince) {
+        double mean = forecast(28 + length + daysSince, day -> day >= 28 && day < 28 + length && day % 7 < 5 ? 3 : 0)
+                .mean();
+
+        assertTrue(mean < 30, "two days have " + mean);
+    }
+
+    /** The older weeks still outweigh the sale, whose two days had 600 accesses against the usual 60. */
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 5})
+    void aSaleThatHasEndedIsNoNewLevel(int daysSince) {
+        double mean =
+                forecast(33 + daysSince, day -> day >= 28 && day < 33 ? 30 : 3).mean();
+
+        assertTrue(mean < 240, "two days have " + mean);
+    }
+
     @Test
     void aWeeklyTripIsForeseenAfterACancelledOne() {
         assertTrue(forecast(38, day -> day % 7 == 3 && day != 31 ? 4 : 0).mean() > 12);
