@@ -115,6 +115,13 @@ class WeeklyHabitsPropertyTest {
     }
 
     @Test
+    void theSilenceAfterASingleImportIsNoDrop() {
+        HabitTrace trace = new HabitTrace(1).steady(DUBLIN, 1, 10, 11, 300).steady(DUBLIN, 11, 10, 11, 5);
+
+        assertEquals(0, daysWith(AnomalyKind.DROP, trace.anomalies()).count());
+    }
+
+    @Test
     void aSilentSecondWeekendIsADropAfterABusyFirstOne() {
         HabitTrace trace = new HabitTrace(1).steady(DUBLIN, 0, 0, 12 * 24, 20).steady(DUBLIN, 14, 0, 1, 20);
 

@@ -82,6 +82,9 @@ public final class WeeklyHabits {
 
     /** Whether a count above or below its forecast is usual at this time of the week. */
     boolean explains(CountSum count) {
+        if (count.observed() < count.mean() && wasUsedOnceBefore(count.to())) {
+            return true;
+        }
         if (count.windows() * windows.millis() > DAYS_PER_WEEK * DAY_MILLIS) {
             return false; // the period would be compared with a part of itself
         }
@@ -90,6 +93,12 @@ public final class WeeklyHabits {
         }
         return holdsForMost(earlierWeeks(count.from()), then -> wasAlike(count, then))
                 || (count.observed() > count.mean() ? isClippedPeak(count) : isEarlyWeekend(count));
+    }
+
+    /** A single use, such as an import, leaves no habit to miss. It may cross the end of a window. */
+    private boolean wasUsedOnceBefore(long window) {
+        long last = own.lastActiveBefore(window);
+        return last >= own.firstWindow() && last <= own.firstWindow() + 1;
     }
 
     /** Until two weekends can vote, a quiet one is taken for granted, unless the one before was busy or the item was first used during this one. */
