@@ -8,6 +8,7 @@ import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 
@@ -72,9 +73,14 @@ record AnomalyFollower(ItemAnalyzer analyzer) {
         }
     }
 
+    /** An anomaly that an open window has reopened gets its final figures back, because that window raises an alarm of its own. */
     void removeFinished(ItemContext item) {
-        if (!item.tracked().followed.isEmpty()) {
-            item.tracked().followed.removeIf(entry -> entry.anomaly.isOver(demand(item, entry)));
+        for (Iterator<Entry> entries = item.tracked().followed.iterator(); entries.hasNext(); ) {
+            Entry entry = entries.next();
+            if (entry.anomaly.isOver(demand(item, entry))) {
+                publish(item, entry, entry.anomaly.end());
+                entries.remove();
+            }
         }
     }
 

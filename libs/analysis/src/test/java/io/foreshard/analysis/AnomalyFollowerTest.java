@@ -20,11 +20,14 @@ import io.foreshard.schemas.MobilityScore;
 import io.foreshard.schemas.codec.AnomalyUpdate;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** An item has had 60 accesses per hour for three days. Its state is stored and read again after every batch. */
@@ -83,6 +86,39 @@ class AnomalyFollowerTest {
         play(2, 60);
         assertEquals(1, alarms.size());
         assertEquals(400 + 120 + 20_000, latest().observed());
+    }
+
+    @Test
+    void aRelapseCountsEvenIfItIsFarSmallerThanTheFirstBurst() throws IOException {
+        play(1, 20_000);
+        play(2, 60);
+        play(1, 2000);
+        play(2, 60);
+
+        assertEquals(1, alarms.size());
+        assertEquals(20_000 + 120 + 2000, latest().observed());
+    }
+
+    /** The detector becomes ready again at some hour between the two bursts, and every such hour is tried. */
+    @ParameterizedTest
+    @MethodSource("pauses")
+    void twoBurstsAreCountedOnceAndBothEnd(int pauseHours) throws IOException {
+        play(1, 400);
+        play(pauseHours, 60);
+        play(1, 20_000);
+        play(3, 60);
+
+        Map<String, AnomalyUpdate> latest = new HashMap<>();
+        updates.forEach(update -> latest.put(update.id(), update));
+        double excess = latest.values().stream()
+                .mapToDouble(update -> update.observed() - update.expected())
+                .sum();
+        assertEquals(340 + 19_940, excess, 200);
+        assertTrue(latest.values().stream().allMatch(AnomalyUpdate::ended));
+    }
+
+    static IntStream pauses() {
+        return IntStream.rangeClosed(1, 40);
     }
 
     @Test

@@ -33,8 +33,10 @@ public final class FollowedAnomaly {
     /** An outage gives all items a drop, so drops are updated only when they have grown by this share. */
     private static final double DROP_STEP = 0.25;
 
-    /** A relapse must add this share to the anomaly's size within one window. */
+    /** Within one window, a relapse must add this share to the anomaly's size, or have so many times the upper end of the usual interval. */
     private static final double MIN_RELAPSE = 0.5;
+
+    private static final double MIN_RELAPSE_OVER_USUAL = 10;
 
     /** No rate is known to be below one access in twenty windows. */
     private static final double MIN_MEAN = 0.05;
@@ -263,7 +265,7 @@ public final class FollowedAnomaly {
         boolean mayGrow = !before.ended
                 || (kind == AnomalyKind.SPIKE
                         && gap.observed > gap.expected
-                        && observed - expected >= step(MIN_RELAPSE * before.size.magnitude()));
+                        && isRelapse(before.size, observed, expected));
         if (mayGrow && isUnusual(observed, expected)) {
             AnomalySize size = before.size.plus(endMillis, gap.observed, gap.expected, first.dispersion());
             return new Progress(size, endMillis, Gap.NONE, /* ended= */ false);
@@ -271,8 +273,17 @@ public final class FollowedAnomaly {
         return new Progress(before.size, endMillis, gap, !isAboutShare() || gap.windows >= WINDOWS_THAT_END_A_VISIT);
     }
 
+    private boolean isRelapse(AnomalySize size, int observed, double expected) {
+        double upper = usual(expected).quantile(AlarmEvidence.UPPER_PROBABILITY);
+        return observed - expected >= step(Math.min(MIN_RELAPSE * size.magnitude(), MIN_RELAPSE_OVER_USUAL * upper));
+    }
+
+    private PredictiveDistribution usual(double expected) {
+        return AnomalySize.count(Math.max(MIN_MEAN, expected), first.dispersion());
+    }
+
     private boolean isUnusual(int observed, double expected) {
-        PredictiveDistribution usual = AnomalySize.count(Math.max(MIN_MEAN, expected), first.dispersion());
+        PredictiveDistribution usual = usual(expected);
         return switch (kind) {
             case SPIKE -> observed > usual.quantile(AlarmEvidence.UPPER_PROBABILITY);
             case DROP -> observed == 0 || observed < usual.quantile(AlarmEvidence.LOWER_PROBABILITY);
