@@ -44,6 +44,9 @@ record ZoneAbbreviation(String name, int start, List<ZoneOffset> offsets) {
     /** These are also the ids of zones with summer time, so programs write them all year. */
     private static final Set<String> ZONE_IDS = Set.of("WET", "CET", "EET");
 
+    /** Java names Bangladesh's zone, and in some versions that of the Philippines, otherwise than their inhabitants do. */
+    private static final Map<String, String> LOCAL_NAMES = Map.of("BDT", "BST", "PHT", "PST");
+
     static Optional<ZoneAbbreviation> find(String text) {
         Matcher word = WORD.matcher(text);
         while (word.find()) {
@@ -73,11 +76,15 @@ record ZoneAbbreviation(String name, int start, List<ZoneOffset> offsets) {
         // An offset alone proves nothing: New York shares one with Cuba's CST.
         return Stream.of(time.withMonth(1), time.withMonth(7))
                 .map(season -> season.atZone(configured))
-                .filter(season ->
-                        configured.getRules().isFixedOffset() || nameAt(season).equals(name))
+                .filter(season -> configured.getRules().isFixedOffset() || isNameOf(season))
                 .map(ZonedDateTime::getOffset)
                 .filter(offsets::contains)
                 .findFirst();
+    }
+
+    private boolean isNameOf(ZonedDateTime time) {
+        String inJava = nameAt(time);
+        return LOCAL_NAMES.getOrDefault(inJava, inJava).equals(name);
     }
 
     static String nameAt(ZonedDateTime time) {
