@@ -95,7 +95,7 @@ public record AccessLogConfiguration(
         @Setting(
                 value = "false",
                 text =
-                        "Whether Foreshard's own JSON is checked beside a mapping exactly as without one. Otherwise the mapping also accepts what it accepts in a log, such as a time in seconds")
+                        "Whether Foreshard's own JSON is checked beside a mapping exactly as without one. Otherwise the mapping also accepts what it accepts in a log, such as a time in seconds, and `accessLogs.only` also excludes records that fit neither")
         boolean strictOwnJson,
 
         @Setting(

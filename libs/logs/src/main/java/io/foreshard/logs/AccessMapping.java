@@ -35,6 +35,7 @@ public final class AccessMapping {
 
     private static final List<String> OWN_NAMES = List.of("customerId", "itemId", "timestamp", "region");
     private static final Pattern OWN_ID = Pattern.compile("(?i)(customer|item)[_-]?id");
+    private static final Pattern OWN_NAME = Pattern.compile(OWN_ID.pattern() + "|timestamp|region");
 
     /** A pattern of {@code accessLogs.only} that ends like this also admits the records that lack the field. */
     public static final String OR_MISSING = "|^$";
@@ -56,6 +57,7 @@ public final class AccessMapping {
     private final @Nullable String envelope;
     private final List<LogField> only;
     private final boolean rejectsWithoutItem;
+    private final boolean strictOwnJson;
     private final String defaultItem;
     private final LineFormat format;
     private final LogRecords records;
@@ -88,6 +90,7 @@ public final class AccessMapping {
                 .toList();
         this.only = mapping.only();
         this.rejectsWithoutItem = mapping.withoutItemOrNull() == AccessLogConfiguration.WithoutItem.REJECT;
+        this.strictOwnJson = mapping.strictOwnJson();
         this.defaultItem = Objects.requireNonNullElse(mapping.defaultItemOrNull(), ItemId.WHOLE_CUSTOMER);
         this.format = LineFormat.insideEnvelope(mapping);
         this.records = LogRecords.of(mapping, notes);
@@ -134,22 +137,30 @@ public final class AccessMapping {
         return isOwn(record) && (mapped.item() == null || value(record, mapped.customer()) == null);
     }
 
-    /** The filter applies only to records of the mapped log. It must not hide the mistakes of other producers that share the topic. */
+    /** The filter applies only to records of the mapped log. It must not hide the mistakes of producers of Foreshard's own JSON that share the topic. */
     private void mapLogRecord(Map<String, String> record, @Nullable Region source, AccessRecords.Receiver out) {
         if (isIncompleteOwn(record)) {
             pass(missingOwnField(record), record, source, out);
         } else if (only.stream().allMatch(field -> passes(record, field))
-                || mappedNames.stream().noneMatch(record::containsKey)) {
+                || (strictOwnJson && mappedNames.stream().noneMatch(record::containsKey))) {
             pass(access(record, mapped, times, source), record, source, out);
         } else {
             out.exclude(() -> source != null ? Optional.of(source) : regionOf(record));
         }
     }
 
-    /** Such a record has neither the log's customer nor a field of its filter, but one of Foreshard's ids, perhaps misspelled. */
+    /**
+     * Such a record has neither the log's customer nor a field of its filter, but one of Foreshard's ids, perhaps misspelled. An application's other lines may
+     * have such an id too, so by default the record must lack at most one of Foreshard's fields.
+     */
     private boolean isIncompleteOwn(Map<String, String> record) {
         return !record.containsKey(mapped.customer().name())
                 && !isOwn(record)
+                && (strictOwnJson
+                        || record.keySet().stream()
+                                        .filter(OWN_NAME.asMatchPredicate())
+                                        .count()
+                                >= OWN_NAMES.size() - 1)
                 && only.stream().noneMatch(field -> record.containsKey(field.name()))
                 && record.keySet().stream()
                         .anyMatch(name -> OWN_ID.matcher(name).matches() && !mappedNames.contains(name));

@@ -183,13 +183,22 @@ class AccessRecordsTest {
                 "",
                 NGINX + "  only: status ~ ^[23]",
                 "accessLogs: {customer: user, time: timestamp, region: region, only: status}")) {
-            for (String faulty : List.of(OWN.replace("\"itemId\":\"b\",", ""), OWN.replace("Id", "_id"), "{\"a\":1}")) {
+            for (String faulty : List.of(OWN.replace("\"itemId\":\"b\",", ""), OWN.replace("Id", "_id"))) {
                 assertTrue(read(yaml, faulty).startsWith("MISSING_FIELD"), yaml + faulty);
             }
             assertEquals("42:b 2026-01-01T00:00:00Z eu-west READ", read(yaml, OWN.replace("\"a\"", "42")));
         }
         assertEquals(
                 "", read("accessLogs: {customer: user, only: status}", "{\"time\":1767225600,\"msg\":\"started\"}"));
+    }
+
+    @Test
+    void linesOfAnotherKindAreExcludedUnlessOwnJsonIsStrict() throws IOException {
+        String yaml = "accessLogs: {customer: user, only: status, strictOwnJson: false}";
+        for (String line : List.of("{\"time\":1767225600,\"msg\":\"sold\",\"item_id\":7}", "{\"a\":1}")) {
+            assertEquals("", read(yaml, line));
+            assertTrue(read(yaml.replace("false", "true"), line).startsWith("MISSING_FIELD"), line);
+        }
     }
 
     @Test
