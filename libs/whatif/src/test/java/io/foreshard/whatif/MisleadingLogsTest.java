@@ -95,6 +95,14 @@ class MisleadingLogsTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"%1$tF %1$tT, EST, true", "%1$tF %1$tT, UTC, false", "%1$tFT%1$tTZ, EST, false"})
+    void aColumnOfZonesIsNamedIfTheTimesMayNeedIt(String time, String zone, boolean isNamed) throws IOException {
+        String printed = run(0, file(log("time,time_zone,customer,country", time + "," + zone + ",%2$s,%3$s")));
+
+        assertEquals(isNamed, printed.contains("the field time_zone is not read"), printed);
+    }
+
+    @ParameterizedTest
     @ValueSource(
             strings = {
                 "192.0.2.200" + REQUEST + " \"%4$s\"",

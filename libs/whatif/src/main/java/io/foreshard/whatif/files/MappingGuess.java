@@ -254,6 +254,11 @@ final class MappingGuess {
         if (time != null && mapping.timeFormat().equals("auto")) {
             TimeGuess.formatOf(sample.values(time)).ifPresent(format -> mapping = mapping.with("timeFormat", format));
         }
+        if (time != null) {
+            new TimeGuess(sample, new LogTime(mapping.timeFormat(), mapping.timeZone()))
+                    .ignoredZone(time, mapping)
+                    .ifPresent(warnings::add);
+        }
     }
 
     /** A field {@code method} is read even if most of its verbs are unknown, as WebDAV's are. These stand in for it in a batch or a text. */

@@ -3,8 +3,10 @@ package io.foreshard.whatif.files;
 import static io.foreshard.whatif.files.Guess.fullest;
 import static io.foreshard.whatif.files.Guess.inOrder;
 
+import io.foreshard.configuration.AccessLogConfiguration;
 import io.foreshard.configuration.LogField;
 import io.foreshard.logs.LogTime;
+import java.time.ZoneOffset;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
@@ -53,6 +55,8 @@ record TimeGuess(LogSample sample, LogTime clock) {
             "signup",
             "birth",
             "headers");
+    private static final List<String> ZONES = List.of("timezone", "tz", "utc_offset", "tz_offset");
+    private static final Pattern UTC = Pattern.compile("(?i)(Etc/)?(UTC|GMT)|Z|[+-]?0[0:]*");
     private static final String DAY = "20[0-9]{2}(0[1-9]|1[0-2])(0[1-9]|[12][0-9]|3[01])";
     private static final String HOUR = DAY + "([01][0-9]|2[0-3])";
     private static final Map<String, String> DATE_FORMATS = Map.of(
@@ -145,6 +149,24 @@ record TimeGuess(LogSample sample, LogTime clock) {
                     "The time is taken from " + first + ", but " + rivals.get(0) + " holds other times." + flags);
         }
         return guess;
+    }
+
+    /** Returns a warning if the times name no zone, and the log has a field for one that the configured zone cannot stand for. */
+    Optional<String> ignoredZone(LogField time, AccessLogConfiguration mapping) {
+        LogTime elsewhere = new LogTime(mapping.timeFormat(), ZoneOffset.MAX);
+        if (sample.mostly(time, text -> clock.parse(text).equals(elsewhere.parse(text)))) {
+            return Optional.empty();
+        }
+        boolean isUtc = mapping.timeZone().normalized().equals(ZoneOffset.UTC);
+        return sample.named(ZONES)
+                .filter(zone -> isUtc
+                        ? !sample.distinct(zone).stream().allMatch(UTC.asMatchPredicate())
+                        : sample.distinct(zone).size() > 1)
+                .findFirst()
+                .map(
+                        zone -> "The times in " + time + " name no zone, so all are taken for "
+                                + (isUtc ? "UTC" : mapping.timeZone()) + ", and the field " + zone
+                                + " is not read. If they are local times, give their zone with --time-zone, or write each with its offset.");
     }
 
     /** Such a name outweighs the sample, which in a busy log may cover a single second. */
