@@ -38,6 +38,10 @@ public final class DemandSurvey {
 
     private static final Duration ANOMALY_PERIOD = Duration.ofDays(1);
     private static final TopicView.Bounds BOUNDS = new TopicView.Bounds(25_000, 50_000);
+
+    /** Updates share their topic with the jobs' answers, of which one open page of the console causes about 60,000 per day. */
+    private static final int REPORTS_PER_ANOMALY = 10;
+
     private static final int MAX_ANOMALIES = 50;
     private static final int MAX_ANOMALIES_OF_CUSTOMER = 10;
     private static final int MAX_SCORES = 50;
@@ -81,7 +85,7 @@ public final class DemandSurvey {
                 Topic.CUSTOMER_REPORTS,
                 CustomerReport.class,
                 new PublishedAnomaly.LatestUpdatePerId(),
-                bounds);
+                new TopicView.Bounds(REPORTS_PER_ANOMALY * bounds.recordsPerPartition(), bounds.keys()));
         this.alarms = new RecentAlarms(servers);
         this.erasures = new RecentErasures(servers, maxPeriod);
     }

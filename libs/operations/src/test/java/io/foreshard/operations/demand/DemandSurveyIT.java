@@ -175,6 +175,19 @@ class DemandSurveyIT {
     }
 
     @Test
+    void theOtherReportsOfItsTopicDoNotDisplaceAnUpdate() {
+        AccessAnomaly.Builder burst = spike("burst", ago(90));
+        topics.anomaly(burst, ago(90));
+        topics.update(new AnomalyUpdate(burst.getId(), ago(81).toEpochMilli(), 20_000, 40, 25, 60, 99, true), ago(80));
+        IntStream.range(0, 20).forEach(n -> topics.update(new AnomalyUpdate("other", 0, 1, 1, 0, 2, 9, true), ago(70)));
+
+        AnomalyList list = new DemandSurvey(servers, new TopicView.Bounds(5, 100)).anomalies(Rank.EXCESS, now);
+
+        assertEquals(19_960, list.latest().get(0).excess());
+        assertEquals(List.of(), list.gaps());
+    }
+
+    @Test
     void aCustomerHasItsOwnLatestAnomalies() {
         for (int minutes = 20; minutes > 8; minutes--) {
             topics.anomaly("ann", ago(minutes));
