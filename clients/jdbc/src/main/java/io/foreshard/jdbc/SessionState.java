@@ -53,6 +53,9 @@ final class SessionState {
 
     private static final Pattern ROLLS_BACK = Pattern.compile("(?im)(?:^|;|\\*/)\\s*+(?:rollback|abort)\\b");
 
+    private static final Pattern CONTINUES_AFTER_ROLLBACK =
+            Pattern.compile(ROLLS_BACK.pattern() + "[^;]*+;[\\s;]*+\\S");
+
     private enum LostTables {
         NONE,
         EMPTY,
@@ -95,6 +98,9 @@ final class SessionState {
         if (!uncommittedSettings.isEmpty()
                 && (session.hasFailedTransaction() || sql.stream().anyMatch(ROLLS_BACK.asPredicate()))) {
             rolledBack();
+            if (CONTINUES_AFTER_ROLLBACK.matcher(String.join(";", sql)).find()) {
+                throw cannotContinue("the statements after a rollback would lack them");
+            }
         }
         sql.forEach(changes::add);
         hasWorked = true;
@@ -173,14 +179,18 @@ final class SessionState {
         boolean makesAll = next.settings().containsAll(lostSettings);
         boolean onlyMakesSome = !next.settings().isEmpty() && sql.stream().noneMatch(NAMES_A_TABLE.asPredicate());
         if (hasLostUnknownSettings || !(makesAll || onlyMakesSome)) {
-            String cause = hasLostUnknownSettings ? "the name of one was computed" : "its former session is lost";
-            throw new SQLTransientConnectionException(
-                    "the connection of customer '" + customer + "' cannot continue with its settings, because " + cause
-                            + "; nothing was done, so try again on a new connection",
-                    "08006");
+            throw cannotContinue(
+                    hasLostUnknownSettings ? "the name of one was computed" : "its former session is lost");
         }
         next.settings().stream().filter(lostSettings::contains).forEach(uncommittedSettings::add);
         lostSettings.removeAll(next.settings());
+    }
+
+    private SQLException cannotContinue(String cause) {
+        return new SQLTransientConnectionException(
+                "the connection of customer '" + customer + "' cannot continue with its settings, because " + cause
+                        + "; nothing was done, so try again on a new connection",
+                "08006");
     }
 
     /** The loss is reported once, so that the application can create the tables again. */

@@ -169,7 +169,7 @@ class SessionStateIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"method", "statement", "savepoint"})
+    @ValueSource(strings = {"method", "statement", "with a query", "savepoint"})
     void a_lost_setting_is_lost_again_after_a_rollback(String way) throws SQLException {
         try (Connection connection = connect()) {
             execute(connection, "SELECT tenancy.log_in('5')");
@@ -180,6 +180,10 @@ class SessionStateIT {
             switch (way) {
                 case "method" -> connection.rollback();
                 case "statement" -> execute(connection, "ROLLBACK");
+                case "with a query" ->
+                    assertThrows(
+                            SQLTransientConnectionException.class,
+                            () -> execute(connection, "ROLLBACK; SELECT body FROM tenancy.secrets"));
                 default -> execute(connection, "ROLLBACK TO early");
             }
             assertKeepsFailing(connection);
