@@ -149,7 +149,10 @@ class Middleware:
         meta = self.model._meta
         if meta.pk.has_default():
             return str(meta.pk.get_default())
-        return str(select("nextval(pg_get_serial_sequence(%s, %s))", connection.ops.quote_name(meta.db_table), meta.pk.column))
+        # The application's receivers of connection_created run first, since they may set the search path or the role that its sequence needs.
+        with connection.cursor() as cursor:
+            cursor.execute("SELECT nextval(pg_get_serial_sequence(%s, %s))", [connection.ops.quote_name(meta.db_table), meta.pk.column])
+            return str(cursor.fetchone()[0])
 
 
 class Hold:

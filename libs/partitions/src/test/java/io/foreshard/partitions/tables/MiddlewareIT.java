@@ -240,6 +240,17 @@ class MiddlewareIT {
         }
     }
 
+    /** A receiver may set the search path or the role that the application's sequence needs. */
+    @Test
+    void aReceiverOfNewConnectionsRunsWhenAnIdIsDrawn() throws Exception {
+        try (ChildProcess process =
+                start(Framework.DJANGO, regions.server(TwoRegions.A).port(), "foreshard", Map.of("RECEIVER", "1"))) {
+            awaitStart(process);
+            assertEquals(421, post("/users", NAMED, "false").statusCode());
+            assertEquals(1, linesWith(process, "the receiver runs"));
+        }
+    }
+
     /** In Express, no query can follow the rollback. */
     @ParameterizedTest
     @EnumSource(names = {"DJANGO", "RAILS"})
