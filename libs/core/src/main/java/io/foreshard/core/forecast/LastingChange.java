@@ -37,8 +37,8 @@ record LastingChange(int days, double factor) {
     /** Beyond this growth, the earlier counts are too few to give the pattern of the week. */
     private static final double MAX_FACTOR = 4;
 
-    /** In a region that was hardly used, a rise may be a business trip until it has outlasted a working week. */
-    private static final int MAX_DAYS_OF_TRIP = 5;
+    /** In a region that was hardly used, a rise may be a business trip until it has outlasted a working week. Days are counted back from now, so five can touch six. */
+    private static final int MAX_DAYS_OF_TRIP = 6;
 
     /** Whether the days before the change are better left out. */
     boolean startsAnew() {
@@ -120,12 +120,10 @@ record LastingChange(int days, double factor) {
         return showing >= MIN_SHARE_OF_DAYS * relevant ? new Evidence(showing, earliest - latest + 1) : Evidence.NONE;
     }
 
-    /** Returns what a day would have if a rise still lasted: what its weekday had a week earlier in that rise, or else its usual count at the new level. */
+    /** Returns what a day would have if a rise still lasted: what its weekday had a week earlier in that rise, or its usual count at the new level. */
     private static double raised(double[] counts, int day, int days, double usual, double ratio) {
-        if (day + WEEK < days) {
-            return counts[day + WEEK];
-        }
-        return usual >= MIN_DAILY_ACCESSES_OF_RISE ? ratio * usual : 0;
+        double weekBefore = day + WEEK < days ? counts[day + WEEK] : 0;
+        return Math.max(weekBefore, usual >= MIN_DAILY_ACCESSES_OF_RISE ? ratio * usual : 0);
     }
 
     /** The days before a change, with a running mean for each weekday (Welford 1962). */

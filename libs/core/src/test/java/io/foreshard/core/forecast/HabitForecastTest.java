@@ -69,6 +69,16 @@ class HabitForecastTest {
         assertTrue(mean < 240, "two days have " + mean);
     }
 
+    /** The latest day comes first. Counted back from an afternoon, the five days of each episode touch six. */
+    @Test
+    void anEpisodeHasEndedWhateverTheHourFromWhichDaysAreCounted() {
+        double[] trip = Arrays.copyOf(new double[] {0, 2, 24, 24, 24, 24, 22}, 41);
+        double[] sale = Arrays.stream(trip).map(count -> 24 + 9 * count).toArray();
+
+        assertEquals(LastingChange.NONE, LastingChange.in(trip));
+        assertEquals(LastingChange.NONE, LastingChange.in(sale));
+    }
+
     @Test
     void aWeeklyTripIsForeseenAfterACancelledOne() {
         assertTrue(forecast(38, day -> day % 7 == 3 && day != 31 ? 4 : 0).mean() > 12);
