@@ -33,8 +33,10 @@ java_on_path() {
 
 # Reads the JDK's file "release" if there is one, because starting the compiler would delay every command by a third of a second.
 java_version() {
-    sed -n 's/^JAVA_VERSION="\([0-9]*\).*/\1/p' "$1/release" 2>/dev/null | grep . \
-        || "$1/bin/javac" -version 2>&1 | sed -n 's/^javac \([0-9]*\).*/\1/p'
+    local version
+    version=$(sed -n 's/^JAVA_VERSION="\([0-9]*\).*/\1/p' "$1/release" 2>/dev/null) || true
+    [ -n "$version" ] || version=$("$1/bin/javac" -version 2>&1 | sed -n 's/^javac \([0-9]*\).*/\1/p')
+    echo "$version"
 }
 
 # Sets JAVA_HOME for this shell and its children.
