@@ -59,6 +59,7 @@ import io.foreshard.sidecar.items.RegionalCache;
 import io.foreshard.sidecar.items.RouterSettings;
 import io.foreshard.sidecar.policy.FirstHomes;
 import io.foreshard.sidecar.policy.LocalCustomers;
+import io.foreshard.sidecar.policy.LocalStarts;
 import io.foreshard.sidecar.policy.NearestHome;
 import io.foreshard.sidecar.policy.PartitionStates;
 import io.foreshard.sidecar.policy.RegionPolicies;
@@ -211,8 +212,9 @@ final class SidecarProcess implements Service {
         RegionalCache regional = regional(watermarks);
         LocalShadows shadows =
                 resources.add(new LocalShadows(partitions.local(), homes, policies::allows, metrics.registry()));
-        plane = dataPlane(watermarks, homes, regional, shadows, policies);
-        directory = directory(homes, policies);
+        LocalStarts starts = localStarts(policies);
+        plane = dataPlane(watermarks, homes, regional, shadows, policies, starts.newCustomers());
+        directory = directory(homes, policies, starts);
         Prefetching prefetching =
                 new Prefetching(configuration, region, policies, plane, homes, shadows, metrics, clock);
         ChangeFollower changes = messaging.followChanges(
@@ -323,22 +325,23 @@ final class SidecarProcess implements Service {
             HomeMap homes,
             RegionalCache regional,
             LocalShadows shadows,
-            RegionPolicies policies) {
+            RegionPolicies policies,
+            HomeAssigner newCustomers) {
         SidecarSettings settings = configuration.sidecar();
         var asking = RouterSettings.of(
                         settings,
                         partitions.local().keySet(),
                         connectionsPerHome(),
                         publishers.after(firstHomes().restrictedBy(policies)),
-                        newCustomers(policies))
+                        newCustomers)
                 .withReachability(partitions::reachability);
         HomeRouter all = new HomeRouter(stores, homes, asking, watermarks, timer, clock);
         return resources.add(new DataPlane(settings, all, regional, shadows, policies::allows, timer, clock));
     }
 
-    private HomeCommands directory(HomeMap homes, RegionPolicies policies) {
+    private HomeCommands directory(HomeMap homes, RegionPolicies policies, LocalStarts starts) {
         KeyRules rules = new KeyRules(configuration.sidecar().keyRules());
-        KeySpace keys = new KeySpace(rules, configuration.tables().keySet(), keyRules::holds);
+        KeySpace keys = new KeySpace(rules, configuration.tables().keySet(), keyRules::holds, starts::startsHere);
         HomeCommands.Report report = (key, write, home, micros) ->
                 metrics.reported(key, write, plane.homes().tierOf(home.partition()), micros);
         return new HomeCommands(keys, homes, partitions, partitions.spellings()::of, signUps(policies, homes), report);
@@ -367,15 +370,19 @@ final class SidecarProcess implements Service {
         return firstHomes;
     }
 
-    private HomeAssigner newCustomers(RegionPolicies policies) {
-        if (configuration.shardMap().firstHome() == ShardMapConfiguration.FirstHome.HASH) {
-            return HomeAssigner.BY_RULE;
-        }
+    private LocalStarts localStarts(RegionPolicies policies) {
         var nearest = new NearestHome(
                 region,
                 chooser(),
                 policies,
                 partition -> ready && plane().homes().isDown(partition));
+        return new LocalStarts(map, nearest, newCustomers(nearest));
+    }
+
+    private HomeAssigner newCustomers(NearestHome nearest) {
+        if (configuration.shardMap().firstHome() == ShardMapConfiguration.FirstHome.HASH) {
+            return HomeAssigner.BY_RULE;
+        }
         return resources.add(new LocalCustomers(
                 nearest,
                 map,

@@ -31,6 +31,7 @@ final class CommandTable {
         add("scan", -2, SCAN, 0, "Lists keys page by page", scans::scan);
         add("keys", 2, SCAN, 0, "Lists keys", scans::keys);
         add("foreshard.key", 2, SCAN, 1, "Shows what the key rules make of a key", services.keys()::explain);
+        add("foreshard.near", -2, READ, -1, "Returns the first key that would start here", services.keys()::near);
         addHomes(services.homes());
         group = "transactions";
         addTransactions(services.multiAsBatch());

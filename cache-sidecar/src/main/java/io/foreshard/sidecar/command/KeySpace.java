@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 
 /** Turns the keys of clients into those of items. Thread-safe. */
 public final class KeySpace {
@@ -18,12 +19,17 @@ public final class KeySpace {
     private final KeyRules rules;
     private final Set<String> tableGroups;
     private final BooleanSupplier agreed;
+    private final Predicate<Key> startsHere;
 
-    /** @param agreed whether the other sidecars use the same rules; no key is accepted while they do not */
-    public KeySpace(KeyRules rules, Set<String> tableGroups, BooleanSupplier agreed) {
+    /**
+     * @param agreed whether the other sidecars use the same rules; no key is accepted while they do not
+     * @param startsHere whether a new key would be created in this region without any distant server
+     */
+    public KeySpace(KeyRules rules, Set<String> tableGroups, BooleanSupplier agreed, Predicate<Key> startsHere) {
         this.rules = rules;
         this.tableGroups = Set.copyOf(tableGroups);
         this.agreed = agreed;
+        this.startsHere = startsHere;
     }
 
     public Set<String> tableGroups() {
@@ -52,6 +58,16 @@ public final class KeySpace {
                 rules.ruleOf(arguments.bytes(1).array()).map(KeyRule::toString).orElse("none"));
         fields.put("reads", key.isStrict() || arguments.session().isStrict() ? "strict" : "bounded");
         return new Plan.Answer(Replies.pairs(fields, Reply.Bulk::of));
+    }
+
+    /** FORESHARD.NEAR, with which an application chooses among the ids that it has drawn. Every client library can decode a string or nil. */
+    Plan near(Arguments arguments) throws CommandException {
+        for (int i = 1; i < arguments.count(); i++) {
+            if (startsHere.test(arguments.key(i))) {
+                return new Plan.Answer(new Reply.Bulk(arguments.bytes(i)));
+            }
+        }
+        return new Plan.Answer(Reply.NULL);
     }
 
     /** The item whose home an application asks for. The rows of a table group keep their identity under all rules. */

@@ -77,7 +77,7 @@ public final class Key {
     }
 
     /** Whether a write of it may give a new customer a home in this region. This is no part of its identity. */
-    boolean isLocal() {
+    public boolean isLocal() {
         return local;
     }
 

@@ -32,6 +32,17 @@ public final class NearestHome {
         return HomeChoice.ofNewCustomer(first, here, targets, answers);
     }
 
+    /**
+     * Returns whether the partition is in this region, answers, may hold the item and has room. That an executor cannot reach it does not count, because a
+     * region that is cut off needs its own partitions most.
+     */
+    boolean servesHere(ItemId item, PartitionId partition) {
+        return nearby.contains(partition)
+                && answers.test(partition)
+                && targets.allowedFor(item).test(partition)
+                && targets.chooser().hasRoom(partition);
+    }
+
     /** Returns whether every new customer would get this partition. */
     boolean isAlways(PartitionId partition) {
         return nearby.size() == 1

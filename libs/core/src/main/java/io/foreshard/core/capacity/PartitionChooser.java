@@ -54,6 +54,11 @@ public record PartitionChooser(
         return states.apply(partition).flatMap(this::obstacleOf).isEmpty();
     }
 
+    /** Returns whether the partition is not drained and not full, for a caller that knows by itself whether it answers. */
+    public boolean hasRoom(PartitionId partition) {
+        return states.apply(partition).flatMap(this::lackOfRoom).isEmpty();
+    }
+
     /** Returns why the partition does not take the item, or empty if it does. */
     public Optional<String> obstacleAt(PartitionId partition, ItemId item) {
         Optional<Region> region = topology.regionOf(partition);
@@ -67,9 +72,10 @@ public record PartitionChooser(
     }
 
     private Optional<String> obstacleOf(PartitionState state) {
-        if (!state.reachable()) {
-            return Optional.of(state.partition() + " does not answer");
-        }
+        return state.reachable() ? lackOfRoom(state) : Optional.of(state.partition() + " does not answer");
+    }
+
+    private Optional<String> lackOfRoom(PartitionState state) {
         if (state.draining()) {
             return Optional.of(state.partition() + " is being drained");
         }
