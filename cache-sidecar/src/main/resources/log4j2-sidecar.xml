@@ -3,7 +3,16 @@
 <Configuration status="error">
   <Appenders>
     <Console name="console" target="SYSTEM_OUT">
-      <PatternLayout pattern="%d{ISO8601} %p [%t] %c{1} %m%n%throwable"/>
+      <PatternLayout pattern="%d{ISO8601} %p [%t] %c{1} %m%n%throwable">
+        <!-- A key may be a session's id. The five alternatives hide the two halves of an encoded key, and all but four
+             characters of a long item, of a long customer before its item, and of a long customer that stands alone. -->
+        <Replace replacement="***" regex="(?x)
+            (?&lt;!\S) \S+ (?=:\#key\#)
+          | (?&lt;=:\#key\#) (?:.*?\#[0-9a-f]{8}\b | \S+)
+          | (?&lt;=\S:[\w+=-]{4}) [\w+=-]{12,}
+          | (?&lt;=[\s'/][\w+=-]{4}) [\w+=-]{12,}+ (?=:(?!\d{2,5}\b)\S)
+          | (?&lt;=customer\s'?[\w+=-]{4}) [\w+=-]{12,}"/>
+      </PatternLayout>
     </Console>
   </Appenders>
   <Loggers>

@@ -223,7 +223,9 @@ record Components(StackPlan plan, Supplier<Release> installed) {
         if (plan.options.kafkaLogin) {
             variables.put("FORESHARD_KAFKA_USERNAME", KAFKA_SERVICES);
         }
-        List<String> jvm = new ArrayList<>(List.of("-Xmx256m"));
+        // The services log as they do in production, where keys are hidden.
+        String logging = mainClass.equals(EXECUTOR) ? "log4j2-executor.xml" : "log4j2-sidecar.xml";
+        List<String> jvm = new ArrayList<>(List.of("-Xmx256m", "-Dlog4j2.configurationFile=classpath:" + logging));
         jvm.addAll(mainClass.equals(EXECUTOR) ? plan.options.executorJvmOptions : plan.options.sidecarJvmOptions);
         return new JvmProgram(mainClass, arguments, jvm, () -> installed.get().classPath(), variables);
     }

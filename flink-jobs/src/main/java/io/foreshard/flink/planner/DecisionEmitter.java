@@ -105,7 +105,7 @@ final class DecisionEmitter {
             item.placement().withdrawMove();
         } else if (item.advise(move.target(), move.deadline())) {
             metrics.movesDecided.inc();
-            LOG.info("advice: {} should move to {}: {}", move.item(), target, move.reason());
+            LOG.debug("advice: {} should move to {}: {}", move.item(), target, move.reason());
             entries.add(Ledger.advice(move, now));
         }
     }
@@ -125,7 +125,7 @@ final class DecisionEmitter {
             item.placement().withdrawHint();
         } else if (mode == Mode.ADVISE) {
             advised = true;
-            LOG.info(
+            LOG.debug(
                     "advice: {} should be in the cache of {}: {}",
                     prefetch.item(),
                     prefetch.region(),
