@@ -29,9 +29,10 @@
     <dependency><groupId>io.foreshard</groupId><artifactId>foreshard-jdbc</artifactId></dependency>
     <!-- The compiler reads the annotations of the driver's classes. The version is that of the driver. -->
     <dependency><groupId>org.checkerframework</groupId><artifactId>checker-qual</artifactId><version>3.55.1</version><scope>provided</scope></dependency>
-    <!-- The application chooses the version of Spring, and whether it has servlets, Hibernate and metrics. -->
+    <!-- The application chooses the version of Spring, and whether it has servlets, Hibernate, sessions in Redis and metrics. -->
     <dependency><groupId>org.springframework.boot</groupId><artifactId>spring-boot-starter-web</artifactId><scope>provided</scope></dependency>
     <dependency><groupId>org.springframework.boot</groupId><artifactId>spring-boot-starter-data-jpa</artifactId><scope>provided</scope></dependency>
+    <dependency><groupId>org.springframework.session</groupId><artifactId>spring-session-data-redis</artifactId><scope>provided</scope></dependency>
     <dependency><groupId>org.springframework.boot</groupId><artifactId>spring-boot-starter-oauth2-resource-server</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.springframework.boot</groupId><artifactId>spring-boot-starter-actuator</artifactId><scope>provided</scope></dependency>
     <dependency><groupId>org.springframework</groupId><artifactId>spring-test</artifactId><scope>test</scope></dependency>
@@ -51,6 +52,8 @@
             <id>class-path</id>
             <configuration>
               <includeScope>test</includeScope>
+              <!-- With these, Spring Boot would keep the applications' sessions in a Redis. -->
+              <excludeArtifactIds>spring-session-core,spring-session-data-redis,spring-data-redis,spring-data-keyvalue</excludeArtifactIds>
               <outputFile>${project.build.directory}/test-classpath.txt</outputFile>
             </configuration>
           </execution>

@@ -24,6 +24,7 @@ record ForeshardProperties(
         @DefaultValue("true") boolean cacheWarnings,
         @DefaultValue("true") boolean executorWarnings,
         @DefaultValue("true") boolean libraryWarnings,
+        @DefaultValue("false") boolean localSessions,
         @DefaultValue List<String> executors,
         @DefaultValue Map<String, String> urls) {
 

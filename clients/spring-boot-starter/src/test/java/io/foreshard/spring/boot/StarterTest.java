@@ -134,6 +134,31 @@ class StarterTest {
     }
 
     @Test
+    void anApplicationThatWantsOnlyLocalSessionsGetsNoDataSource() {
+        try (var context = new AnnotationConfigApplicationContext()) {
+            context.setEnvironment(new MockEnvironment().withProperty("foreshard.local-sessions", "true"));
+            context.register(ForeshardAutoConfiguration.class);
+            context.refresh();
+
+            assertEquals(Map.of(), context.getBeansOfType(ForeshardDataSource.class));
+        }
+        try (var context = start("foreshard.local-sessions=true")) {
+            assertEquals(1, context.getBeansOfType(ForeshardDataSource.class).size());
+        }
+    }
+
+    @Test
+    void localSessionsWithoutSpringSessionInRedisStopTheStart() {
+        var context = new AnnotationConfigApplicationContext();
+        context.setEnvironment(environment("foreshard.local-sessions=true"));
+        context.register(LocalSessionsAutoConfiguration.class);
+
+        String message =
+                assertThrows(IllegalStateException.class, context::refresh).toString();
+        assertTrue(message.contains("keep the sessions in Redis"), message);
+    }
+
+    @Test
     void aPartitionGetsTheSettingsOfThePoolAndKeepsItsAddress() {
         try (var context = start(
                 "spring.datasource.hikari.jdbc-url=jdbc:postgresql://near/shop?currentSchema=s&sslmode=disable",

@@ -22,7 +22,6 @@ import java.io.IOException;
 import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,7 +31,6 @@ import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -53,7 +51,6 @@ class FrameworksIT {
 
     private static final Region US = new Region("us-east");
     private static final Region EU = new Region("eu-west");
-    private static final Path PROGRAMS = Path.of("target", "frameworks");
 
     private static TemporaryFolder folder;
     private static LocalStack stack;
@@ -61,7 +58,7 @@ class FrameworksIT {
 
     @BeforeAll
     static void start() throws Exception {
-        installPrograms();
+        FrameworkPrograms.install();
         folder = TemporaryFolder.create("frameworks-it");
         String rules = documentedRules();
         stack = LocalStack.start(
@@ -88,19 +85,6 @@ class FrameworksIT {
                 Progress.SILENT);
         mover = new Mover(stack.configuration());
         warmUp();
-    }
-
-    /** npm installs the versions of the lock file, and does nothing if they are there. */
-    private static void installPrograms() throws IOException, InterruptedException {
-        Files.createDirectories(PROGRAMS);
-        try (Stream<Path> files = Files.list(Path.of("src", "test", "resources", "frameworks"))) {
-            for (Path file : files.toList()) {
-                Files.copy(file, PROGRAMS.resolve(file.getFileName()), StandardCopyOption.REPLACE_EXISTING);
-            }
-        }
-        Process npm = start("npm", "install", "--prefer-offline", "--no-audit", "--no-fund", "--ignore-scripts");
-        String output = new String(npm.getInputStream().readAllBytes(), UTF_8);
-        assertEquals(0, npm.waitFor(), output);
     }
 
     /** The first write, script and move of a JVM load classes and open connections, which takes seconds on a small machine. */
@@ -137,7 +121,7 @@ class FrameworksIT {
     }
 
     /** The list in the page's example, separated by commas. */
-    private static String documentedRules() throws IOException {
+    static String documentedRules() throws IOException {
         return Files.readAllLines(Path.of("../../docs/guides/redis-clients.md")).stream()
                 .filter(line -> line.startsWith("    - \"") && line.contains("{customer}"))
                 .map(line -> line.split("\"", -1)[1])
@@ -172,15 +156,8 @@ class FrameworksIT {
         run(Programs.require("node", "nodejs"), "node_app.mjs");
     }
 
-    private static Process start(String... command) throws IOException {
-        return new ProcessBuilder(command)
-                .directory(PROGRAMS.toFile())
-                .redirectErrorStream(true)
-                .start();
-    }
-
     private static void run(Path interpreter, String program) throws IOException, InterruptedException {
-        Process process = start(
+        Process process = FrameworkPrograms.start(
                 interpreter.toString(),
                 program,
                 Integer.toString(stack.sidecarPort(US)),
@@ -227,7 +204,7 @@ class FrameworksIT {
         }
     }
 
-    private static String token(MockHttpServletResponse page) throws IOException {
+    static String token(MockHttpServletResponse page) throws IOException {
         Matcher field =
                 Pattern.compile("name=\"_csrf\"[^>]* value=\"([^\"]+)\"").matcher(page.getContentAsString());
         assertTrue(field.find(), page.getContentAsString());

@@ -9,10 +9,12 @@ import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Objects;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.cache.Cache;
 import org.springframework.context.annotation.AnnotatedBeanDefinitionReader;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.core.env.MapPropertySource;
 import org.springframework.data.redis.cache.RedisCacheManager;
 import org.springframework.data.redis.connection.RedisConnectionFactory;
 import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory;
@@ -52,9 +54,19 @@ final class SpringApplication implements AutoCloseable {
         }
     }
 
+    /** What Spring Boot does for an application that has the starter on its class path. */
+    @Configuration(proxyBeanMethods = false)
+    @EnableAutoConfiguration
+    static class Starter {}
+
     SpringApplication(int port) {
+        this(port, Map.of(), Beans.class);
+    }
+
+    SpringApplication(int port, Map<String, Object> properties, Class<?>... configurations) {
+        context.getEnvironment().getPropertySources().addFirst(new MapPropertySource("test", properties));
         context.registerBean(LettuceConnectionFactory.class, () -> new LettuceConnectionFactory("127.0.0.1", port));
-        new AnnotatedBeanDefinitionReader(context).register(Beans.class);
+        new AnnotatedBeanDefinitionReader(context).register(configurations);
         context.refresh();
     }
 
