@@ -27,9 +27,17 @@ import java.util.stream.IntStream;
  */
 public record ChangedCustomers(EtcdClient client, List<MapSurvey> surveys, int pageSize) {
 
-    private static final int MIN_BUCKETS_PER_TRANSACTION = 32;
     private static final int MAX_BUCKETS_PER_TRANSACTION = 126;
     private static final int KEYS_PER_PAGE = 200;
+
+    /** The first transaction shows how large the buckets are. Two more read the rest of a small map. */
+    private static final int FIRST_BUCKETS = EtcdKeys.BUCKETS - 2 * MAX_BUCKETS_PER_TRANSACTION;
+
+    /** An answer has at most this many keys. */
+    private static final int KEYS_RETURNED = 32 * KEYS_PER_PAGE;
+
+    /** etcd reads every key of a range to compare its revision, whatever the limit is. This many take it about a fifth of a second. */
+    private static final int KEYS_READ = 25_000;
 
     /**
      * Lists those whose entries were written at this epoch or later.
@@ -59,7 +67,7 @@ public record ChangedCustomers(EtcdClient client, List<MapSurvey> surveys, int p
                 .mapToObj(bucket -> PagedRange.of(client.keys().mapBucket(bucket), 0))
                 .toList());
         long largestBucket = 0;
-        int buckets = MIN_BUCKETS_PER_TRANSACTION;
+        int buckets = FIRST_BUCKETS;
         while (!open.isEmpty() && shouldContinue.getAsBoolean()) {
             for (GetResponse page : readNext(open, buckets, revision)) {
                 largestBucket = Math.max(largestBucket, page.getCount());
@@ -70,9 +78,10 @@ public record ChangedCustomers(EtcdClient client, List<MapSurvey> surveys, int p
     }
 
     /** The time for a small map consists of round trips, so its buckets share fewer transactions. Those of a large map would keep etcd busy for too long. */
-    private static int bucketsPerTransaction(long keysPerBucket) {
-        long fitting = (long) MIN_BUCKETS_PER_TRANSACTION * KEYS_PER_PAGE / Math.max(1, keysPerBucket);
-        return (int) Math.max(MIN_BUCKETS_PER_TRANSACTION, Math.min(MAX_BUCKETS_PER_TRANSACTION, fitting));
+    static int bucketsPerTransaction(long keysPerBucket) {
+        long read = Math.max(1, keysPerBucket);
+        long fitting = Math.min(KEYS_READ / read, KEYS_RETURNED / Math.min(read, KEYS_PER_PAGE));
+        return (int) Math.max(1, Math.min(MAX_BUCKETS_PER_TRANSACTION, fitting));
     }
 
     /** Reads a page of each of the first ranges, and replaces them in the list by what remains of them. */
