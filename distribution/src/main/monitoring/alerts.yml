@@ -39,6 +39,15 @@ groups:
           summary: '{{ $labels.instance }} has no lease in etcd. Without one, nothing moves and caches are not used.'
           runbook_url: docs/runbook.md#a-server-is-unavailable
 
+      # The threshold is half of etcd's default quota. Change it together with --quota-backend-bytes.
+      - alert: ForeshardEtcdLarge
+        expr: max(foreshard_etcd_database_bytes) > 2^30
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: 'The database of etcd has {{ $value | humanize1024 }}B. Nothing can move once it has reached its quota.'
+          runbook_url: docs/runbook.md#etcd-was-restored-or-is-full
+
   - name: foreshard-sidecars
     rules:
       - alert: ForeshardPartitionUnreachable

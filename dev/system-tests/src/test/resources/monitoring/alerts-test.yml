@@ -352,6 +352,22 @@ tests:
         eval_time: 25m
         exp_samples: [{labels: '{instance="a"}', value: 1}, {labels: '{instance="b"}', value: 1}, {labels: '{instance="cut-off"}', value: 1}]
 
+  - name: a large etcd is reported once, also if an executor does not know its size
+    interval: 1m
+    input_series:
+      - {series: 'foreshard_etcd_database_bytes{instance="a"}', values: '900000000x29 1610612736x30'}
+      - {series: 'foreshard_etcd_database_bytes{instance="b"}', values: '900000000x29 1610612736x30'}
+      - {series: 'foreshard_etcd_database_bytes{instance="c"}', values: '_x47 NaN NaN NaN NaN'}
+    alert_rule_test:
+      - {eval_time: 40m, alertname: ForeshardEtcdLarge, exp_alerts: []}
+      - eval_time: 50m
+        alertname: ForeshardEtcdLarge
+        exp_alerts:
+          - exp_labels: {severity: warning}
+            exp_annotations:
+              summary: The database of etcd has 1.5GiB. Nothing can move once it has reached its quota.
+              runbook_url: 'docs/runbook.md#etcd-was-restored-or-is-full'
+
   - name: a region's alarm is reported from its beginning, through a restart of the job, and not at its end
     interval: 1m
     input_series:

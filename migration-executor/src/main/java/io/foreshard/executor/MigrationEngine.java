@@ -1,12 +1,14 @@
 package io.foreshard.executor;
 
 import io.foreshard.configuration.ForeshardConfiguration;
+import io.foreshard.controlplane.client.EtcdCheck;
 import io.foreshard.controlplane.members.Membership;
 import io.foreshard.controlplane.members.ProtocolLevel;
 import io.foreshard.controlplane.recovery.StoreRollbacks;
 import io.foreshard.core.Region;
 import io.foreshard.core.access.Staleness;
 import io.foreshard.core.policy.PolicyCompliance;
+import io.foreshard.executor.publish.EtcdSizeWatch;
 import io.foreshard.executor.publish.ExecutorMetrics;
 import io.foreshard.executor.publish.MigrationEvents;
 import io.foreshard.executor.publish.MigrationReporter;
@@ -127,6 +129,9 @@ final class MigrationEngine {
                 partition -> new StoreRollbacks(session.client()).of(partition).isPresent());
         metrics.watch(setbacks);
         supervisor.start(setbacks.task());
+        var etcdSize = new EtcdSizeWatch(new EtcdCheck(session.client()));
+        metrics.watch(etcdSize);
+        supervisor.start(etcdSize.task());
     }
 
     /** From now on, checks the running migrations against the policies, and parks their cooldowns. */

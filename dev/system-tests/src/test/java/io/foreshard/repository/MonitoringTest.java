@@ -25,7 +25,10 @@ class MonitoringTest {
         List<String> sections = Repository.read(Repository.ROOT.resolve("docs/runbook.md"))
                 .lines()
                 .filter(line -> line.startsWith("## "))
-                .map(line -> line.substring(3).toLowerCase(Locale.ROOT).replace(' ', '-'))
+                .map(line -> line.substring(3)
+                        .toLowerCase(Locale.ROOT)
+                        .replace(",", "")
+                        .replace(' ', '-'))
                 .map("docs/runbook.md#"::concat)
                 .toList();
         for (JsonNode alert : YAML.readTree(ALERTS.toFile()).findParents("alert")) {

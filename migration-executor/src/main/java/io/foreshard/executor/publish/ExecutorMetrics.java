@@ -92,6 +92,12 @@ public final class ExecutorMetrics {
                 .register(registry);
     }
 
+    public void watch(EtcdSizeWatch size) {
+        Gauge.builder("foreshard.etcd.database.bytes", size::bytes)
+                .description("The size of the largest database among the members of etcd, which its quota limits")
+                .register(registry);
+    }
+
     /** Shows what a runner has in work. The elected executor adds the parked migrations, so that the sum over all executors counts each migration once. */
     public void watch(MigrationRunner runner, OldCopySweeper sweeper) {
         gauge(

@@ -10,6 +10,7 @@ import io.grpc.Status;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.stream.Collectors;
 
 /** Looks for what will stop etcd, or has: alarms, a history that is never compacted, a large database. For one thread. */
@@ -78,13 +79,38 @@ public final class EtcdCheck {
                             + " raise --quota-backend-bytes");
                 }
             } catch (ControlPlaneException e) {
-                // Some versions, such as 3.5.30, report their status to root only. A member that refuses has answered.
-                if (Status.fromThrowable(e).getCode() != Status.Code.PERMISSION_DENIED) {
+                if (!isRefusal(e)) {
                     found.add("member " + endpoint + " does not answer: " + e.getMessage());
                 }
             }
         }
         return found;
+    }
+
+    /** Some versions, such as 3.5.30, report their status to root only. A member that refuses has answered. */
+    private static boolean isRefusal(ControlPlaneException failure) {
+        return Status.fromThrowable(failure).getCode() == Status.Code.PERMISSION_DENIED;
+    }
+
+    /**
+     * Returns the size of the largest database among the members that answer, which is what their quota limits. It is empty if they report it to root only.
+     *
+     * @throws ControlPlaneException if no member answers
+     */
+    public OptionalLong largestDatabaseBytes() {
+        List<Long> sizes = new ArrayList<>();
+        List<ControlPlaneException> failures = new ArrayList<>();
+        for (URI endpoint : client.options().endpoints()) {
+            try {
+                sizes.add(status(endpoint).getDbSize());
+            } catch (ControlPlaneException e) {
+                failures.add(e);
+            }
+        }
+        if (sizes.isEmpty() && failures.stream().noneMatch(EtcdCheck::isRefusal)) {
+            throw failures.get(0);
+        }
+        return sizes.stream().mapToLong(Long::longValue).max();
     }
 
     /** Names the members whose version has known faults, or could not be read. */

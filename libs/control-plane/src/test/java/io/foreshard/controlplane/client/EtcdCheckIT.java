@@ -1,6 +1,7 @@
 package io.foreshard.controlplane.client;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
@@ -35,10 +36,16 @@ class EtcdCheckIT {
             Fixtures.now(client.compact(client.revision(), CompactOption.DEFAULT));
             assertEquals(List.of(), check.warnings());
             assertEquals(List.of(), check.alarms());
+            long before = check.largestDatabaseBytes().orElseThrow();
             fill(client);
+            long full = check.largestDatabaseBytes().orElseThrow();
+            assertTrue(before < 200_000 && full > 500_000, before + " and then " + full + " bytes");
             String alarms = check.alarms().toString();
             assertTrue(
                     alarms.matches(".*quota is used up.* compact .* defrag.* alarm disarm.* put unused 1.*"), alarms);
+
+            etcd.stop();
+            assertThrows(ControlPlaneException.class, check::largestDatabaseBytes);
         }
     }
 
