@@ -18,7 +18,12 @@ final class RetiredOptions {
                     "10000",
                     "1..10000000",
                     "Fixed at 10,000 items per home partition"),
-            retired("sidecar.watermarkInterval", Duration.class, "500ms", "10ms..1m", "Fixed at 500 ms"),
+            retired(
+                    "sidecar.watermarkInterval",
+                    Duration.class,
+                    "500ms",
+                    "10ms..1m",
+                    "A fifth of `sidecar.stalenessBound`, from 250 ms to 1 s"),
             retired("sidecar.limits.line", long.class, "64KiB", "64B..1MiB", "Fixed at 64 KiB"),
             retired(
                     "sidecar.limits.unfinished",
@@ -67,7 +72,7 @@ final class RetiredOptions {
                     "1..100000000",
                     "Replaced by `planner.creditsPerPartition`"),
             retired("planner.admissionInterval", Duration.class, "200ms", "10ms..1m", "Fixed at 200 ms"),
-            retired("planner.anomalyQuietTime", Duration.class, "2h", "0s..30d", "Fixed at 2 hours"));
+            retired("planner.anomalyQuietTime", Duration.class, "2h", "0s..30d", "No longer used"));
 
     private RetiredOptions() {}
 
