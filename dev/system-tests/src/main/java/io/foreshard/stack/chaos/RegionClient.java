@@ -25,6 +25,7 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -50,6 +51,7 @@ final class RegionClient {
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     private final Map<RequestKind, Integer> sent = new ConcurrentHashMap<>();
     private final Set<ItemId> written = ConcurrentHashMap.newKeySet();
+    private final Map<Integer, ItemId> localSessions = new ConcurrentHashMap<>();
 
     RegionClient(LocalStack stack, RegionCustomers customers, History history) {
         this.customers = customers;
@@ -91,6 +93,8 @@ final class RegionClient {
             rows.accept(customers.seen(i));
             ItemId session = customers.session("old", i);
             steps.put(session.key(), () -> write(session) == Outcome.SERVED);
+            int number = i;
+            steps.put("local session " + number + " of " + region(), () -> createsLocalSession(number));
         }
         for (int i = 0; i < unseen; i++) {
             for (RequestKind kind :
@@ -104,6 +108,24 @@ final class RegionClient {
 
     private boolean createsAtHome(ItemId item) {
         return write(item) == Outcome.SERVED && homeByCommand(item) == Outcome.SERVED;
+    }
+
+    private boolean createsLocalSession(int number) {
+        ItemId session = chooseSession("old", number);
+        localSessions.put(number, session);
+        return write(session) == Outcome.SERVED;
+    }
+
+    /** Takes the first candidate if the sidecar names none, as the guide's recipes do. */
+    private ItemId chooseSession(String group, int number) {
+        List<ItemId> candidates = customers.sessionCandidates(group, number);
+        String[] keys = candidates.stream().map(ItemId::key).toArray(String[]::new);
+        try (Jedis sidecar = new Jedis("127.0.0.1", port, SidecarConnection.ANSWER_MILLIS)) {
+            Object near = sidecar.sendCommand(() -> "FORESHARD.NEAR".getBytes(US_ASCII), keys);
+            return near instanceof byte[] key ? ItemId.parse(new String(key, US_ASCII)) : candidates.get(0);
+        } catch (JedisException unanswered) {
+            return candidates.get(0);
+        }
     }
 
     private boolean signsUp(ShopCustomer customer) {
@@ -125,6 +147,8 @@ final class RegionClient {
                 number % 2 == 0 ? homeByCommand(Shop.item(customer)) : homeByHttp(Shop.item(customer));
             case SESSION -> readStrict(customers.session("old", number % MIX));
             case NEW_SESSION -> write(customers.session("new", number));
+            case LOCAL_SESSION -> readStrict(Objects.requireNonNull(localSessions.get(number % MIX)));
+            case NEW_LOCAL_SESSION -> write(chooseSession("new", number));
             case COPY_OF_LOST_HOME -> readBounded(lostKey(outage, number));
             case STALE_IF_ERROR -> readBounded(kept(lostKey(outage, number)));
             case DISTANT_CHANGING_KEY -> readBounded(distantKey(number));

@@ -5,6 +5,7 @@ import io.foreshard.core.DefaultRule;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.Region;
+import java.util.List;
 import java.util.stream.IntStream;
 
 /**
@@ -18,6 +19,7 @@ record RegionCustomers(Region region, DefaultRule rule, ControlGroup controlGrou
             "counter-session:{customer}, counter-user:{customer}:*, {keys: *:kept, staleIfError: 1h}";
 
     private static final int MAX_CANDIDATES = 1_000;
+    private static final int SESSION_CANDIDATES = 32;
 
     RegionCustomers in(Region other) {
         return new RegionCustomers(other, rule, controlGroup);
@@ -61,6 +63,13 @@ record RegionCustomers(Region region, DefaultRule rule, ControlGroup controlGrou
     /** No policy applies to a session, so its hash alone decides where it lives. */
     ItemId session(String group, int number) {
         return new ItemId("counter-session", customer(group + "-" + number, number % (MIX / 2)));
+    }
+
+    /** Returns the keys among which the guide's recipes would choose. Their ids are made without regard to their hashes. */
+    List<ItemId> sessionCandidates(String group, int number) {
+        return IntStream.range(0, SESSION_CANDIDATES)
+                .mapToObj(drawn -> new ItemId("counter-session", region + "-" + group + "-" + number + "-" + drawn))
+                .toList();
     }
 
     static ItemId counter(String customer) {

@@ -25,6 +25,9 @@ enum RequestKind {
     /** A strict read of a session that began in this region, and whose hash chose its home. */
     SESSION,
     NEW_SESSION,
+    /** The same for a session whose id was chosen with {@code FORESHARD.NEAR}. */
+    LOCAL_SESSION,
+    NEW_LOCAL_SESSION,
     /** A bounded read of a key that does not change, and that this region has read before. */
     COPY_OF_LOST_HOME,
     /** The same for a key whose rule has {@code staleIfError}. */
