@@ -5,13 +5,14 @@
     <Console name="console" target="SYSTEM_OUT">
       <PatternLayout pattern="%d{ISO8601} %p [%t] %c{1} %m%n%throwable">
         <!-- A key may be a session's id. The five alternatives hide the two halves of an encoded key, and all but four
-             characters of a long item, of a long customer before its item, and of a long customer that stands alone. -->
+             characters of a long item, of a long customer before its item, and of a long customer that stands alone.
+             They leave out what looks like a server's address. -->
         <Replace replacement="***" regex="(?x)
             (?&lt;!\S) \S+ (?=:\#key\#)
           | (?&lt;=:\#key\#) (?:.*?\#[0-9a-f]{8}\b | \S+)
-          | (?&lt;=\S:[\w+=-]{4}) [\w+=-]{12,}
-          | (?&lt;=[\s'/][\w+=-]{4}) [\w+=-]{12,}+ (?=:(?!\d{2,5}\b)\S)
-          | (?&lt;=customer\s'?[\w+=-]{4}) [\w+=-]{12,}"/>
+          | (?&lt;=\S:(?!//|\d{2,5}/)[\w+=/.-]{4}) [\w+=/.-]{12,}
+          | (?&lt;=[\s'/.][\w+=-]{4}) [\w+=-]{12,}+ (?=:(?!\d{4,5}(?![\w-]))\S)
+          | (?&lt;=customer\s'?[^\s']{4}) [^\s']{12,}"/>
       </PatternLayout>
     </Console>
   </Appenders>

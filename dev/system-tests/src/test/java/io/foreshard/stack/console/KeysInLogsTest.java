@@ -54,6 +54,11 @@ class KeysInLogsTest {
             move of 550e8400-e29b-41d4-a716-446655440000:cart    | move of 550e***:cart
             etcd key /foreshard/m/7/Zk3Qw9tLp0Xy7vB2nM:cart      | etcd key /foreshard/m/7/Zk3Q***:cart
             items of customer Zk3Qw9tLp0Xy7vB2nM are in eu-1     | items of customer Zk3Q*** are in eu-1
+            move of sess:ab/Zk3Qw9tL/p0Xy7vB2nM waits            | move of sess:ab/Z*** waits
+            move of sess:5f2b.Zk3Qw9tLp0Xy7vB2nM waits           | move of sess:5f2b*** waits
+            move of Zk3Qw9tLp0Xy7vB2nM:42 waits                  | move of Zk3Q***:42 waits
+            move of Zk3Qw9tLp0Xy7vB2nM:2024-report waits         | move of Zk3Q***:2024-report waits
+            of customer %3A1%3Adjango.contrib.sessions.cachek7w2 | of customer %3A1***
             customer 'Zk3Qw9tLp0Xy7vB2nM' has got 1000 keys      | customer 'Zk3Q***' has got 1000 keys
             """)
     void an_encoded_key_and_a_long_id_are_hidden(String message, String expected) {
