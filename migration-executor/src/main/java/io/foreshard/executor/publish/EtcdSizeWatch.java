@@ -1,6 +1,7 @@
 package io.foreshard.executor.publish;
 
 import io.foreshard.controlplane.client.EtcdCheck;
+import io.foreshard.runtime.Backoff;
 import io.foreshard.runtime.Task;
 import java.time.Duration;
 
@@ -8,6 +9,9 @@ import java.time.Duration;
 public final class EtcdSizeWatch {
 
     private static final Duration INTERVAL = Duration.ofMinutes(1);
+
+    /** A failing task makes the process count as degraded, which must end soon after an outage. */
+    private static final Duration RETRY = Duration.ofSeconds(2);
 
     private final EtcdCheck etcd;
     private volatile double bytes = Double.NaN;
@@ -17,7 +21,9 @@ public final class EtcdSizeWatch {
     }
 
     public Task task() {
-        return Task.every("etcd-size", INTERVAL, this::read).failureMeans("the size of etcd is not known at present");
+        return Task.every("etcd-size", INTERVAL, this::read)
+                .backingOff(Backoff.constant(RETRY))
+                .failureMeans("the size of etcd is not known at present");
     }
 
     private void read() {
