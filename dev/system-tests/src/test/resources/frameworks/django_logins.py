@@ -1,4 +1,5 @@
 """Ten logins with 20 requests each, with the guide's recipe as local_sessions.py: django_logins.py PORT"""
+import asyncio
 import sys
 
 import django
@@ -25,6 +26,11 @@ def log_in(request):
 
 
 urlpatterns = [path("login", log_in), path("", lambda request: HttpResponse(request.session["user"]))]
+
+from local_sessions import SessionStore
+
+# Asynchronous logins of later releases of Django draw their ids with this method.
+assert len(asyncio.run(SessionStore()._aget_new_session_key())) == 32
 
 for _ in range(10):
     browser = Client()

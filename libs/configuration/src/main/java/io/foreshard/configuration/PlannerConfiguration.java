@@ -9,9 +9,7 @@ import java.time.Duration;
 public record PlannerConfiguration(
         @Setting.Inline PlacementSettings placement,
 
-        @Setting(
-                value = "act",
-                text = "act: items move; advise: decisions are only logged and published to placement-ledger")
+        @Setting(value = "act", text = "act: items move; advise: decisions are only published to placement-ledger")
         Mode mode,
 
         @Setting(value = "256", range = "1..1000000", text = "Concurrent migrations into and out of one partition")

@@ -69,7 +69,7 @@ final class CommonOptions {
                 "The interval over which accesses are counted; demand that changes faster than this is not seen.");
         sentences.put(
                 "planner.mode",
-                "Whether items are moved (`act`) or decisions are only logged and published to `placement-ledger` (`advise`).");
+                "Whether items are moved (`act`) or decisions are only published to `placement-ledger` (`advise`).");
         sentences.put(
                 "planner.cooldown",
                 "The minimum time between two moves of one item; raise it if items move back and forth.");
