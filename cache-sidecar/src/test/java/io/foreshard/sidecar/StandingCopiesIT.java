@@ -27,6 +27,7 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.FutureTask;
+import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.RecordsToDelete;
@@ -373,10 +374,20 @@ class StandingCopiesIT {
         new Thread(write).start();
         long until = System.currentTimeMillis() + BEYOND_BOUND_MILLIS;
         while (System.currentTimeMillis() < until || !write.isDone()) {
-            assertEquals("$3\r\nold\r\n", call(sidecar, "GET", "jo:kept"));
+            assertEquals("$3\r\nold\r\n", call(sidecar, "GET", "jo:kept"), () -> doubtsOf(sidecar));
             Thread.sleep(100);
         }
         return write.get();
+    }
+
+    /** No copy answers while the region's Redis is slower than its timeout, or while the clocks seem to differ. */
+    private static String doubtsOf(SidecarProcess sidecar) {
+        return sidecar.metrics()
+                .registry()
+                .scrape()
+                .lines()
+                .filter(line -> line.startsWith("foreshard_regional_cache") || line.startsWith("foreshard_clock"))
+                .collect(Collectors.joining("\n"));
     }
 
     private static void assertOnlyAllowedCopiesAnswer(SidecarProcess sidecar) throws Exception {
