@@ -20,7 +20,9 @@ final class SessionChanges {
     /** The limit for the names of settings, and that for the names of functions. */
     static final int MAX_NAMES = 10_000;
 
-    private static final String SET_CONFIG = "set_config";
+    static final String SET_CONFIG = "set_config";
+    static final String CURRENT_SETTING = "current_setting";
+
     private static final String NAME = "[\\p{L}\\w.\"]++";
     private static final Map<String, List<String>> OWN_SYNTAX = Map.of(
             "role", List.of("role"),
@@ -50,6 +52,7 @@ final class SessionChanges {
     private static final String LITERAL = "[\\s(]*+(?:cast[\\s(]++)?(?:%s)(?:[\\s)]++|(?:::|as\\s++)\\w++){0,8}";
 
     private static final Pattern LITERAL_NAME = Pattern.compile(LITERAL.formatted("e?'++(" + NAME + ")'++") + ",");
+    private static final Pattern NAME_THAT_IS_READ = Pattern.compile(LITERAL.formatted("e?'++(" + NAME + ")'++"));
     private static final Pattern IS_LOCAL =
             Pattern.compile("(?:,|=>)" + LITERAL.formatted("true|'(?:t|true|on)'") + "$");
     private static final Pattern TEMPORARY = Pattern.compile(
@@ -58,7 +61,9 @@ final class SessionChanges {
 
     private final Set<String> settings = new HashSet<>();
     private final Set<String> calls = new HashSet<>();
+    private final Set<String> settingsThatAreRead = new HashSet<>();
     private boolean hasUnknownSettings;
+    private boolean hasUnreadableCode;
     private boolean hasTemporaryTables;
 
     /** Whether the parameters of a prepared statement may decide what it changes. */
@@ -79,6 +84,11 @@ final class SessionChanges {
                     && TEMPORARY.matcher(statement).find()
                     && !DROPPED_AT_COMMIT.matcher(statement).find();
         }
+    }
+
+    /** Notes that code may have run whose text is not known, such as a function in C. */
+    void addUnreadableCode() {
+        hasUnreadableCode = true;
     }
 
     /** Text in dollar quotes is taken for code. */
@@ -121,6 +131,8 @@ final class SessionChanges {
                 if (isNested || !IS_LOCAL.matcher(text).region(open, close).find()) {
                     addFirstArgument(LITERAL_NAME.matcher(text).region(open, close));
                 }
+            } else if (name.equals(CURRENT_SETTING)) {
+                addRead(NAME_THAT_IS_READ.matcher(text).region(open, text.length()));
             } else if (!name.isEmpty() && calls.size() < MAX_NAMES) {
                 calls.add(name);
             }
@@ -132,6 +144,12 @@ final class SessionChanges {
             addSetting(literal.group(1));
         } else {
             hasUnknownSettings = true;
+        }
+    }
+
+    private void addRead(Matcher literal) {
+        if (literal.lookingAt() && settingsThatAreRead.size() < MAX_NAMES) {
+            settingsThatAreRead.add(literal.group(1));
         }
     }
 
@@ -180,6 +198,15 @@ final class SessionChanges {
     /** Whether a setting was changed whose name is not in the text. */
     boolean hasUnknownSettings() {
         return hasUnknownSettings;
+    }
+
+    boolean hasUnreadableCode() {
+        return hasUnreadableCode;
+    }
+
+    /** The names that {@code current_setting} was given. */
+    Set<String> settingsThatAreRead() {
+        return Set.copyOf(settingsThatAreRead);
     }
 
     boolean hasTemporaryTables() {

@@ -5,10 +5,12 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.SQLTransactionRollbackException;
 import java.sql.SQLTransientConnectionException;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -20,25 +22,11 @@ final class SessionState {
 
     private static final Logger LOG = LoggerFactory.getLogger(SessionState.class);
 
-    /** If there were too many names to keep, every function may have been called. */
-    private static final String FUNCTION_BODIES = """
-            SELECT CASE WHEN p.prosrc = '' THEN pg_catalog.pg_get_functiondef(p.oid) ELSE p.prosrc END
-            FROM pg_catalog.pg_proc p, CAST(? AS text[]) called
-            WHERE (lower(p.proname) = ANY (called) OR cardinality(called) >= %s)
-                AND p.pronamespace::regnamespace::text NOT IN ('pg_catalog', 'information_schema', 'foreshard', 'foreshard_tables')""".formatted(SessionChanges.MAX_NAMES);
-
-    /** Any statement may have fired a trigger. These read as calls, so that their bodies are searched like those of other functions. */
-    private static final String TRIGGER_CALLS = """
-            SELECT DISTINCT p.proname || '()' FROM pg_catalog.pg_trigger t JOIN pg_catalog.pg_proc p ON p.oid = t.tgfoid
-            WHERE p.pronamespace::regnamespace::text <> ALL (?::text[])""";
-
-    private static final List<String> SYSTEM_SCHEMAS = List.of("pg_catalog", "foreshard", "foreshard_tables");
-
     private static final String READ = """
             SELECT name || '=' || value FROM unnest(?::text[]) name, pg_catalog.current_setting(name, true) value WHERE value IS NOT NULL
-            ORDER BY name = 'role', name = 'session_authorization'""";
+            ORDER BY name = 'session_authorization'""";
 
-    /** It keeps the order of {@link #READ}, in which the role comes last, because that may lack the right to change the others. */
+    /** It keeps the order, in which the role comes last, because that may lack the right to change the others. */
     private static final String WRITE = """
             SELECT pg_catalog.set_config(name, value, false)
             FROM unnest(?::text[]) setting, split_part(setting, '=', 1) name, substr(setting, length(name) + 2) value
@@ -72,6 +60,7 @@ final class SessionState {
     /** The settings of the session that was left last, each as {@code name=value}. */
     private List<String> saved = List.of();
 
+    private UnseenSettings unseen = UnseenSettings.NONE;
     private boolean hasWorked;
     private boolean isSaved;
     private boolean hasLostUnknownSettings;
@@ -91,7 +80,7 @@ final class SessionState {
         if (hasLostSettings() || lostTables != LostTables.NONE) {
             SessionChanges next = new SessionChanges();
             sql.forEach(next::add);
-            addCalledFunctions(session, next);
+            CatalogCode.addCalledFunctions(session, next);
             requireTables(next);
             requireSettings(next, sql);
         }
@@ -133,10 +122,7 @@ final class SessionState {
         }
         try {
             var unused = former.within(PartitionSession.ANSWER_MILLIS, session -> {
-                addCalledFunctions(session, changes);
-                Set<String> names = new HashSet<>(changes.settings());
-                names.addAll(settingsOfTriggers(session));
-                saved = ArrayQuery.run(session.driver(), READ, names);
+                readSettings(session);
                 if (changes.hasTemporaryTables() && lostTables == LostTables.NONE) {
                     lostTables = temporaryTablesOf(session);
                 }
@@ -153,20 +139,38 @@ final class SessionState {
         }
     }
 
+    private void readSettings(PartitionSession session) throws SQLException {
+        CatalogCode.addCalledFunctions(session, changes);
+        SessionChanges implicit = CatalogCode.implicitChanges(session);
+        Set<String> names = new HashSet<>(changes.settings());
+        names.addAll(implicit.settings());
+        saved = ArrayQuery.run(session.driver(), READ, names);
+        if (session.isExposed() || implicit.hasUnreadableCode() || implicit.hasUnknownSettings()) {
+            changes.addUnreadableCode();
+        }
+        if (changes.hasUnreadableCode()) {
+            unseen = UnseenSettings.of(session, changes.settingsThatAreRead());
+        }
+    }
+
     /** Brings the connection's next session into the saved state. No other connection may have used that session. */
     void restore(PartitionSession next) throws SQLException {
         if (!hasWorked) {
             return;
         }
         if (!isSaved) {
-            addCalledFunctions(next, changes);
+            CatalogCode.addCalledFunctions(next, changes);
             lostSettings.addAll(changes.settings());
             lostTables = changes.hasTemporaryTables() ? LostTables.WITH_ROWS : LostTables.NONE;
             saved = List.of();
+            unseen = UnseenSettings.NONE;
             isSaved = true;
         }
         hasLostUnknownSettings |= changes.hasUnknownSettings();
-        var unused = ArrayQuery.run(next.driver(), WRITE, saved);
+        List<String> settings = Stream.concat(unseen.missingAt(next).stream(), saved.stream())
+                .sorted(Comparator.comparing(setting -> setting.startsWith("role=")))
+                .toList();
+        var unused = ArrayQuery.run(next.driver(), WRITE, settings);
         next.end(true);
     }
 
@@ -203,21 +207,6 @@ final class SessionState {
                             + " tables; nothing was done, so create them and try again",
                     "40001");
         }
-    }
-
-    /** Reads the functions that were called, then those that they call, and so on. It ends, since the number of names is limited. */
-    private static void addCalledFunctions(PartitionSession session, SessionChanges changes) throws SQLException {
-        Set<String> read = new HashSet<>();
-        while (read.addAll(changes.calls())) {
-            ArrayQuery.run(session.driver(), FUNCTION_BODIES, read).forEach(changes::add);
-        }
-    }
-
-    private static Set<String> settingsOfTriggers(PartitionSession session) throws SQLException {
-        SessionChanges possible = new SessionChanges();
-        ArrayQuery.run(session.driver(), TRIGGER_CALLS, SYSTEM_SCHEMAS).forEach(possible::add);
-        addCalledFunctions(session, possible);
-        return possible.settings();
     }
 
     private static LostTables temporaryTablesOf(PartitionSession session) throws SQLException {

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.postgresql.jdbc.PgConnection;
 
 /** A connection follows its customer to a partition whose only pooled session has the state of another tenant. */
 @ExtendWith(TwoPartitions.Resolver.class)
@@ -26,7 +27,7 @@ class SessionStateIT {
 
     private static final String STATE = """
             SELECT concat_ws('|', session_user, current_user, nullif(current_setting('app.tenant', true), ''), current_setting('search_path'),
-                current_setting('timezone'), current_setting('lock_timeout'), current_setting('transaction_isolation'), to_regclass('basket'),
+                nullif(current_setting('app.seven', true), ''), current_setting('timezone'), current_setting('lock_timeout'), current_setting('transaction_isolation'), to_regclass('basket'),
                 (SELECT string_agg(body, ',' ORDER BY body) FROM tenancy.secrets))""";
 
     private final TwoPartitions partitions;
@@ -46,7 +47,9 @@ class SessionStateIT {
                         CREATE VIEW tenancy.logins AS SELECT '' AS id;
                         CREATE FUNCTION tenancy.on_login() RETURNS trigger LANGUAGE plpgsql
                             AS $$BEGIN PERFORM tenancy."Choose"(NEW.id); RETURN NULL; END$$;
-                        CREATE TRIGGER choose INSTEAD OF INSERT ON tenancy.logins FOR EACH ROW EXECUTE FUNCTION tenancy.on_login()""");
+                        CREATE TRIGGER choose INSTEAD OF INSERT ON tenancy.logins FOR EACH ROW EXECUTE FUNCTION tenancy.on_login();
+                        CREATE VIEW tenancy.as_seven AS SELECT set_config('app.seven', '7', false), tenancy.log_in('5')::text;
+                        CREATE FUNCTION tenancy.in_c(text, text, boolean) RETURNS text LANGUAGE internal AS 'set_config_by_name'""");
             }
         }
     }
@@ -86,6 +89,9 @@ class SessionStateIT {
                 "SET ROLE tenant; SELECT set_config('app.tenant', '5', false)",
                 "SELECT tenancy.log_in('5')",
                 "INSERT INTO tenancy.logins VALUES ('5')",
+                "TABLE tenancy.as_seven",
+                "SELECT tenancy.in_c('app.tenant', '5', false), tenancy.in_c('lock_timeout', '9s', false), tenancy.in_c('role', 'tenant', false)",
+                "SELECT tenancy.in_c('timezone', 'Asia/Tokyo', false), current_setting('app.partition', true)",
                 "DO $$BEGIN EXECUTE 'SET app.tenant = ''a=b'''; END$$",
                 "SET log_statement = ddl; SET SESSION AUTHORIZATION tenant",
                 "SET SCHEMA 'tenancy'; SET TIME ZONE 'Asia/Tokyo'",
@@ -102,6 +108,18 @@ class SessionStateIT {
                 partitions.movers.move(customer);
                 assertEquals(text(plain, STATE), text(connection, STATE));
                 assertEquals(partition, text(connection, "SHOW app.partition"));
+            }
+        }
+    }
+
+    @Test
+    void what_an_object_of_the_driver_has_set_continues() throws SQLException {
+        try (Connection connection = connect()) {
+            execute(connection, "SELECT 1");
+            execute(connection.unwrap(PgConnection.class), "SET lock_timeout = '9s'");
+            for (int move = 0; move < 2; move++) {
+                partitions.movers.move(customer);
+                assertEquals("9s", text(connection, "SHOW lock_timeout"));
             }
         }
     }
