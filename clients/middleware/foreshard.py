@@ -38,6 +38,9 @@ REFUSALS = ("FS001", "FS002", "40001")
 IMPOSSIBLE_CUSTOMER = "22P02"
 NOT_INSTALLED = ("3F000", "42883")
 SETS_TENANT = re.compile(r"(^|;|\*/)\s*set\s+(session\s+)?\"?(role\b|schema\b|search_path\b|\w+\.)|set_config\s*\([^;]{0,1000}?,\s*false\s*\)", re.IGNORECASE)
+SETS_OWN_NAME = re.compile(
+    r"(?:^|;|\*/)\s*set\s+(?:session\s+)?\"?(\w+\.[\w.]+)|set_config\s*\(\s*'(\w+\.[\w.]+)'[^;]{0,1000}?,\s*false\s*\)", re.IGNORECASE
+)
 ATOMIC_NOT_SET = (
     'the option "atomic" is not set in FORESHARD, so the middleware begins no transaction. '
     "Set it to True if your application relies on it for one transaction per request, as with release 0.4, and otherwise to False."
@@ -123,14 +126,19 @@ class Middleware:
         return response
 
     def serve_atomically(self, request: HttpRequest) -> HttpResponse:
-        with watching_settings(), transaction.atomic():
-            response = self.get_response(request)
-            if response.status_code >= 500:
-                transaction.set_rollback(True)
-            else:
+        names: set[str] = set()
+        try:
+            with watching_settings(names), transaction.atomic():
+                response = self.get_response(request)
+                if response.status_code >= 500:
+                    transaction.set_rollback(True)
+                    return response
                 # If the view has swallowed an error of the database, this fails, where a commit would roll back in silence.
                 select("1")
-        return response
+            names.clear()
+            return response
+        finally:
+            reset_settings(names)
 
     def look_up(self, request: HttpRequest) -> dict[str, str]:
         for rule in self.options.get("look_ups", []):
@@ -209,12 +217,13 @@ def warn_once(text: str) -> None:
 
 
 @contextlib.contextmanager
-def watching_settings() -> Iterator[None]:
-    """Warns of a SET that a rollback would replace with the previous request's value. Making it again could keep a role that has to end."""
+def watching_settings(names: set[str]) -> Iterator[None]:
+    """Warns of a SET that a rollback would replace with the previous request's value, and collects the names such as app.tenant."""
 
     def watch(execute: Callable[..., object], sql: object, *others: object) -> object:
         if isinstance(sql, str) and SETS_TENANT.search(sql):
             warn_once(SET_IN_TRANSACTION)
+            names.update(one or other for one, other in SETS_OWN_NAME.findall(sql))
         return execute(sql, *others)
 
     # Django's own context manager would remove a wrapper that the application has added meanwhile.
@@ -224,6 +233,15 @@ def watching_settings() -> Iterator[None]:
     finally:
         with contextlib.suppress(ValueError):
             connection.execute_wrappers.remove(watch)
+
+
+def reset_settings(names: set[str]) -> None:
+    """A rollback has brought back the previous request's values. Making the request's own again could keep a right that the rollback has to end."""
+    try:
+        for name in names:
+            select("set_config(%s, NULL, false)", name)
+    except Error:
+        connection.close()
 
 
 @functools.lru_cache(maxsize=None)

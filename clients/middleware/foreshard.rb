@@ -162,24 +162,41 @@ module Foreshard
     end
   end
 
-  # Warns once of a SET that a rollback would replace with the previous request's value. Making it again could keep a role that has to end.
+  # Looks after a SET that a rollback replaces with the previous request's value. Making it again could keep a right that the rollback has to end.
   class SettingWatcher
     SETS_TENANT = %r{(\A|;|\*/)\s*set\s+(session\s+)?"?(role\b|schema\b|search_path\b|\w+\.)|set_config\s*\([^;]{0,1000}?,\s*false\s*\)}i
+    SETS_OWN_NAME = %r{(?:\A|;|\*/)\s*set\s+(?:session\s+)?"?(\w+\.[\w.]+)|set_config\s*\(\s*'(\w+\.[\w.]+)'[^;]{0,1000}?,\s*false\s*\)}i
     WARNING = 'Foreshard: with the option "atomic", a request has changed a setting of its session, so code could run with the value of the previous ' \
               "request. If the setting names the tenant, use SET LOCAL in the request, or set it in a middleware before Foreshard's."
 
     def initialize
-      @subscription = ActiveSupport::Notifications.subscribe("sql.active_record") { |*, statement| check(statement) }
+      ActiveSupport::Notifications.subscribe("sql.active_record") { |*, statement| check(statement[:sql].to_s) }
+    end
+
+    # The block runs a transaction, and returns whether it has committed. Otherwise the names such as app.tenant that it has set get their defaults.
+    def reset_unless_committed(model)
+      names = Thread.current[:foreshard_settings] = []
+      names.clear if yield
+    ensure
+      Thread.current[:foreshard_settings] = nil
+      reset(model, names.uniq)
     end
 
     private
 
-    # Only a held request has a value for the new customer.
-    def check(statement)
-      return unless Thread.current[:foreshard_new_customer] && SETS_TENANT.match?(statement[:sql].to_s.b)
+    def check(sql)
+      names = Thread.current[:foreshard_settings]
+      return unless names && SETS_TENANT.match?(sql.b)
 
-      ActiveSupport::Notifications.unsubscribe(@subscription)
-      warn WARNING
+      names.concat(sql.scrub.scan(SETS_OWN_NAME).flatten.compact)
+      warn WARNING unless @warned
+      @warned = true
+    end
+
+    def reset(model, names)
+      names.each { |name| Foreshard.select(model, "set_config(?, NULL, false)", name) }
+    rescue ActiveRecord::ActiveRecordError
+      model.connection_pool.with_connection(&:disconnect!)
     end
   end
 
@@ -196,7 +213,7 @@ module Foreshard
       @options = DEFAULTS.merge(options)
       @look_ups = LookUps.new(@options[:look_ups])
       warn ATOMIC_NOT_SET if @options[:atomic].nil?
-      SettingWatcher.new if @options[:atomic]
+      @settings = SettingWatcher.new if @options[:atomic]
     end
 
     def call(env)
@@ -254,12 +271,14 @@ module Foreshard
 
     def serve_atomically(env)
       response = nil
-      model.transaction(joinable: false) do
-        response = @app.call(env)
-        raise ActiveRecord::Rollback if response.first >= 500
+      @settings.reset_unless_committed(model) do
+        model.transaction(joinable: false) do
+          response = @app.call(env)
+          raise ActiveRecord::Rollback if response.first >= 500
 
-        # If the application has swallowed an error of the database, this fails, where a commit would roll back in silence.
-        Foreshard.select(model, "1")
+          # If the application has swallowed an error of the database, this fails, where a commit would roll back in silence.
+          Foreshard.select(model, "1")
+        end
       end
       response
     end

@@ -266,6 +266,23 @@ class MiddlewareIT {
         }
     }
 
+    /** The last request stands for any code that runs on the connection after the rollback, such as an error page. */
+    @ParameterizedTest
+    @EnumSource(names = {"DJANGO", "RAILS"})
+    void aRollbackDoesNotBringThePreviousTenantBack(Framework framework) throws Exception {
+        Map<String, String> options = Map.of("ATOMIC", "1", "CONN_MAX_AGE", "600");
+        try (ChildProcess process =
+                start(framework, regions.server(TwoRegions.A).port(), "foreshard", options)) {
+            awaitStart(process);
+            assertEquals(200, post("/set/session", FOUND, "true", CUSTOMER, "2").statusCode());
+            assertEquals("2", post("/show", NAMED, "false").body());
+            assertEquals(
+                    500,
+                    post("/set/session/failed", FOUND, "true", CUSTOMER, "5").statusCode());
+            assertEquals("", post("/show", NAMED, "false").body());
+        }
+    }
+
     /** The request waits until the returned file is deleted, and then writes. */
     private Path sendToTheGate(String moment) {
         var unused = http.sendAsync(

@@ -36,6 +36,7 @@ settings.configure(
         ],
     },
 )
+settings.DATABASES["default"]["CONN_MAX_AGE"] = int(os.getenv("CONN_MAX_AGE", "0"))
 django.setup()
 logging.basicConfig()
 
@@ -81,7 +82,11 @@ def view(request: HttpRequest) -> HttpResponse:
     if request.path in ("/users", "/invite"):
         request.session["_auth_user_id"] = User.objects.create(email=request.POST["email"]).pk
     elif request.path.startswith("/set/"):
-        connection.cursor().execute(f"SET {os.path.basename(request.path)} app.tenant = 5")
+        connection.cursor().execute(f"SET {request.path.split('/')[2]} app.tenant = {int(request.headers['Foreshard-Customer'])}")
+    elif request.path == "/show":
+        with connection.cursor() as cursor:
+            cursor.execute("SHOW app.tenant")
+            return HttpResponse(cursor.fetchone()[0])
     elif request.path.startswith("/visit"):
         connection.cursor().execute("UPDATE users SET visits = visits + 1 WHERE id = %s", [request.session["_auth_user_id"]])
         if request.path.endswith("swallowed"):

@@ -27,11 +27,12 @@ end
 shop = lambda do |env|
   request = ActionDispatch::Request.new(env)
   next [200, {}, gated_body(File.basename(request.path))] if request.path.start_with?("/gated/")
+  next [200, {}, [User.connection.select_value("SHOW app.tenant")]] if request.path == "/show"
 
   if %w[/users /invite].include?(request.path)
     request.session["user_id"] = User.create!(email: request.params["email"]).id
   elsif request.path.start_with?("/set/")
-    User.connection.execute("SET #{File.basename(request.path)} app.tenant = 5")
+    User.connection.execute("SET #{request.path.split('/')[2]} app.tenant = #{Integer(env['HTTP_FORESHARD_CUSTOMER'])}")
   elsif request.path.start_with?("/visit")
     User.where(id: request.session["user_id"]).update_all("visits = visits + 1")
     suppress(ActiveRecord::StatementInvalid) { User.connection.execute("SELECT 1 / 0") } if request.path.end_with?("swallowed")
@@ -45,6 +46,9 @@ look_ups = [
   { column: "users.token", header: "Authorization" }
 ]
 options = { group: "g", sign_up: %r{^/users$}, look_ups: look_ups, atomic: ENV.key?("ATOMIC") }
-site = Rack::Session::Cookie.new(Foreshard::Middleware.new(shop, options), secret: "t" * 64)
+held = Foreshard::Middleware.new(shop, options)
+# Rails returns a request's connection to the pool, from which the next request takes it.
+pooled = ->(env) { held.call(env).tap { User.connection_pool.release_connection } }
+site = Rack::Session::Cookie.new(pooled, secret: "t" * 64)
 require "rackup" if Rack.release >= "3"
 (defined?(Rackup) ? Rackup : Rack)::Handler.get("webrick").run(site, Host: "127.0.0.1", Port: ARGV[0])
