@@ -1,14 +1,30 @@
 package io.foreshard.flink.state;
 
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Supplier;
 import org.apache.flink.api.common.state.MapState;
+import org.apache.flink.util.MathUtils;
 import org.jspecify.annotations.Nullable;
 
 /** A {@link MapState} behind the {@link StateCache}. Not thread-safe. */
 public final class CachedMapState<K, V> {
 
-    record EntryKey<K>(String customerId, K mapKey) {}
+    record EntryKey<K>(String customerId, K mapKey) {
+
+        /** A record's own hash has the factor of a string's, so numbered items of numbered customers would share few hashes. */
+        @Override
+        public int hashCode() {
+            return MathUtils.murmurHash(customerId.hashCode()) + Objects.hashCode(mapKey);
+        }
+
+        @Override
+        public boolean equals(@Nullable Object other) {
+            return other instanceof EntryKey<?> key
+                    && customerId.equals(key.customerId)
+                    && Objects.equals(mapKey, key.mapKey);
+        }
+    }
 
     private final MapState<K, V> state;
     private final UnpackedEntries<EntryKey<K>, V> cached;
