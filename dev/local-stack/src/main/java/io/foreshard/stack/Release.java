@@ -43,6 +43,11 @@ public record Release(Path project, String command) {
         return new Release(folder.toAbsolutePath().normalize(), "io.foreshard.executor.cli.Foreshard");
     }
 
+    /** Returns whether an option of this build's {@code foreshard.yaml} is in the release's reference too. */
+    public boolean hasOption(String name) {
+        return equals(CURRENT) || read(project.resolve("docs/configuration.md")).contains("`" + name + "`");
+    }
+
     /** The jar of an earlier release comes first, so that its classes hide those of this build. */
     String embeddedFlinkClassPath() {
         return equals(CURRENT) ? JavaProgram.classPath() : jobsJar() + File.pathSeparator + JavaProgram.classPath();

@@ -48,6 +48,8 @@ final class CostStacks {
     /** A stack would otherwise allow twice as many as the shipped default. */
     private static final String CONNECTIONS = "8";
 
+    private static final String REAL_TIME_INTERVALS = "timeScale.realTimeIntervals";
+
     private CostStacks() {}
 
     /** Returns the options of a stack without jobs, since those start when the history is in the log. */
@@ -72,8 +74,8 @@ final class CostStacks {
     /** Requests arrive at a real rate, so they are batched as in production. Release 0.4 has the same intervals at any time scale. */
     static void useRelease(StackOptions stack, Release release) {
         stack.release = release;
-        if (release.equals(Release.CURRENT)) {
-            stack.settings.put("timeScale.realTimeIntervals", "true");
+        if (release.hasOption(REAL_TIME_INTERVALS)) {
+            stack.settings.put(REAL_TIME_INTERVALS, "true");
         }
     }
 
