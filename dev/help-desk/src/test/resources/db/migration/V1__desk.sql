@@ -5,5 +5,6 @@ CREATE POLICY own ON tenants USING (id = nullif(current_setting('app.tenant', tr
 CREATE SEQUENCE tickets_seq;
 CREATE TABLE tickets (id bigint PRIMARY KEY, tenant_id bigint NOT NULL REFERENCES tenants, closed_by text, reminders integer NOT NULL DEFAULT 0);
 CREATE INDEX ON tickets (tenant_id);
+CREATE TABLE attachments (id bigserial PRIMARY KEY, tenant_id bigint NOT NULL REFERENCES tenants);
 
 CREATE TABLE shedlock (name varchar(64) PRIMARY KEY, lock_until timestamp NOT NULL, locked_at timestamp NOT NULL, locked_by varchar(255) NOT NULL);

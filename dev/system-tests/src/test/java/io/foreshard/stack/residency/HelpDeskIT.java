@@ -48,8 +48,9 @@ class HelpDeskIT {
         }
         deployment.set("executor.cooldown", "1s");
         deployment.set("tables.desk.key", "tenant_id");
-        deployment.set("tables.desk.tables", List.of("desk.tenants(id)", "desk.tickets"));
+        deployment.set("tables.desk.tables", List.of("desk.tenants(id)", "desk.tickets", "desk.attachments"));
         deployment.run("tables", "set-up", "desk", "--partition", "us-1");
+        start("us-1", DISABLED).close();
         deployment.restart("eu", "us");
         startWithForeshard("eu");
         with = startWithForeshard("us");

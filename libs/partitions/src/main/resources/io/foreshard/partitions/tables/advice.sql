@@ -95,7 +95,7 @@ UNION ALL
     -- Nothing shows whether an entity names the sequence of a serial column, so only a group's first installation mentions it. A range has another maximum.
     SELECT 'WARNING', 'separation changes the step of these sequences, so Hibernate''s ddl-auto=validate fails if a @SequenceGenerator names one of them: '
             || string_agg(DISTINCT s.seqrelid::regclass::text, ', '),
-        'if one does, run foreshard tables set-up with --ranges; once the step has changed, use GenerationType.IDENTITY for that id'
+        'if one does, add the Spring Boot starter to the application, which accepts that step, or run foreshard tables set-up with --ranges'
     FROM (SELECT id FROM member UNION SELECT id FROM shared) t JOIN pg_constraint k ON k.conrelid = t.id AND k.contype = 'p'
     JOIN pg_attrdef f ON f.adrelid = t.id AND f.adnum = ANY (k.conkey) JOIN pg_depend d ON (d.classid, d.objid) = (f.tableoid, f.oid)
     JOIN pg_sequence s ON d.refclassid = 'pg_class'::regclass AND s.seqrelid = d.refobjid
