@@ -30,7 +30,9 @@ public final class RuleStatistics {
     private static final double MAX_INHERITED_CHANGES = 100;
 
     private static final double HALF_DISCOUNT_EXAMPLES = 500;
-    private static final double MOVE_TIME_FADE = 0.99;
+
+    /** About ten moves make the estimate. One that remembered a past overload would start moves too early, and an early move is soon undone. */
+    private static final double MOVE_TIME_FADE = 0.9;
 
     /** Following the first access costs that access and a move, which was three round trips by default. */
     private static final double RELEASED_COST_PER_CHANGE = 4;
