@@ -33,6 +33,10 @@ import java.util.function.LongPredicate;
  */
 final class EvidenceCollector implements AutoCloseable {
 
+    /** A fetch for each record would take CPU time from the stack that is being measured. */
+    private static final Map<String, String> IN_BATCHES =
+            Map.of("fetch.min.bytes", "1048576", "fetch.max.wait.ms", "500");
+
     private final Topology topology;
     private final List<ServedAccess> served = new ArrayList<>();
     private final Map<String, MoveObserved> moves = new HashMap<>();
@@ -48,16 +52,20 @@ final class EvidenceCollector implements AutoCloseable {
 
     EvidenceCollector(ForeshardConfiguration configuration) {
         this.topology = configuration.toTopology();
-        tails.add(new TopicTail<>(configuration, Topic.ACCESS_LOGS, AccessEvent.class, this::onAccess));
-        tails.add(new TopicTail<>(configuration, Topic.MIGRATION_EVENTS, MigrationEvent.class, this::onMigration));
-        tails.add(new TopicTail<>(configuration, Topic.MIGRATION_REQUESTS, MigrationRequest.class, this::onRequest));
+        tails.add(new TopicTail<>(configuration, IN_BATCHES, Topic.ACCESS_LOGS, AccessEvent.class, this::onAccess));
+        tails.add(new TopicTail<>(
+                configuration, IN_BATCHES, Topic.MIGRATION_EVENTS, MigrationEvent.class, this::onMigration));
+        tails.add(new TopicTail<>(
+                configuration, IN_BATCHES, Topic.MIGRATION_REQUESTS, MigrationRequest.class, this::onRequest));
         tails.add(new TopicTail<>(
                 configuration,
+                IN_BATCHES,
                 Topic.MOBILITY_SCORES,
                 MobilityScore.class,
                 score -> forecasts.put(score.getId(), score.getWindowEnd())));
         tails.add(new TopicTail<>(
                 configuration,
+                IN_BATCHES,
                 Topic.ACCESS_ANOMALIES,
                 AccessAnomaly.class,
                 anomaly -> anomalies.put(anomaly.getId(), anomaly.getTimestamp())));
