@@ -11,6 +11,9 @@ final class CatalogCode {
     /** This stands for the body of a function that may change any setting. */
     private static final String UNREADABLE = "-";
 
+    /** Many schemas use these extensions of PostgreSQL in defaults and triggers, and none of them changes a setting. */
+    private static final String MAY_SET = "coalesce(p.probin, '') !~ '/(uuid-ossp|pgcrypto|moddatetime)$'";
+
     private static final String IS_THE_APPLICATIONS =
             "p.pronamespace::regnamespace::text NOT IN ('pg_catalog', 'information_schema', 'foreshard', 'foreshard_tables')";
 
@@ -20,9 +23,9 @@ final class CatalogCode {
     /** If there were too many names to keep, every function may have been called. */
     private static final String CALLED_FUNCTIONS =
             """
-            SELECT CASE WHEN l.lanname IN ('c', 'internal') AND p.provolatile = 'v' THEN '%s' ELSE %s END
+            SELECT CASE WHEN l.lanname IN ('c', 'internal') AND p.provolatile = 'v' AND %s THEN '%s' ELSE %s END
             FROM pg_catalog.pg_proc p JOIN pg_catalog.pg_language l ON l.oid = p.prolang, CAST(? AS text[]) called
-            WHERE (lower(p.proname) = ANY (called) OR cardinality(called) >= %s) AND %s""".formatted(UNREADABLE, BODY, SessionChanges.MAX_NAMES, IS_THE_APPLICATIONS);
+            WHERE (lower(p.proname) = ANY (called) OR cardinality(called) >= %s) AND %s""".formatted(MAY_SET, UNREADABLE, BODY, SessionChanges.MAX_NAMES, IS_THE_APPLICATIONS);
 
     /** These are the views, rules, policies, defaults and checks that call a function of the given name. Only those are printed, since that locks their tables. */
     private static final String EXPRESSIONS = """

@@ -81,6 +81,7 @@ final class OpenSessions {
             release(session);
             session = null;
         }
+        boolean isBorrowedAnew = session == null;
         if (session == null) {
             session = state.hasWorked() ? pools.borrowUnused(location) : pools.borrow(location);
             held.put(location.server(), session);
@@ -96,7 +97,7 @@ final class OpenSessions {
             if (networkTimeout != null) {
                 var unused = session.call(networkTimeout); // first, since it is the timeout that the next line restores
             }
-            var unused = session.within(wait.answerMillis(), this::configure);
+            var unused = session.within(wait.answerMillis(), next -> configure(next, isBorrowedAnew));
         } catch (SQLException | RuntimeException e) {
             release(session);
             throw e;
@@ -105,7 +106,7 @@ final class OpenSessions {
         return session;
     }
 
-    private @Nullable Object configure(PartitionSession session) throws SQLException {
+    private @Nullable Object configure(PartitionSession session, boolean isBorrowedAnew) throws SQLException {
         if (autoCommit == null) {
             autoCommit = session.driver().getAutoCommit();
         }
@@ -114,7 +115,7 @@ final class OpenSessions {
             session.end(true); // without autocommit, setSchema begins a transaction
         }
         session.setAutoCommit(autoCommit);
-        state.restore(session);
+        state.restore(session, isBorrowedAnew);
         return null;
     }
 

@@ -52,6 +52,7 @@ final class SessionState {
 
     private final String customer;
     private final SessionChanges changes = new SessionChanges();
+    private final UnseenSettings unseen = new UnseenSettings();
     private final Set<String> lostSettings = new HashSet<>();
 
     /** The lost settings that the open transaction has made again. */
@@ -60,7 +61,6 @@ final class SessionState {
     /** The settings of the session that was left last, each as {@code name=value}. */
     private List<String> saved = List.of();
 
-    private UnseenSettings unseen = UnseenSettings.NONE;
     private boolean hasWorked;
     private boolean isSaved;
     private boolean hasLostUnknownSettings;
@@ -149,12 +149,16 @@ final class SessionState {
             changes.addUnreadableCode();
         }
         if (changes.hasUnreadableCode()) {
-            unseen = UnseenSettings.of(session, changes.settingsThatAreRead());
+            unseen.readFrom(session, changes.settingsThatAreRead());
         }
     }
 
-    /** Brings the connection's next session into the saved state. No other connection may have used that session. */
-    void restore(PartitionSession next) throws SQLException {
+    /**
+     * Brings the connection's next session into the saved state. No other connection may have used that session.
+     *
+     * @param isUnused whether this connection has not used it either
+     */
+    void restore(PartitionSession next, boolean isUnused) throws SQLException {
         if (!hasWorked) {
             return;
         }
@@ -163,11 +167,11 @@ final class SessionState {
             lostSettings.addAll(changes.settings());
             lostTables = changes.hasTemporaryTables() ? LostTables.WITH_ROWS : LostTables.NONE;
             saved = List.of();
-            unseen = UnseenSettings.NONE;
+            unseen.forget();
             isSaved = true;
         }
         hasLostUnknownSettings |= changes.hasUnknownSettings();
-        List<String> settings = Stream.concat(unseen.missingAt(next).stream(), saved.stream())
+        List<String> settings = Stream.concat(unseen.prepare(next, isUnused).stream(), saved.stream())
                 .sorted(Comparator.comparing(setting -> setting.startsWith("role=")))
                 .toList();
         var unused = ArrayQuery.run(next.driver(), WRITE, settings);

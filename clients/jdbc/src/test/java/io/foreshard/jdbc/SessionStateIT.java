@@ -49,6 +49,7 @@ class SessionStateIT {
                             AS $$BEGIN PERFORM tenancy."Choose"(NEW.id); RETURN NULL; END$$;
                         CREATE TRIGGER choose INSTEAD OF INSERT ON tenancy.logins FOR EACH ROW EXECUTE FUNCTION tenancy.on_login();
                         CREATE VIEW tenancy.as_seven AS SELECT set_config('app.seven', '7', false), tenancy.log_in('5')::text;
+                        CREATE FUNCTION tenancy.about() RETURNS text LANGUAGE sql AS $$SELECT current_setting('is_superuser') || current_setting('data_directory')$$;
                         CREATE FUNCTION tenancy.in_c(text, text, boolean) RETURNS text LANGUAGE internal AS 'set_config_by_name'""");
             }
         }
@@ -116,11 +117,15 @@ class SessionStateIT {
     void what_an_object_of_the_driver_has_set_continues() throws SQLException {
         try (Connection connection = connect()) {
             execute(connection, "SELECT 1");
-            execute(connection.unwrap(PgConnection.class), "SET lock_timeout = '9s'");
-            for (int move = 0; move < 2; move++) {
+            // The connection keeps each session that it has shown, so it returns to one with outdated values.
+            for (String tenant : List.of("5", "6", "", "7")) {
+                execute(
+                        connection.unwrap(PgConnection.class),
+                        tenant.isEmpty() ? "RESET app.tenant" : "SET app.tenant = " + tenant);
                 partitions.movers.move(customer);
-                assertEquals("9s", text(connection, "SHOW lock_timeout"));
+                assertEquals(tenant, text(connection, "SHOW app.tenant"));
             }
+            assertEquals("eu-1", text(connection, "SHOW app.partition"));
         }
     }
 
