@@ -39,7 +39,7 @@ IMPOSSIBLE_CUSTOMER = "22P02"
 NOT_INSTALLED = ("3F000", "42883")
 SETS_TENANT = re.compile(r"(^|;|\*/)\s*set\s+(session\s+)?\"?(role\b|schema\b|search_path\b|\w+\.)|set_config\s*\([^;]{0,1000}?,\s*false\s*\)", re.IGNORECASE)
 SETS_OWN_NAME = re.compile(
-    r"(?:^|;|\*/)\s*set\s+(?:session\s+)?\"?(\w+\.[\w.]+)|set_config\s*\(\s*'(\w+\.[\w.]+)'[^;]{0,1000}?,\s*false\s*\)", re.IGNORECASE
+    r"(?:^|;|\*/)\s*set\s+(?:session\s+)?\"?(\w+\.[\w.]+)|set_config\s*\(\s*'(\w+\.[\w.]+)'(?=[^;]{0,1000}?,\s*false\s*\))", re.IGNORECASE
 )
 ATOMIC_NOT_SET = (
     'the option "atomic" is not set in FORESHARD, so the middleware begins no transaction. '
@@ -220,11 +220,12 @@ def warn_once(text: str) -> None:
 def watching_settings(names: set[str]) -> Iterator[None]:
     """Warns of a SET that a rollback would replace with the previous request's value, and collects the names such as app.tenant."""
 
-    def watch(execute: Callable[..., object], sql: object, *others: object) -> object:
-        if isinstance(sql, str) and SETS_TENANT.search(sql):
+    def watch(execute: Callable[..., object], sql: object, parameters: Any, many: bool, context: dict[str, Any]) -> object:
+        text = statement_text(context["cursor"], sql, None if many else parameters)
+        if SETS_TENANT.search(text):
             warn_once(SET_IN_TRANSACTION)
-            names.update(one or other for one, other in SETS_OWN_NAME.findall(sql))
-        return execute(sql, *others)
+            names.update(one or other for one, other in SETS_OWN_NAME.findall(text))
+        return execute(sql, parameters, many, context)
 
     # Django's own context manager would remove a wrapper that the application has added meanwhile.
     connection.execute_wrappers.insert(0, watch)
@@ -233,6 +234,17 @@ def watching_settings(names: set[str]) -> Iterator[None]:
     finally:
         with contextlib.suppress(ValueError):
             connection.execute_wrappers.remove(watch)
+
+
+def statement_text(cursor: Any, sql: object, parameters: Any) -> str:
+    """Has the driver write a statement out if it is composed, or if a parameter may name a setting."""
+    if isinstance(sql, str) and not (parameters and "set_config" in sql.lower()):
+        return sql
+    try:
+        text = connection.ops.compose_sql(sql, parameters) if hasattr(connection.ops, "compose_sql") else cursor.mogrify(sql, parameters)
+    except Exception:
+        return str(sql)  # Its execution will report what is wrong with it.
+    return text.decode(errors="replace") if isinstance(text, bytes) else str(text)
 
 
 def reset_settings(names: set[str]) -> None:

@@ -165,12 +165,12 @@ module Foreshard
   # Looks after a SET that a rollback replaces with the previous request's value. Making it again could keep a right that the rollback has to end.
   class SettingWatcher
     SETS_TENANT = %r{(\A|;|\*/)\s*set\s+(session\s+)?"?(role\b|schema\b|search_path\b|\w+\.)|set_config\s*\([^;]{0,1000}?,\s*false\s*\)}i
-    SETS_OWN_NAME = %r{(?:\A|;|\*/)\s*set\s+(?:session\s+)?"?(\w+\.[\w.]+)|set_config\s*\(\s*'(\w+\.[\w.]+)'[^;]{0,1000}?,\s*false\s*\)}i
+    SETS_OWN_NAME = %r{(?:\A|;|\*/)\s*set\s+(?:session\s+)?"?(\w+\.[\w.]+)|set_config\s*\(\s*'(\w+\.[\w.]+)'(?=[^;]{0,1000}?,\s*false\s*\))}i
     WARNING = 'Foreshard: with the option "atomic", a request has changed a setting of its session, so code could run with the value of the previous ' \
               "request. If the setting names the tenant, use SET LOCAL in the request, or set it in a middleware before Foreshard's."
 
     def initialize
-      ActiveSupport::Notifications.subscribe("sql.active_record") { |*, statement| check(statement[:sql].to_s) }
+      ActiveSupport::Notifications.subscribe("sql.active_record") { |*, statement| check(statement) }
     end
 
     # The block runs a transaction, and returns whether it has committed. Otherwise the names such as app.tenant that it has set get their defaults.
@@ -184,13 +184,22 @@ module Foreshard
 
     private
 
-    def check(sql)
+    def check(statement)
       names = Thread.current[:foreshard_settings]
-      return unless names && SETS_TENANT.match?(sql.b)
+      return unless names && SETS_TENANT.match?(sql = text_of(statement))
 
-      names.concat(sql.scrub.scan(SETS_OWN_NAME).flatten.compact)
+      names.concat(sql.scan(SETS_OWN_NAME).flatten.compact.map { |name| name.encode("UTF-8") })
       warn WARNING unless @warned
       @warned = true
+    end
+
+    # A parameter may name a setting, or say that it lasts for the session.
+    def text_of(statement)
+      sql = statement[:sql].to_s.b
+      values = statement[:type_casted_binds]
+      return sql unless values.is_a?(Array) && sql.match?(/set_config/i)
+
+      sql.gsub(/\$\d{1,5}/) { |mark| values[mark[1..].to_i - 1].then { |value| value == false ? "false" : "'#{value.to_s.b.delete(';')}'" } }
     end
 
     def reset(model, names)

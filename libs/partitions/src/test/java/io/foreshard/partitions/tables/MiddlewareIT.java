@@ -35,6 +35,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Each file of {@code clients/middleware} in its framework, on a real fence. The test sends what the proxy sends; ExistingSiteIT checks the proxy's half. */
@@ -268,8 +269,8 @@ class MiddlewareIT {
 
     /** The last request stands for any code that runs on the connection after the rollback, such as an error page. */
     @ParameterizedTest
-    @EnumSource(names = {"DJANGO", "RAILS"})
-    void aRollbackDoesNotBringThePreviousTenantBack(Framework framework) throws Exception {
+    @CsvSource({"DJANGO, session", "DJANGO, parameters", "DJANGO, composed", "RAILS, session", "RAILS, parameters"})
+    void aRollbackDoesNotBringThePreviousTenantBack(Framework framework, String way) throws Exception {
         Map<String, String> options = Map.of("ATOMIC", "1", "CONN_MAX_AGE", "600");
         try (ChildProcess process =
                 start(framework, regions.server(TwoRegions.A).port(), "foreshard", options)) {
@@ -278,7 +279,8 @@ class MiddlewareIT {
             assertEquals("2", post("/show", NAMED, "false").body());
             assertEquals(
                     500,
-                    post("/set/session/failed", FOUND, "true", CUSTOMER, "5").statusCode());
+                    post("/set/" + way + "/failed", FOUND, "true", CUSTOMER, "5")
+                            .statusCode());
             assertEquals("", post("/show", NAMED, "false").body());
         }
     }

@@ -15,6 +15,7 @@ from django.db import DatabaseError, connection, models
 from django.db.backends.signals import connection_created
 from django.http import HttpRequest, HttpResponse, StreamingHttpResponse
 from django.urls import re_path
+from psycopg2 import sql
 
 settings.configure(
     SECRET_KEY="test",
@@ -78,11 +79,20 @@ def tenant(request: HttpRequest, name: str) -> HttpResponse:
         return HttpResponse(cursor.fetchone()[0])
 
 
+def set_tenant(way: str, chosen: str) -> None:
+    if way == "parameters":
+        connection.cursor().execute("SELECT set_config('app.name', '', true), set_config(%s, %s, %s)", ["app.tenant", chosen, False])
+    elif way == "composed":
+        connection.cursor().execute(sql.SQL("SET app.tenant = {}").format(sql.Literal(chosen)))
+    else:
+        connection.cursor().execute(f"SET {way} app.tenant = {int(chosen)}")
+
+
 def view(request: HttpRequest) -> HttpResponse:
     if request.path in ("/users", "/invite"):
         request.session["_auth_user_id"] = User.objects.create(email=request.POST["email"]).pk
     elif request.path.startswith("/set/"):
-        connection.cursor().execute(f"SET {request.path.split('/')[2]} app.tenant = {int(request.headers['Foreshard-Customer'])}")
+        set_tenant(request.path.split("/")[2], request.headers["Foreshard-Customer"])
     elif request.path == "/show":
         with connection.cursor() as cursor:
             cursor.execute("SHOW app.tenant")

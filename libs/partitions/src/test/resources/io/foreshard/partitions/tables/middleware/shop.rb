@@ -31,6 +31,8 @@ shop = lambda do |env|
 
   if %w[/users /invite].include?(request.path)
     request.session["user_id"] = User.create!(email: request.params["email"]).id
+  elsif request.path.start_with?("/set/parameters")
+    User.connection.exec_query("SELECT set_config('app.name', '', true), set_config($1, $2, $3)", "SQL", ["app.tenant", env["HTTP_FORESHARD_CUSTOMER"], false])
   elsif request.path.start_with?("/set/")
     User.connection.execute("SET #{request.path.split('/')[2]} app.tenant = #{Integer(env['HTTP_FORESHARD_CUSTOMER'])}")
   elsif request.path.start_with?("/visit")
