@@ -4,7 +4,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.Supplier;
 import org.apache.flink.api.common.state.MapState;
-import org.apache.flink.util.MathUtils;
 import org.jspecify.annotations.Nullable;
 
 /** A {@link MapState} behind the {@link StateCache}. Not thread-safe. */
@@ -12,10 +11,13 @@ public final class CachedMapState<K, V> {
 
     record EntryKey<K>(String customerId, K mapKey) {
 
+        /** The multiplier of Fibonacci hashing puts neighbouring numbers far apart. */
+        private static final int GOLDEN_RATIO = 0x9E3779B9;
+
         /** A record's own hash has the factor of a string's, so numbered items of numbered customers would share few hashes. */
         @Override
         public int hashCode() {
-            return MathUtils.murmurHash(customerId.hashCode()) + Objects.hashCode(mapKey);
+            return customerId.hashCode() * GOLDEN_RATIO + Objects.hashCode(mapKey);
         }
 
         @Override
