@@ -4,7 +4,9 @@ import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.util.HashSet;
 import java.util.Objects;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
@@ -14,24 +16,42 @@ import org.hibernate.boot.model.relational.Sequence;
 import org.hibernate.mapping.Table;
 import org.hibernate.tool.schema.spi.SchemaFilter;
 import org.hibernate.tool.schema.spi.SchemaFilterProvider;
-import org.hibernate.tool.schema.spi.SchemaManagementException;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Lets Hibernate's validation of the schema accept the step that {@code tables set-up} has given to a sequence. An entity with an {@code allocationSize} of 1
- * draws a number for each id, which is right at any step. Everything else is validated as usual. Thread-safe.
+ * draws a number for each id, which is right at any step. Everything else is validated as usual. Immutable.
  */
 final class SeparatedSequences implements SchemaFilterProvider, SchemaFilter {
 
-    private static final String HAS_LARGER_STEP =
-            "SELECT FROM pg_catalog.pg_sequence WHERE seqrelid = pg_catalog.to_regclass(?) AND seqincrement > 1";
+    /** It returns each name with its schema, and also without it if the search path finds the sequence. */
+    private static final String WITH_LARGER_STEP = """
+            SELECT name FROM pg_catalog.pg_sequence s JOIN pg_catalog.pg_class c ON c.oid = s.seqrelid JOIN pg_catalog.pg_namespace n ON n.oid = c.relnamespace,
+                unnest(ARRAY[n.nspname || '.' || c.relname, CASE WHEN pg_catalog.pg_table_is_visible(c.oid) THEN c.relname::text END]) name
+            WHERE s.seqincrement > 1 AND name IS NOT NULL""";
 
-    private final DataSource source;
+    private final Set<String> withLargerStep;
     private final @Nullable Identifier defaultSchema;
 
-    SeparatedSequences(DataSource source, @Nullable String defaultSchema) {
-        this.source = source;
+    private SeparatedSequences(Set<String> withLargerStep, @Nullable String defaultSchema) {
+        this.withLargerStep = Set.copyOf(withLargerStep);
         this.defaultSchema = Identifier.toIdentifier(defaultSchema);
+    }
+
+    /** Reads the steps. This has to precede the validation, during which Hibernate may hold the only connection of a pool. */
+    static SeparatedSequences read(DataSource source, @Nullable String defaultSchema) throws SQLException {
+        Set<String> names = new HashSet<>();
+        try (Connection connection = source.getConnection()) {
+            if (connection.getMetaData().getDatabaseProductName().equals("PostgreSQL")) {
+                try (PreparedStatement query = connection.prepareStatement(WITH_LARGER_STEP);
+                        ResultSet rows = query.executeQuery()) {
+                    while (rows.next()) {
+                        names.add(rows.getString(1));
+                    }
+                }
+            }
+        }
+        return new SeparatedSequences(names, defaultSchema);
     }
 
     @Override
@@ -79,22 +99,8 @@ final class SeparatedSequences implements SchemaFilterProvider, SchemaFilter {
                         schema == null ? defaultSchema : schema,
                         sequence.getName().getSequenceName())
                 .filter(Objects::nonNull)
-                .map(part -> part.isQuoted() ? '"' + part.getText() + '"' : part.getText())
+                .map(Identifier::getCanonicalName)
                 .collect(Collectors.joining("."));
-        try (Connection connection = source.getConnection()) {
-            return !connection.getMetaData().getDatabaseProductName().equals("PostgreSQL")
-                    || !hasLargerStep(connection, name);
-        } catch (SQLException e) {
-            throw new SchemaManagementException("the step of sequence " + name + " could not be read", e);
-        }
-    }
-
-    private static boolean hasLargerStep(Connection connection, String sequence) throws SQLException {
-        try (PreparedStatement query = connection.prepareStatement(HAS_LARGER_STEP)) {
-            query.setString(1, sequence);
-            try (ResultSet rows = query.executeQuery()) {
-                return rows.next();
-            }
-        }
+        return !withLargerStep.contains(name);
     }
 }

@@ -50,7 +50,8 @@ class HelpDeskIT {
         deployment.set("tables.desk.key", "tenant_id");
         deployment.set("tables.desk.tables", List.of("desk.tenants(id)", "desk.tickets", "desk.attachments"));
         deployment.run("tables", "set-up", "desk", "--partition", "us-1");
-        start("us-1", DISABLED).close();
+        start("us-1", DISABLED, "--spring.flyway.enabled=false", "--spring.datasource.hikari.maximum-pool-size=1")
+                .close();
         deployment.restart("eu", "us");
         startWithForeshard("eu");
         with = startWithForeshard("us");
