@@ -36,7 +36,7 @@ final class OpenSessions {
         this.customer = customer;
         this.homes = homes;
         this.pools = pools;
-        this.state = new SessionState(customer);
+        this.state = new SessionState(customer, pools);
     }
 
     /**
@@ -110,12 +110,15 @@ final class OpenSessions {
         if (autoCommit == null) {
             autoCommit = session.driver().getAutoCommit();
         }
+        if (isBorrowedAnew) {
+            state.borrowed(session);
+        }
         for (Call setting : settings.values()) {
             var unused = session.call(setting);
             session.end(true); // without autocommit, setSchema begins a transaction
         }
         session.setAutoCommit(autoCommit);
-        state.restore(session, isBorrowedAnew);
+        state.restore(session);
         return null;
     }
 

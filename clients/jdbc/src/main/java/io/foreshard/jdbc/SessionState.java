@@ -52,7 +52,7 @@ final class SessionState {
 
     private final String customer;
     private final SessionChanges changes = new SessionChanges();
-    private final UnseenSettings unseen = new UnseenSettings();
+    private final UnseenSettings unseen;
     private final Set<String> lostSettings = new HashSet<>();
 
     /** The lost settings that the open transaction has made again. */
@@ -66,8 +66,9 @@ final class SessionState {
     private boolean hasLostUnknownSettings;
     private LostTables lostTables = LostTables.NONE;
 
-    SessionState(String customer) {
+    SessionState(String customer, Pools pools) {
         this.customer = customer;
+        this.unseen = new UnseenSettings(pools);
     }
 
     /**
@@ -153,12 +154,13 @@ final class SessionState {
         }
     }
 
-    /**
-     * Brings the connection's next session into the saved state. No other connection may have used that session.
-     *
-     * @param isUnused whether this connection has not used it either
-     */
-    void restore(PartitionSession next, boolean isUnused) throws SQLException {
+    /** The connection has borrowed its next session, and has not changed it yet. */
+    void borrowed(PartitionSession next) throws SQLException {
+        unseen.noteUnused(next);
+    }
+
+    /** Brings the connection's next session into the saved state. No other connection may have used that session. */
+    void restore(PartitionSession next) throws SQLException {
         if (!hasWorked) {
             return;
         }
@@ -171,7 +173,7 @@ final class SessionState {
             isSaved = true;
         }
         hasLostUnknownSettings |= changes.hasUnknownSettings();
-        List<String> settings = Stream.concat(unseen.prepare(next, isUnused).stream(), saved.stream())
+        List<String> settings = Stream.concat(unseen.prepare(next).stream(), saved.stream())
                 .sorted(Comparator.comparing(setting -> setting.startsWith("role=")))
                 .toList();
         var unused = ArrayQuery.run(next.driver(), WRITE, settings);

@@ -1,10 +1,13 @@
 package io.foreshard.jdbc;
 
 import java.sql.SQLException;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
-import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The settings that a connection may have got from code whose text cannot be read, such as a function in C. They are found by their effect: every setting that
@@ -24,55 +27,92 @@ final class UnseenSettings {
 
     private static final String RESET = "SELECT pg_catalog.set_config(name, NULL, false) FROM unnest(?::text[]) name";
 
-    /** The names that unused sessions have had set. Their values may differ between partitions on purpose. */
-    private final Set<String> ofPools = new HashSet<>();
+    private final Pools pools;
+
+    /** What the pool of each server sets. The values may differ between partitions on purpose. */
+    private final Map<String, Map<String, String>> ofPools = new HashMap<>();
 
     /** The names that are compared although the server does not list them. */
     private final Set<String> asked = new HashSet<>();
 
-    /** Each is written as {@code name=value}. */
-    private List<String> settings = List.of();
+    private Map<String, String> settings = Map.of();
+
+    /** Where the settings were read. It is null while there are none to carry. */
+    private @Nullable Location origin;
+
+    UnseenSettings(Pools pools) {
+        this.pools = pools;
+    }
 
     /** @param known the names of further settings that may have been changed */
     void readFrom(PartitionSession former, Set<String> known) throws SQLException {
-        asked.addAll(known);
-        asked.addAll(CatalogCode.settingsThatAreRead(former));
+        Set<String> names = new HashSet<>(known);
+        names.addAll(CatalogCode.settingsThatAreRead(former));
         // The server lists those of its own settings that may be changed, and refuses to show or to set some others.
-        asked.removeIf(name -> !name.contains("."));
-        asked.add("role");
+        names.removeIf(name -> !name.contains("."));
+        names.add("role");
+        if (asked.addAll(names)) {
+            ofPools.clear();
+        }
         settings = changedAt(former);
+        origin = former.location();
     }
 
     void forget() {
-        asked.clear();
-        settings = List.of();
+        origin = null;
     }
 
-    /**
-     * Returns the settings that the next session has to get. One that this connection has used before first loses those that the connection has reset since.
-     */
-    List<String> prepare(PartitionSession next, boolean isUnused) throws SQLException {
-        Set<String> there = names(changedAt(next));
-        if (isUnused) {
-            ofPools.addAll(there);
+    /** Notes what the pool has set on a session that nobody has used, which saves opening another one for that. */
+    void noteUnused(PartitionSession session) throws SQLException {
+        if (origin != null) {
+            ofPools.put(session.location().server(), changedAt(session));
         }
-        there.removeAll(ofPools);
-        there.removeAll(names(settings));
-        var unused = ArrayQuery.run(next.driver(), RESET, there);
-        return settings.stream().filter(one -> !ofPools.contains(name(one))).toList();
     }
 
-    private List<String> changedAt(PartitionSession session) throws SQLException {
-        List<String> changed = ArrayQuery.run(session.driver(), CHANGED, asked);
+    /** Resets what the next session must not have, and returns what it has to get, each as {@code name=value}. */
+    List<String> prepare(PartitionSession next) throws SQLException {
+        Location former = origin;
+        if (former == null) {
+            return List.of();
+        }
+        Map<String, String> wanted = new HashMap<>(settings);
+        for (Map.Entry<String, String> initial : ofPool(next.location()).entrySet()) {
+            String name = initial.getKey();
+            String value = settings.get(name);
+            // The former pool is only asked if that decides the value, since its server may be gone by now.
+            if (!initial.getValue().equals(value)
+                    && Objects.equals(value, ofPool(former).get(name))) {
+                wanted.put(name, initial.getValue());
+            }
+        }
+        Set<String> unwanted = new HashSet<>(changedAt(next).keySet());
+        unwanted.removeAll(wanted.keySet());
+        var unused = ArrayQuery.run(next.driver(), RESET, unwanted);
+        return wanted.entrySet().stream()
+                .map(setting -> setting.getKey() + "=" + setting.getValue())
+                .toList();
+    }
+
+    private Map<String, String> ofPool(Location location) throws SQLException {
+        if (!ofPools.containsKey(location.server())) {
+            PartitionSession session = pools.borrowUnused(location);
+            try {
+                var unused = session.within(
+                        PartitionSession.ANSWER_MILLIS, same -> ofPools.put(location.server(), changedAt(same)));
+            } finally {
+                session.release();
+            }
+        }
+        return ofPools.getOrDefault(location.server(), Map.of());
+    }
+
+    private Map<String, String> changedAt(PartitionSession session) throws SQLException {
+        Map<String, String> changed = new HashMap<>();
+        for (String setting : ArrayQuery.run(session.driver(), CHANGED, asked)) {
+            int end = setting.indexOf('=');
+            changed.put(setting.substring(0, end), setting.substring(end + 1));
+        }
         session.end(true);
         return changed;
-    }
-
-    private static Set<String> names(List<String> settings) {
-        return settings.stream().map(UnseenSettings::name).collect(Collectors.toCollection(HashSet::new));
-    }
-
-    private static String name(String setting) {
-        return setting.substring(0, setting.indexOf('='));
     }
 }

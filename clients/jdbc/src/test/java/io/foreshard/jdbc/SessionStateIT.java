@@ -18,6 +18,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.postgresql.jdbc.PgConnection;
 
@@ -126,6 +127,29 @@ class SessionStateIT {
                 assertEquals(tenant, text(connection, "SHOW app.tenant"));
             }
             assertEquals("eu-1", text(connection, "SHOW app.partition"));
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"SELECT 1, neighbour", "SET ROLE tenant, tenant", "RESET ROLE, none"})
+    void an_object_of_the_driver_overrides_what_the_pool_has_set(String sql, String role) throws SQLException {
+        String login;
+        try (Connection plain = partitions.plain().getConnection()) {
+            login = text(plain, "SELECT session_user");
+        }
+        try (ForeshardDataSource source = partitions
+                        .builder()
+                        .pool((home, config) -> config.setConnectionInitSql(
+                                "SET ROLE neighbour; SET app.partition = '" + home.partition() + "'"))
+                        .build();
+                Connection connection = source.forCustomer(customer).getConnection()) {
+            execute(connection, "SELECT current_setting('app.partition')");
+            execute(connection.unwrap(PgConnection.class), sql);
+            for (String partition : List.of("us-1", "eu-1", "us-1")) {
+                partitions.movers.move(customer);
+                assertEquals(role.equals("none") ? login : role, text(connection, "SELECT current_user"));
+                assertEquals(partition, text(connection, "SHOW app.partition"));
+            }
         }
     }
 
