@@ -13,6 +13,7 @@ import logging
 import re
 import tempfile
 import time
+import weakref
 from typing import Any, Callable, Iterable, Iterator
 from urllib.parse import quote, unquote
 
@@ -41,6 +42,16 @@ SETS_TENANT = re.compile(r"(^|;|\*/)\s*set\s+(session\s+)?\"?(role\b|schema\b|se
 SETS_OWN_NAME = re.compile(
     r"(?:^|;|\*/)\s*set\s+(?:session\s+)?\"?(\w+\.[\w.]+)|set_config\s*\(\s*'(\w+\.[\w.]+)'(?=[^;]{0,1000}?,\s*false\s*\))", re.IGNORECASE
 )
+NAMES_IN_DATABASE = r"""ARRAY(
+    SELECT DISTINCT lower(coalesce(found[1], found[2])) FROM (
+        SELECT CASE WHEN prosrc = '' THEN pg_get_functiondef(oid) ELSE prosrc END FROM pg_catalog.pg_proc
+        WHERE oid >= 16384 AND pronamespace::regnamespace::text NOT IN ('foreshard', 'foreshard_tables')
+        UNION ALL SELECT concat(qual, with_check) FROM pg_catalog.pg_policies
+        UNION ALL SELECT definition FROM pg_catalog.pg_views WHERE schemaname NOT IN ('pg_catalog', 'information_schema')
+    ) code (body), regexp_matches(body, '(?:current_setting|set_config)\s*\(\s*''(\w+\.[\w.]+)''|\mset\s+(?:session\s+)?"?(\w+\.[\w.]+)', 'gi') found
+    WHERE lower(coalesce(found[1], found[2])) NOT IN (SELECT lower(name) FROM pg_catalog.pg_settings WHERE context <> 'user'))"""
+VALUES = "(SELECT json_object_agg(name, current_setting(name, true))::text FROM unnest(%s::text[]) name)"
+SET_AT_CONNECT = ("search_path", "role")  # The role comes last, since it may lack the right to set the others.
 ATOMIC_NOT_SET = (
     'the option "atomic" is not set in FORESHARD, so the middleware begins no transaction. '
     "Set it to True if your application relies on it for one transaction per request, as with release 0.4, and otherwise to False."
@@ -65,6 +76,7 @@ class Middleware:
         self.model = apps.get_model(self.options.get("model", settings.AUTH_USER_MODEL))
         function = self.options.get("customer", lambda request: None)
         self.find_customer: Callable[[HttpRequest], object] = import_string(function) if isinstance(function, str) else function
+        self.leftovers = Leftovers() if self.options.get("atomic") else None
         pre_save.connect(give_drawn_id, sender=self.model)
         wrap_asgi_handler()
         wrap_connection_created()
@@ -102,7 +114,7 @@ class Middleware:
             return self.get_response(request)
         group = self.options["group"]
         try:
-            hold = Hold(group, customer, self.options.get("hold_seconds", DEFAULT_HOLD_SECONDS))
+            hold = Hold(group, customer, self.options.get("hold_seconds", DEFAULT_HOLD_SECONDS), self.leftovers)
         except Error as error:
             if sql_state(error) in REFUSALS:
                 return answer(request, 421)
@@ -116,7 +128,7 @@ class Middleware:
     def serve_held(self, request: HttpRequest, hold: Hold, drawn_id: str) -> HttpResponse:
         token = new_customer.set(drawn_id)
         try:
-            response = self.serve_atomically(request) if self.options.get("atomic") else self.get_response(request)
+            response = self.serve_atomically(request, self.leftovers) if self.leftovers else self.get_response(request)
         except BaseException:
             hold.release()
             raise
@@ -125,8 +137,9 @@ class Middleware:
         hold.release_after(request, response)
         return response
 
-    def serve_atomically(self, request: HttpRequest) -> HttpResponse:
+    def serve_atomically(self, request: HttpRequest, leftovers: Leftovers) -> HttpResponse:
         names: set[str] = set()
+        has_committed = False
         try:
             with watching_settings(names), transaction.atomic():
                 response = self.get_response(request)
@@ -134,11 +147,12 @@ class Middleware:
                     transaction.set_rollback(True)
                     return response
                 # If the view has swallowed an error of the database, this fails, where a commit would roll back in silence.
-                select("1")
-            names.clear()
+                leftovers.note_end(select(VALUES, leftovers.names()))
+            has_committed = True
             return response
         finally:
-            reset_settings(names)
+            if not has_committed:
+                leftovers.remove(names)
 
     def look_up(self, request: HttpRequest) -> dict[str, str]:
         for rule in self.options.get("look_ups", []):
@@ -166,10 +180,14 @@ class Middleware:
 class Hold:
     """Keeps a customer from moving. It needs no transaction and no connection meanwhile, so both stay the application's."""
 
-    def __init__(self, group: str, customer: str, seconds: int) -> None:
+    def __init__(self, group: str, customer: str, seconds: int, leftovers: Leftovers | None = None) -> None:
         self.group = group
         self.customer = customer
-        self.id = select("foreshard_tables.hold(%s, %s, %s)", group, customer, seconds)
+        if leftovers:
+            self.id, values = select_row("foreshard_tables.hold(%s, %s, %s), " + VALUES, group, customer, seconds, leftovers.names())
+            leftovers.note_begin(values)
+        else:
+            self.id = select("foreshard_tables.hold(%s, %s, %s)", group, customer, seconds)
         asgi_holds.get([]).append(self)
 
     def release_after(self, request: HttpRequest, response: HttpResponse) -> None:
@@ -210,6 +228,62 @@ class Hold:
             logger.warning("Foreshard could not release a hold: %s", error)
 
 
+class Leftovers:
+    """Keeps a rollback from bringing back what an earlier request has set for the session, such as its tenant.
+
+    A function or the driver's own connection can set it unseen, so the values are compared. They are read by statements that are sent anyway.
+    """
+
+    def __init__(self) -> None:
+        self.watched: list[str] = []
+        self.lasting: frozenset[str] = frozenset()  # A request has changed these, and the next one has found its values.
+        self.at_begin: weakref.WeakKeyDictionary[object, dict[str, object]] = weakref.WeakKeyDictionary()
+        self.changed: weakref.WeakKeyDictionary[object, dict[str, object]] = weakref.WeakKeyDictionary()
+
+    def names(self) -> list[str]:
+        if not self.watched:
+            self.watched = [*select(NAMES_IN_DATABASE), *SET_AT_CONNECT]
+        return self.watched
+
+    def note_begin(self, text: str) -> None:
+        values = self.at_begin[connection.connection] = json.loads(text)
+        found = {name for name, value in self.changed.pop(connection.connection, {}).items() if values[name] == value}
+        if found:
+            self.lasting |= found
+            warn_once(SET_IN_TRANSACTION)
+
+    def note_end(self, text: str) -> None:
+        before = self.at_begin.pop(connection.connection, {})
+        self.changed[connection.connection] = {name: value for name, value in json.loads(text).items() if value and value != before.get(name, value)}
+
+    def remove(self, set_by_request: set[str]) -> None:
+        """Gives the settings the values of a new connection. Making the request's own again could keep a right that the rollback has to end."""
+        names = set_by_request | self.lasting
+        try:
+            if names.intersection(SET_AT_CONNECT) and not connection.in_atomic_block:
+                self.reconnect_without(names)
+            else:
+                for name in names.difference(SET_AT_CONNECT):
+                    select("set_config(%s, NULL, false)", name)
+        except Error:
+            discard_connection()
+
+    def reconnect_without(self, names: set[str]) -> None:
+        """The default of a role or a search path may allow more than what the application sets when it connects."""
+        values = json.loads(select(VALUES, self.names()))
+        discard_connection()
+        with connection.cursor() as cursor:
+            for name, value in values.items():
+                if value and name not in names:
+                    cursor.execute("SELECT set_config(%s, %s, false)", [name, value])
+
+
+def discard_connection() -> None:
+    if connection.connection is not None:
+        connection.connection.close()  # A pool would keep the session otherwise.
+    connection.close()
+
+
 @functools.lru_cache(maxsize=None)
 def warn_once(text: str) -> None:
     """Warns once per process, because Django creates the middleware again for each client of a test."""
@@ -224,7 +298,7 @@ def watching_settings(names: set[str]) -> Iterator[None]:
         text = statement_text(context["cursor"], sql, None if many else parameters)
         if SETS_TENANT.search(text):
             warn_once(SET_IN_TRANSACTION)
-            names.update(one or other for one, other in SETS_OWN_NAME.findall(text))
+            names.update((one or other).lower() for one, other in SETS_OWN_NAME.findall(text))
         return execute(sql, parameters, many, context)
 
     # Django's own context manager would remove a wrapper that the application has added meanwhile.
@@ -245,15 +319,6 @@ def statement_text(cursor: Any, sql: object, parameters: Any) -> str:
     except Exception:
         return str(sql)  # Its execution will report what is wrong with it.
     return text.decode(errors="replace") if isinstance(text, bytes) else str(text)
-
-
-def reset_settings(names: set[str]) -> None:
-    """A rollback has brought back the previous request's values. Making the request's own again could keep a right that the rollback has to end."""
-    try:
-        for name in names:
-            select("set_config(%s, NULL, false)", name)
-    except Error:
-        connection.close()
 
 
 @functools.lru_cache(maxsize=None)
@@ -343,10 +408,14 @@ def in_order(*steps: Callable[[], object]) -> Callable[[], None]:
     return run
 
 
-def select(expression: str, *parameters: object) -> object:
+def select(expression: str, *parameters: object) -> Any:
+    return select_row(expression, *parameters)[0]
+
+
+def select_row(expressions: str, *parameters: object) -> tuple[Any, ...]:
     with deferring_connection_created(), connection.cursor() as cursor:
-        cursor.execute("SELECT " + expression, parameters)
-        return cursor.fetchone()[0]
+        cursor.execute("SELECT " + expressions, parameters)
+        return cursor.fetchone()
 
 
 def sql_state(error: Exception) -> object:

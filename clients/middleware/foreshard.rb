@@ -1,15 +1,20 @@
 # frozen_string_literal: true
 
 require "erb"
+require "json"
 require "rack/body_proxy"
 
 # Foreshard's middleware for Rails. docs/guides/existing-applications.md explains it and its options.
 module Foreshard
   # Bypasses the query cache, and leaves the thread without a connection if it had none.
-  def self.select(model, expression, *values)
+  def self.select_row(model, expressions, *values)
     model.connection_pool.with_connection do |connection|
-      connection.execute(model.sanitize_sql(["SELECT #{expression}", *values])).getvalue(0, 0)
+      connection.execute("SELECT #{values.empty? ? expressions : model.sanitize_sql([expressions, *values])}").values.first
     end
+  end
+
+  def self.select(model, expression, *values)
+    select_row(model, expression, *values).first
   end
 
   # Gives the row of a new customer the id under which it has signed up. Any other, such as an invited user, may exist in another region already.
@@ -38,8 +43,9 @@ module Foreshard
     end
 
     # Returns whether the request may be served here. The application itself answers for an id that no customer can have.
-    def take(seconds)
-      @id = Foreshard.select(@model, "foreshard_tables.hold(?, ?, ?)", @group, @customer, seconds)
+    def take(seconds, leftovers = nil)
+      call = ["foreshard_tables.hold(?, ?, ?)", @group, @customer, seconds]
+      @id = leftovers ? leftovers.select_at_begin(@model, *call) : Foreshard.select(@model, *call)
       true
     rescue ActiveRecord::StatementInvalid => e
       state = e.cause.try(:result)&.error_field(PG::PG_DIAG_SQLSTATE)
@@ -162,24 +168,101 @@ module Foreshard
     end
   end
 
-  # Looks after a SET that a rollback replaces with the previous request's value. Making it again could keep a right that the rollback has to end.
+  # Keeps a rollback from bringing back what an earlier request has set for the session, such as its tenant. A function or the driver's own connection can set it
+  # unseen, so the values are compared. They are read by statements that are sent anyway.
+  class Leftovers
+    NAMES_IN_DATABASE = <<~'SQL'
+      array_to_string(ARRAY(
+        SELECT DISTINCT lower(coalesce(found[1], found[2])) FROM (
+          SELECT CASE WHEN prosrc = '' THEN pg_get_functiondef(oid) ELSE prosrc END FROM pg_catalog.pg_proc
+          WHERE oid >= 16384 AND pronamespace::regnamespace::text NOT IN ('foreshard', 'foreshard_tables')
+          UNION ALL SELECT concat(qual, with_check) FROM pg_catalog.pg_policies
+          UNION ALL SELECT definition FROM pg_catalog.pg_views WHERE schemaname NOT IN ('pg_catalog', 'information_schema')
+        ) code (body), regexp_matches(body, '(?:current_setting|set_config)\s*\(\s*''(\w+\.[\w.]+)''|\mset\s+(?:session\s+)?"?(\w+\.[\w.]+)', 'gi') found
+        WHERE lower(coalesce(found[1], found[2])) NOT IN (SELECT lower(name) FROM pg_catalog.pg_settings WHERE context <> 'user')), ' ')
+    SQL
+    VALUES = "(SELECT json_object_agg(name, current_setting(name, true))::text FROM unnest(ARRAY[?]) name)"
+    SET_AT_CONNECT = %w[search_path role].freeze # The role comes last, since it may lack the right to set the others.
+
+    def initialize(on_found)
+      @on_found = on_found
+      @lasting = [] # A request has changed these, and the next one has found its values.
+    end
+
+    # Returns the value of the expression.
+    def select_at_begin(model, expression, *values)
+      result, text = Foreshard.select_row(model, "#{expression}, #{VALUES}", *values, names(model))
+      session = session_of(model)
+      session[:at_begin] = JSON.parse(text)
+      found = (session.delete(:changed).to_a & session[:at_begin].to_a).map(&:first)
+      @lasting |= found
+      @on_found.call if found.any?
+      result
+    end
+
+    def note_end(model)
+      values = values_of(model).select { |_, value| value.present? }
+      session = session_of(model)
+      session[:changed] = values.to_a - session.fetch(:at_begin, values).to_a
+    end
+
+    # Gives the settings the values of a new connection. Making the request's own again could keep a right that the rollback has to end.
+    def remove(model, set_by_request)
+      names = set_by_request | @lasting
+      model.connection_pool.with_connection do |connection|
+        next reconnect_without(model, connection, names) if (names & SET_AT_CONNECT).any? && !connection.transaction_open?
+
+        (names - SET_AT_CONNECT).each { |name| Foreshard.select(model, "set_config(?, NULL, false)", name) }
+      end
+    rescue ActiveRecord::ActiveRecordError, PG::Error
+      model.connection_pool.with_connection(&:disconnect!)
+    end
+
+    private
+
+    def names(model)
+      @names ||= Foreshard.select(model, NAMES_IN_DATABASE).split + SET_AT_CONNECT
+    end
+
+    def values_of(model)
+      JSON.parse(Foreshard.select(model, VALUES, names(model)))
+    end
+
+    def session_of(model)
+      model.connection_pool.with_connection do |connection|
+        connection.instance_variable_get(:@foreshard_settings) || connection.instance_variable_set(:@foreshard_settings, {})
+      end
+    end
+
+    # The default of a role or a search path may allow more than what the application sets when it connects.
+    def reconnect_without(model, connection, names)
+      kept = values_of(model).except(*names).select { |_, value| value.present? }
+      connection.reconnect!
+      kept.each { |name, value| Foreshard.select(model, "set_config(?, ?, false)", name, value) }
+    end
+  end
+
+  # Warns of a SET that a rollback replaces with the previous request's value, and collects the names such as app.tenant.
   class SettingWatcher
     SETS_TENANT = %r{(\A|;|\*/)\s*set\s+(session\s+)?"?(role\b|schema\b|search_path\b|\w+\.)|set_config\s*\([^;]{0,1000}?,\s*false\s*\)}i
     SETS_OWN_NAME = %r{(?:\A|;|\*/)\s*set\s+(?:session\s+)?"?(\w+\.[\w.]+)|set_config\s*\(\s*'(\w+\.[\w.]+)'(?=[^;]{0,1000}?,\s*false\s*\))}i
     WARNING = 'Foreshard: with the option "atomic", a request has changed a setting of its session, so code could run with the value of the previous ' \
               "request. If the setting names the tenant, use SET LOCAL in the request, or set it in a middleware before Foreshard's."
 
+    attr_reader :leftovers
+
     def initialize
+      @leftovers = Leftovers.new(method(:warn_once))
       ActiveSupport::Notifications.subscribe("sql.active_record") { |*, statement| check(statement) }
     end
 
-    # The block runs a transaction, and returns whether it has committed. Otherwise the names such as app.tenant that it has set get their defaults.
+    # The block runs a transaction, and returns whether it has committed.
     def reset_unless_committed(model)
       names = Thread.current[:foreshard_settings] = []
-      names.clear if yield
+      has_committed = yield
     ensure
       Thread.current[:foreshard_settings] = nil
-      reset(model, names.uniq)
+      @leftovers.remove(model, names) unless has_committed
     end
 
     private
@@ -188,7 +271,11 @@ module Foreshard
       names = Thread.current[:foreshard_settings]
       return unless names && SETS_TENANT.match?(sql = text_of(statement))
 
-      names.concat(sql.scan(SETS_OWN_NAME).flatten.compact.map { |name| name.encode("UTF-8") })
+      names.concat(sql.scan(SETS_OWN_NAME).flatten.compact.map { |name| name.encode("UTF-8").downcase })
+      warn_once
+    end
+
+    def warn_once
       warn WARNING unless @warned
       @warned = true
     end
@@ -200,12 +287,6 @@ module Foreshard
       return sql unless values.is_a?(Array) && sql.match?(/set_config/i)
 
       sql.gsub(/\$\d{1,5}/) { |mark| values[mark[1..].to_i - 1].then { |value| value == false ? "false" : "'#{value.to_s.b.delete(';')}'" } }
-    end
-
-    def reset(model, names)
-      names.each { |name| Foreshard.select(model, "set_config(?, NULL, false)", name) }
-    rescue ActiveRecord::ActiveRecordError
-      model.connection_pool.with_connection(&:disconnect!)
     end
   end
 
@@ -266,7 +347,14 @@ module Foreshard
 
       model.include(DrawnId) unless model < DrawnId
       hold = Hold.new(model, @options.fetch(:group), customer)
-      hold.take(@options[:hold_seconds]) ? serve_held(env, hold, drawn_id) : answer(env, 421)
+      on_one_connection { hold.take(@options[:hold_seconds], @settings&.leftovers) ? serve_held(env, hold, drawn_id) : answer(env, 421) }
+    end
+
+    # The hold reads the settings of the connection that the transaction will use. This keeps it for as long as a transaction does in this version of Rails.
+    def on_one_connection(&block)
+      return yield unless @settings
+
+      model.respond_to?(:with_connection) ? model.with_connection(&block) : yield(model.connection)
     end
 
     # The application can also leave by "throw", as Warden does, which no "rescue" would see.
@@ -286,7 +374,7 @@ module Foreshard
           raise ActiveRecord::Rollback if response.first >= 500
 
           # If the application has swallowed an error of the database, this fails, where a commit would roll back in silence.
-          Foreshard.select(model, "1")
+          @settings.leftovers.note_end(model)
         end
       end
       response

@@ -1,78 +1,35 @@
 package io.foreshard.partitions.tables;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
-import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.foreshard.servers.Await;
 import io.foreshard.servers.ChildProcess;
-import io.foreshard.servers.HealthCheck;
-import io.foreshard.servers.HealthChecks;
 import io.foreshard.servers.PgBouncerServer;
-import io.foreshard.servers.PortLease;
 import io.foreshard.servers.Programs;
-import io.foreshard.servers.TemporaryFolder;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Each file of {@code clients/middleware} in its framework, on a real fence. The test sends what the proxy sends; ExistingSiteIT checks the proxy's half. */
-@TestInstance(TestInstance.Lifecycle.PER_CLASS)
-class MiddlewareIT {
-    private static final Path MIDDLEWARE = Path.of("../../clients/middleware");
+class MiddlewareIT extends MiddlewareFixture {
     private static final Path RELEASED_0_4 = Path.of("src/test/resources/released/0.4/middleware");
     private static final Path RELEASED_0_5 = Path.of("src/test/resources/released/0.5/middleware");
-    private static final Path SHOPS = Path.of("src/test/resources/io/foreshard/partitions/tables/middleware");
     private static final Path SHOPS_0_4 = Path.of("src/test/resources/released/0.4/shops");
     private static final Path SHOPS_0_5 = Path.of("src/test/resources/released/0.5/shops");
-    private static final String NAMED = "Foreshard-Named";
-    private static final String FOUND = "Foreshard-Found";
-    private static final String CUSTOMER = "Foreshard-Customer";
-    private static final Duration TIMEOUT = Duration.ofMinutes(2);
-
-    private final HttpClient http =
-            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
-    private final TwoRegions regions = new TwoRegions();
-    private final PortLease lease = PortLease.take();
-    private final TemporaryFolder folder = TemporaryFolder.create("middleware-it");
-
-    enum Framework {
-        DJANGO("/usr/bin/python3", "python3", "shop.py"),
-        RAILS("/usr/bin/ruby", "ruby", "shop.rb"),
-        EXPRESS("node", "nodejs", "shop.js");
-
-        final String interpreter;
-        final String debianPackage;
-        final String shop;
-
-        Framework(String interpreter, String debianPackage, String shop) {
-            this.interpreter = interpreter;
-            this.debianPackage = debianPackage;
-            this.shop = shop;
-        }
-    }
 
     private record User(String id, String cookie) {
         /** Returns the headers of a request's second pass. */
@@ -82,25 +39,6 @@ class MiddlewareIT {
     }
 
     MiddlewareIT() throws SQLException {}
-
-    @AfterAll
-    void stop() throws SQLException {
-        regions.close();
-        lease.close();
-        folder.close();
-    }
-
-    @BeforeEach
-    void createUsers() throws Exception {
-        new SchemaCase(regions).run("""
-                users
-                --! group id users
-                --! both
-                CREATE TABLE users (id serial PRIMARY KEY, email text, visits int DEFAULT 0);
-                --! sequences
-                --! install
-                """);
-    }
 
     @ParameterizedTest
     @EnumSource
@@ -252,39 +190,6 @@ class MiddlewareIT {
         }
     }
 
-    /** In Express, no query can follow the rollback. */
-    @ParameterizedTest
-    @EnumSource(names = {"DJANGO", "RAILS"})
-    void anAtomicRequestThatSetsItsTenantForTheSessionIsWarnedOnce(Framework framework) throws Exception {
-        try (ChildProcess process =
-                start(framework, regions.server(TwoRegions.A).port(), "foreshard", Map.of("ATOMIC", "1"))) {
-            awaitStart(process);
-            assertEquals(200, post("/set/local", FOUND, "true", CUSTOMER, "7").statusCode());
-            assertEquals(0, linesWith(process, "use SET LOCAL"));
-            assertEquals(200, post("/set/session", FOUND, "true", CUSTOMER, "7").statusCode());
-            assertEquals(200, post("/set/session", FOUND, "true", CUSTOMER, "7").statusCode());
-            assertEquals(1, linesWith(process, "use SET LOCAL"));
-        }
-    }
-
-    /** The last request stands for any code that runs on the connection after the rollback, such as an error page. */
-    @ParameterizedTest
-    @CsvSource({"DJANGO, session", "DJANGO, parameters", "DJANGO, composed", "RAILS, session", "RAILS, parameters"})
-    void aRollbackDoesNotBringThePreviousTenantBack(Framework framework, String way) throws Exception {
-        Map<String, String> options = Map.of("ATOMIC", "1", "CONN_MAX_AGE", "600");
-        try (ChildProcess process =
-                start(framework, regions.server(TwoRegions.A).port(), "foreshard", options)) {
-            awaitStart(process);
-            assertEquals(200, post("/set/session", FOUND, "true", CUSTOMER, "2").statusCode());
-            assertEquals("2", post("/show", NAMED, "false").body());
-            assertEquals(
-                    500,
-                    post("/set/" + way + "/failed", FOUND, "true", CUSTOMER, "5")
-                            .statusCode());
-            assertEquals("", post("/show", NAMED, "false").body());
-        }
-    }
-
     /** The request waits until the returned file is deleted, and then writes. */
     private Path sendToTheGate(String moment) {
         var unused = http.sendAsync(
@@ -377,12 +282,6 @@ class MiddlewareIT {
         return linesWith(process, "\"atomic\" is not set");
     }
 
-    private static long linesWith(ChildProcess process, String text) throws IOException {
-        return Files.readAllLines(process.log()).stream()
-                .filter(line -> line.contains(text))
-                .count();
-    }
-
     private void assertAtomicSite(Framework framework, Map<String, String> environment) throws Exception {
         try (ChildProcess process =
                 start(framework, regions.server(TwoRegions.A).port(), "foreshard", environment)) {
@@ -435,65 +334,6 @@ class MiddlewareIT {
         move.release();
         assertEquals(421, post("/visit", routed).statusCode());
         assertEquals("2", regions.run(TwoRegions.B, "SELECT visits FROM users"));
-    }
-
-    private ChildProcess start(Framework framework, int databasePort, String database, Map<String, String> options)
-            throws Exception {
-        return start(framework, SHOPS, databasePort, database, options);
-    }
-
-    private ChildProcess start(
-            Framework framework, Path shops, int databasePort, String database, Map<String, String> options)
-            throws Exception {
-        Files.copy(shops.resolve(framework.shop), folder.resolve(framework.shop), REPLACE_EXISTING);
-        Files.deleteIfExists(folder.resolve("waiting"));
-        if (framework == Framework.EXPRESS && !Files.exists(folder.resolve("node_modules"))) {
-            Files.writeString(folder.resolve("package.json"), Scripts.resource("middleware/package.json"));
-            List<String> npm = List.of(
-                    Programs.require("npm", "npm").toString(),
-                    "install",
-                    "--no-audit",
-                    "--no-fund",
-                    "--ignore-scripts",
-                    "--prefer-offline");
-            ChildProcess.run(
-                    ChildProcess.Spec.of("npm", npm, folder.path(), folder.resolve("npm.log")), Duration.ofMinutes(8));
-        }
-        List<String> command = List.of(
-                Programs.require(framework.interpreter, framework.debianPackage).toString(),
-                framework.shop,
-                Integer.toString(lease.port()),
-                Integer.toString(databasePort),
-                database);
-        Map<String, String> environment = new HashMap<>(loadingFrom(MIDDLEWARE));
-        environment.putAll(options);
-        environment.put("PYTHONDONTWRITEBYTECODE", "1");
-        Path log = Files.createTempFile(folder.path(), framework + "-", ".log");
-        return ChildProcess.start(ChildProcess.Spec.of(framework.shop, command, folder.path(), log)
-                .withEnvironment(environment));
-    }
-
-    private static Map<String, String> loadingFrom(Path middleware) {
-        String path = middleware.toAbsolutePath().toString();
-        return Map.of("PYTHONPATH", path, "RUBYLIB", path, "NODE_PATH", path);
-    }
-
-    private void awaitStart(ChildProcess process) throws Exception {
-        HealthCheck answers = () -> HealthChecks.status(lease.port(), "/") == 200;
-        answers.await("the shop", process, TIMEOUT);
-    }
-
-    private HttpResponse<String> post(String path, String... headers) throws Exception {
-        return http.send(request(path, headers), HttpResponse.BodyHandlers.ofString());
-    }
-
-    private HttpRequest request(String path, String... headers) {
-        return HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + lease.port() + path))
-                .headers(headers)
-                .header("Content-Type", "application/x-www-form-urlencoded")
-                .timeout(TIMEOUT)
-                .POST(HttpRequest.BodyPublishers.ofString("email=ann%2B1%40example.org"))
-                .build();
     }
 
     private static String lookUp(HttpResponse<String> answer) {

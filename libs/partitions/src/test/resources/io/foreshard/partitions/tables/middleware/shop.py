@@ -84,6 +84,12 @@ def set_tenant(way: str, chosen: str) -> None:
         connection.cursor().execute("SELECT set_config('app.name', '', true), set_config(%s, %s, %s)", ["app.tenant", chosen, False])
     elif way == "composed":
         connection.cursor().execute(sql.SQL("SET app.tenant = {}").format(sql.Literal(chosen)))
+    elif way == "function":
+        connection.cursor().callproc("choose", [chosen])
+    elif way == "driver":
+        connection.connection.cursor().execute(f"SET app.tenant = {int(chosen)}")
+    elif way in SETS:
+        connection.cursor().execute(SETS[way] + str(int(chosen)))
     else:
         connection.cursor().execute(f"SET {way} app.tenant = {int(chosen)}")
 
@@ -95,17 +101,20 @@ def view(request: HttpRequest) -> HttpResponse:
         set_tenant(request.path.split("/")[2], request.headers["Foreshard-Customer"])
     elif request.path == "/show":
         with connection.cursor() as cursor:
-            cursor.execute("SHOW app.tenant")
+            cursor.execute("SELECT settings()")
             return HttpResponse(cursor.fetchone()[0])
     elif request.path.startswith("/visit"):
         connection.cursor().execute("UPDATE users SET visits = visits + 1 WHERE id = %s", [request.session["_auth_user_id"]])
-        if request.path.endswith("swallowed"):
-            with contextlib.suppress(DatabaseError):
-                connection.cursor().execute("SELECT 1 / 0")
+    if request.path.endswith("swallowed"):
+        with contextlib.suppress(DatabaseError):
+            connection.cursor().execute("SELECT 1 / 0")
     return HttpResponse(status=500 if request.path.endswith("failed") else 200)
 
 
+SETS = {"role": "SET ROLE tenant_", "localrole": "SET LOCAL ROLE tenant_", "path": "SET search_path = public, tenant_"}
 tenants = ["nobody"]
+if os.getenv("AT_CONNECT"):
+    connection_created.connect(lambda **_: connection.cursor().execute("SET ROLE shop"), weak=False)
 if os.getenv("RECEIVER"):
     connection_created.connect(choose_tenant)
 urlpatterns = [re_path("^tenant/(.+)", tenant), re_path("^gated/(.+)", gated), re_path("", view)]
