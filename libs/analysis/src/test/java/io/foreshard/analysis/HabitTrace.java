@@ -4,14 +4,19 @@ import io.foreshard.configuration.AnalyzerConfiguration;
 import io.foreshard.configuration.AnalyzerModel;
 import io.foreshard.configuration.LiveParameters;
 import io.foreshard.configuration.document.SettingRecords;
+import io.foreshard.core.Home;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.Region;
 import io.foreshard.core.Topology;
 import io.foreshard.core.anomaly.Anomaly;
+import io.foreshard.core.forecast.RegionForecast;
+import io.foreshard.core.mobility.Assessment;
 import io.foreshard.core.mobility.ItemAnalyzer;
 import io.foreshard.core.mobility.ItemState;
 import io.foreshard.core.mobility.PopulationProfile;
 import io.foreshard.core.mobility.PopulationProfiles;
+import io.foreshard.core.mobility.ScoreTrigger;
+import java.time.Duration;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.util.ArrayList;
@@ -30,6 +35,10 @@ final class HabitTrace {
     static final Region NEW_YORK = new Region("us-east");
     static final Map<Region, ZoneId> ZONES =
             Map.of(DUBLIN, ZoneId.of("Europe/Dublin"), NEW_YORK, ZoneId.of("America/New_York"));
+
+    private static final PartitionId HOME = new PartitionId("eu-west-1");
+    private static final Topology BOTH_REGIONS = new Topology(
+            List.of(DUBLIN, NEW_YORK), Map.of(DUBLIN, Map.of(NEW_YORK, Duration.ofMillis(80))), Map.of(HOME, DUBLIN));
 
     private record Request(long millis, Region region) {}
 
@@ -121,9 +130,33 @@ final class HabitTrace {
         return anomalies;
     }
 
+    /** Returns the share of the forecast that is for a region, as of the beginning of a day in Dublin. */
+    double forecastShare(Region region, int day) {
+        ItemAnalyzer analyzer = analyzer(ZONES);
+        PopulationProfile profile = new PopulationProfile();
+        ItemState state = new ItemState();
+        long now = at(DUBLIN, day, 0);
+        requests.sort(Comparator.comparingLong(Request::millis));
+        for (Request request : requests) {
+            if (request.millis() < now) {
+                var unusedAlarms = analyzer.closeWindows(state, request.millis() / HOUR, any -> profile);
+                var unused = analyzer.onAccess(state, request.region(), request.millis(), 1, 0, profile);
+            }
+        }
+        var unused = analyzer.closeWindows(state, now / HOUR, any -> profile);
+        Assessment assessment = analyzer.assess(state, new Home(HOME, 1), BOTH_REGIONS, now, ScoreTrigger.values()[0]);
+        return assessment.forecasts().stream()
+                        .filter(forecast -> forecast.region().equals(region))
+                        .mapToDouble(RegionForecast::mean)
+                        .sum()
+                / assessment.forecasts().stream()
+                        .mapToDouble(RegionForecast::mean)
+                        .sum();
+    }
+
     private static ItemAnalyzer analyzer(Map<Region, ZoneId> zones) {
         AnalyzerConfiguration shipped = SettingRecords.defaults(AnalyzerConfiguration.class);
-        Topology topology = new Topology(List.of(DUBLIN), Map.of(), Map.of(new PartitionId("eu-west-1"), DUBLIN));
+        Topology topology = new Topology(List.of(DUBLIN), Map.of(), Map.of(HOME, DUBLIN));
         LiveParameters parameters =
                 new LiveParameters(topology, zones, shipped.readWeight(), shipped.writeWeight(), shipped.demandFloor());
         return new ItemAnalyzer(AnalyzerModel.options(shipped, parameters, 3), zones);

@@ -113,7 +113,7 @@ public final class DemandForecaster {
      * <p>The next windows are what the chosen model expects; that fades into the profile of the week.
      *
      * @param asOfWindows the time, in windows since the epoch, fractions included; not before the first open window
-     * @param knownSince the first window of which anything is known of the item, from whatever region
+     * @param knownSince the first window of which anything is known of the item, from whatever region, or the first after its {@link RegionChange}
      */
     public DemandForecast forecast(DemandSeries series, double asOfWindows, long knownSince) {
         return new OpenForecast(series, options, this, asOfWindows, knownSince).forecast();
@@ -138,7 +138,8 @@ public final class DemandForecaster {
         double[] usual = new double[means.length];
         long first = profile.means(series.history, series.next, knownSince, usual);
         double kept = Math.pow(0.5, 24 / (HALF_LIFE_HOURS * options.slotsPerDay()));
-        double weight = 1;
+        // The models of a region that the item has left still remember it.
+        double weight = series.history.nextActive(knownSince) == Long.MAX_VALUE ? MIN_MEAN : 1;
         for (int i = 0; i < means.length; i++) {
             means[i] = usual[i] + weight * (means[i] - usual[i]);
             weight *= kept;

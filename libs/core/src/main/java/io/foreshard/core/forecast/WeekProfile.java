@@ -61,13 +61,12 @@ final class WeekProfile {
      * Expected counts from a window on.
      *
      * @param next the first window that is not closed
-     * @param knownSince the first window of which anything is known, which may lie before the region's first access: that
-     *     was none, then
+     * @param knownSince the first window that counts. Those between it and the region's first access were empty.
      * @param into one for each window from {@code next} on
      * @return the first window that they rest on
      */
     long means(RegionHistory history, long next, long knownSince, double[] into) {
-        long first = Math.max(next - historyWindows, Math.min(knownSince, history.firstWindow()));
+        long first = Math.max(next - historyWindows, Math.min(knownSince, next));
         int known = (int) Math.max(0, next - first);
         LastingChange change = LastingChange.in(history.sumsBefore(next, slots, slots, known / slots));
         int span = change.startsAnew() ? change.days() * slots : known;

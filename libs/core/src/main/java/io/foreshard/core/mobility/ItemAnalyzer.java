@@ -283,7 +283,7 @@ public final class ItemAnalyzer {
     public Outlook outlook(ItemState state, Home home, Topology topology, long asOfMillis) {
         Region homeRegion = homeRegion(home, topology);
         double asOfWindows = (double) asOfMillis / options.windowSize().millis();
-        long knownSince = state.knownSince();
+        long knownSince = state.settledSince((long) asOfWindows, options.windowSize());
         double[] byWindow = new double[options.horizonWindows()];
         double demand = 0;
         List<RegionDemand> demands = new ArrayList<>(2);

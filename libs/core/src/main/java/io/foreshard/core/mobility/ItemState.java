@@ -4,8 +4,12 @@ import io.foreshard.core.Region;
 import io.foreshard.core.anomaly.ItemWatch;
 import io.foreshard.core.forecast.CountedSeries;
 import io.foreshard.core.forecast.DemandSeries;
+import io.foreshard.core.forecast.RegionChange;
 import io.foreshard.core.window.PackedInput;
 import io.foreshard.core.window.PackedOutput;
+import io.foreshard.core.window.RegionHistory;
+import io.foreshard.core.window.WindowSize;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -127,6 +131,17 @@ public final class ItemState {
             first = Math.min(first, demand.history().firstWindow());
         }
         return first;
+    }
+
+    /** Returns the first window that tells where the item is used now, which is a later one than {@link #knownSince} after a relocation. */
+    long settledSince(long present, WindowSize windows) {
+        long known = knownSince();
+        Collection<DemandSeries> all = series.whole().values();
+        if (all.size() < 2) {
+            return known;
+        }
+        List<RegionHistory> histories = all.stream().map(DemandSeries::history).toList();
+        return RegionChange.firstWindowAfter(histories, known, present, windows).orElse(known);
     }
 
     /** Adds a region that was never seen, whose first window may lie before those that are closed for the others. */
