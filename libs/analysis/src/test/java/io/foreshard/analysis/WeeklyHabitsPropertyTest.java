@@ -114,6 +114,26 @@ class WeeklyHabitsPropertyTest {
                         .toList());
     }
 
+    @ParameterizedTest(name = "{0} accesses per hour")
+    @ValueSource(ints = {5, 20, 200})
+    void theReturnToWorkAfterTheFirstWeekendsIsNoSpikeButAFloodIs(int perHour) {
+        long spikes = 0;
+        for (int seed = 0; seed < 15; seed++) {
+            HabitTrace trace = new HabitTrace(seed);
+            IntStream.range(seed % 5, 15)
+                    .filter(day -> day % 7 < 5)
+                    .forEach(day -> trace.steady(DUBLIN, day, 9, 17, perHour));
+            spikes += daysWith(AnomalyKind.SPIKE, trace.anomalies())
+                    .filter(day -> day == 7 || day == 14)
+                    .count();
+
+            trace.steady(DUBLIN, 7, 11, 12, 20 * perHour);
+            assertTrue(kindsOn(trace.anomalies(), 7, 1).contains(AnomalyKind.SPIKE), "seed " + seed);
+        }
+        // The budget of false alarms is one per item and month.
+        assertTrue(spikes <= 1, spikes + " of 30 Mondays");
+    }
+
     @Test
     void theSilenceAfterASingleImportIsNoDrop() {
         HabitTrace trace = new HabitTrace(1).steady(DUBLIN, 1, 10, 11, 300).steady(DUBLIN, 11, 10, 11, 5);

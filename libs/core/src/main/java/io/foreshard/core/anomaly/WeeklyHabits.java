@@ -35,6 +35,12 @@ public final class WeeklyHabits {
     /** A visit explains up to so many times the accesses of the item's busiest window. */
     private static final int MAX_GROWTH_ON_VISIT = 3;
 
+    /** A weekend is quiet if the workdays before it had this many times its accesses. Even use gives about three. */
+    private static final int MIN_QUIET_RATIO = 8;
+
+    /** So few workdays are known by then that their busiest period is easily surpassed. */
+    private static final double MAX_GROWTH_ON_MONDAY = 1.5;
+
     /** The history keeps an outlier only up to about this quantile of its forecast, which differs from week to week by up to the factor. */
     private static final double CLIP_PROBABILITY = 0.999;
 
@@ -92,7 +98,9 @@ public final class WeeklyHabits {
             return hadWindowWith((double) count.observed() / count.windows() / MAX_GROWTH_ON_VISIT, count.from());
         }
         return holdsForMost(earlierWeeks(count.from()), then -> wasAlike(count, then))
-                || (count.observed() > count.mean() ? isClippedPeak(count) : isEarlyWeekend(count));
+                || (count.observed() > count.mean()
+                        ? isClippedPeak(count) || isEarlyMonday(count)
+                        : isEarlyWeekend(count));
     }
 
     /** A single use, such as an import, leaves no habit to miss. It may cross the end of a window. */
@@ -103,11 +111,7 @@ public final class WeeklyHabits {
 
     /** Until two weekends can vote, a quiet one is taken for granted, unless the one before was busy or the item was first used during this one. */
     private boolean isEarlyWeekend(CountSum count) {
-        long last = count.to() - 1;
-        long localMillis = windows.startOf(last + clock.ahead(last));
-        long sinceBegin =
-                Math.floorMod(localMillis - FIRST_SATURDAY_MILLIS + WEEKEND_MARGIN_MILLIS, DAYS_PER_WEEK * DAY_MILLIS);
-        long begin = windows.startOf(last) - sinceBegin;
+        long begin = beginOfWeekend(count.to() - 1);
         if (windows.startOf(count.from()) >= begin + WEEKEND_MILLIS + 2 * WEEKEND_MARGIN_MILLIS
                 || windows.startOf(own.firstWindow()) >= begin) {
             return false;
@@ -117,6 +121,38 @@ public final class WeeklyHabits {
         }
         List<Long> earlier = earlierWeeks(count.from());
         return earlier.size() < MIN_WEEKS && earlier.stream().allMatch(then -> wasAlike(count, then));
+    }
+
+    /**
+     * A quiet weekend lowers the forecasts, and the first two Mondays cannot be relied on to expect the return to work. So an early Monday is compared with
+     * the busiest period of the same length on the workdays before.
+     */
+    private boolean isEarlyMonday(CountSum count) {
+        long weekend = beginOfWeekend(count.to() - 1);
+        if (windows.startOf(count.to() - 1) >= weekend + WEEKEND_MILLIS + DAY_MILLIS + 2 * WEEKEND_MARGIN_MILLIS
+                || windows.startOf(count.to()) <= weekend + WEEKEND_MILLIS
+                || earlierWeeks(count.from()).size() > MIN_WEEKS) {
+            return false;
+        }
+        long from = windows.indexOf(weekend - (DAYS_PER_WEEK * DAY_MILLIS - WEEKEND_MILLIS));
+        long to = windows.indexOf(weekend + 2 * WEEKEND_MARGIN_MILLIS);
+        long monday = windows.indexOf(weekend + WEEKEND_MILLIS);
+        if (sum(own, to, monday) * MIN_QUIET_RATIO > sum(own, from, to)) {
+            return false;
+        }
+        long busiest = 0;
+        for (long window = own.nextActive(from); window < to; window = own.nextActive(window + 1)) {
+            busiest = Math.max(busiest, sum(own, window, Math.min(to, window + count.windows())));
+        }
+        return count.observed() <= MAX_GROWTH_ON_MONDAY * busiest;
+    }
+
+    /** Returns when the latest weekend up to a window began, with its margin. */
+    private long beginOfWeekend(long window) {
+        long localMillis = windows.startOf(window + clock.ahead(window));
+        return windows.startOf(window)
+                - Math.floorMod(
+                        localMillis - FIRST_SATURDAY_MILLIS + WEEKEND_MARGIN_MILLIS, DAYS_PER_WEEK * DAY_MILLIS);
     }
 
     /** Whether the period from an earlier window on was nearer to the observed count than to the forecast, by ratio. */
