@@ -311,7 +311,7 @@ public final class AnalyzerRecords {
         return item.customerId() + ':' + item.itemId() + "|" + trigger + "|" + cause;
     }
 
-    /** Returns why a score is higher than its forecasts suggest, if a visit has raised it. */
+    /** Returns why a score differs from what its forecasts suggest, if it does. */
     public static Optional<String> reasonOf(MobilityScore score, Topology topology) {
         Map<String, Double> demand = score.getForecasts().stream()
                 .collect(Collectors.toMap(forecast -> forecast.getRegion(), forecast -> forecast.getMean()));

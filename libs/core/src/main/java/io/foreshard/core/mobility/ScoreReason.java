@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Says why a score is higher than the forecasts beside it suggest. A score's record has no field for that, so the reason is worked out from its figures, and
+ * Says why a score differs from what the forecasts beside it suggest. A score's record has no field for that, so the reason is worked out from its figures, and
  * also serves the scores of earlier releases. Pure functions.
  */
 public final class ScoreReason {
@@ -17,6 +17,8 @@ public final class ScoreReason {
     private static final double MIN_DIFFERENCE = 0.01;
 
     private static final double ROUNDING = 1e-12;
+
+    private static final String BELOW_FLOOR = "set to 0 because fewer accesses are forecast than analyzer.demandFloor";
 
     private ScoreReason() {}
 
@@ -47,6 +49,9 @@ public final class ScoreReason {
             remote += topology.remoteness(home.get(), region) * mean;
         }
         double share = total > 0 ? remote / total : 0;
+        if (score == 0 && share >= MIN_DIFFERENCE) {
+            return Optional.of(BELOW_FLOOR);
+        }
         List<Visit> visits = regions.stream()
                 .flatMap(region -> visitWith(score, region, topology.remoteness(home.get(), region)).stream())
                 .toList();

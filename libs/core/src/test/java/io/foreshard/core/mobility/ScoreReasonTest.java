@@ -41,8 +41,15 @@ class ScoreReasonTest {
         assertEquals(Optional.of("raised from 0.20 by a visit from another region"), reasonOf(1 / 3.0));
     }
 
+    @Test
+    void aScoreOfZeroDespiteRemoteDemandNamesTheFloor() {
+        assertEquals(
+                Optional.of("set to 0 because fewer accesses are forecast than analyzer.demandFloor"), reasonOf(0));
+        assertEquals(Optional.empty(), ScoreReason.of(0, "eu", Map.of("eu", 7.0, "us", 0.01), TOPOLOGY));
+    }
+
     @ParameterizedTest
-    @ValueSource(doubles = {0, 0.2, 0.7})
+    @ValueSource(doubles = {0.2, 0.7})
     void noReasonIsInventedForAScoreThatNoVisitGives(double score) {
         assertEquals(Optional.empty(), reasonOf(score));
     }

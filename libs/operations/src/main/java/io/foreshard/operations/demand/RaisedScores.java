@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** Finds the reason for a score that a visit has raised above what its forecasts give. Stateless. */
+/** Finds the reason for a score that a visit has raised above what its forecasts give, or that the floor of demand has lowered. Stateless. */
 public final class RaisedScores {
 
     private RaisedScores() {}

@@ -26,7 +26,7 @@ public record ScoreRanking(Instant since, List<Entry> highest, int total, List<S
      * @param lower with {@code upper}, the 95 % interval of the score
      * @param bestRegion where the home would save most, which may be the home's region
      * @param demandPerHour the weighted accesses that are expected from all regions
-     * @param reason absent unless a visit has raised the score above what the forecasts give
+     * @param reason absent unless the score differs from what the forecasts give
      */
     public record Entry(
             Instant time,

@@ -50,7 +50,7 @@ public record Explanation(
      * @param controls the holds, pauses and drains that concern it
      * @param demand by region; empty if the analyzer knows no access
      * @param score its mobility score, from 0 to 1
-     * @param scoreReason absent unless a visit has raised the score above what the forecasts give
+     * @param scoreReason absent unless the score differs from what the forecasts give
      * @param threshold the score from which it may move
      * @param move the move that is under way or cooling down
      * @param stay why it does not move now; absent while it is being moved

@@ -205,6 +205,7 @@ final class ItemExplainer {
     private Optional<String> reasonOf(double score, Optional<DemandReport> demand) {
         Topology distances = RaisedScores.distancesOf(configuration);
         return demand.flatMap(DemandReport::score)
+                .filter(present -> (present.getScore() == 0) == (score == 0))
                 .filter(present ->
                         RaisedScores.reasonOf(score, present, distances).isPresent())
                 .flatMap(present -> RaisedScores.reasonOf(present.getScore(), present, distances));

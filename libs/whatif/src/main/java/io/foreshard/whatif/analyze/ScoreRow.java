@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param demandPerHour the forecast accesses from all regions, weighted as reads and writes
  * @param accesses those that were counted
- * @param reason why the score is above that of the forecasts, if a visit has raised it
+ * @param reason why the score differs from that of the forecasts, if it does
  */
 record ScoreRow(
         String customerId,
