@@ -37,19 +37,21 @@ DEFAULT_HOLD_SECONDS = 300
 HOME_CHECK_SECONDS = 1
 REFUSALS = ("FS001", "FS002", "40001")
 IMPOSSIBLE_CUSTOMER = "22P02"
+NOT_ALLOWED = "42501"
+FAILED_TRANSACTION = 3
 NOT_INSTALLED = ("3F000", "42883")
 SETS_TENANT = re.compile(r"(^|;|\*/)\s*set\s+(session\s+)?\"?(role\b|schema\b|search_path\b|\w+\.)|set_config\s*\([^;]{0,1000}?,\s*false\s*\)", re.IGNORECASE)
 SETS_OWN_NAME = re.compile(
     r"(?:^|;|\*/)\s*set\s+(?:session\s+)?\"?(\w+\.[\w.]+)|set_config\s*\(\s*'(\w+\.[\w.]+)'(?=[^;]{0,1000}?,\s*false\s*\))", re.IGNORECASE
 )
-NAMES_IN_DATABASE = r"""ARRAY(
+NAMES_IN_DATABASE = r"""
     SELECT DISTINCT lower(coalesce(found[1], found[2])) FROM (
         SELECT CASE WHEN prosrc = '' THEN pg_get_functiondef(oid) ELSE prosrc END FROM pg_catalog.pg_proc
         WHERE oid >= 16384 AND pronamespace::regnamespace::text NOT IN ('foreshard', 'foreshard_tables')
         UNION ALL SELECT concat(qual, with_check) FROM pg_catalog.pg_policies
         UNION ALL SELECT definition FROM pg_catalog.pg_views WHERE schemaname NOT IN ('pg_catalog', 'information_schema')
     ) code (body), regexp_matches(body, '(?:current_setting|set_config)\s*\(\s*''(\w+\.[\w.]+)''|\mset\s+(?:session\s+)?"?(\w+\.[\w.]+)', 'gi') found
-    WHERE lower(coalesce(found[1], found[2])) NOT IN (SELECT lower(name) FROM pg_catalog.pg_settings WHERE context <> 'user'))"""
+    WHERE lower(coalesce(found[1], found[2])) NOT IN (SELECT lower(name) FROM pg_catalog.pg_settings WHERE context <> 'user')"""
 VALUES = "(SELECT json_object_agg(name, current_setting(name, true))::text FROM unnest(%s::text[]) name)"
 SET_AT_CONNECT = ("search_path", "role")  # The role comes last, since it may lack the right to set the others.
 ATOMIC_NOT_SET = (
@@ -146,9 +148,10 @@ class Middleware:
                 if response.status_code >= 500:
                     transaction.set_rollback(True)
                     return response
-                # If the view has swallowed an error of the database, this fails, where a commit would roll back in silence.
-                leftovers.note_end(select(VALUES, leftovers.names()))
+                if connection.needs_rollback or connection.connection.info.transaction_status == FAILED_TRANSACTION:
+                    select("1")  # The view has swallowed an error of the database. This fails, where a commit would roll back in silence.
             has_committed = True
+            leftovers.note_end()
             return response
         finally:
             if not has_committed:
@@ -184,7 +187,10 @@ class Hold:
         self.group = group
         self.customer = customer
         if leftovers:
-            self.id, values = select_row("foreshard_tables.hold(%s, %s, %s), " + VALUES, group, customer, seconds, leftovers.names())
+            # The transaction would run the receivers of connection_created next, and what they set is not a request's.
+            with connection.cursor() as cursor:
+                cursor.execute("SELECT foreshard_tables.hold(%s, %s, %s), " + VALUES, [group, customer, seconds, watched_names()])
+                self.id, values = cursor.fetchone()
             leftovers.note_begin(values)
         else:
             self.id = select("foreshard_tables.hold(%s, %s, %s)", group, customer, seconds)
@@ -235,15 +241,9 @@ class Leftovers:
     """
 
     def __init__(self) -> None:
-        self.watched: list[str] = []
         self.lasting: frozenset[str] = frozenset()  # A request has changed these, and the next one has found its values.
         self.at_begin: weakref.WeakKeyDictionary[object, dict[str, object]] = weakref.WeakKeyDictionary()
         self.changed: weakref.WeakKeyDictionary[object, dict[str, object]] = weakref.WeakKeyDictionary()
-
-    def names(self) -> list[str]:
-        if not self.watched:
-            self.watched = [*select(NAMES_IN_DATABASE), *SET_AT_CONNECT]
-        return self.watched
 
     def note_begin(self, text: str) -> None:
         values = self.at_begin[connection.connection] = json.loads(text)
@@ -252,30 +252,73 @@ class Leftovers:
             self.lasting |= found
             warn_once(SET_IN_TRANSACTION)
 
-    def note_end(self, text: str) -> None:
+    def note_end(self) -> None:
+        """Only after the commit do the values lack what SET LOCAL has set. The request has succeeded, so a failure is only logged."""
+        try:
+            values = json.loads(select(VALUES, watched_names()))
+        except Error as error:
+            logger.warning("Foreshard could not read the settings of a connection: %s", error)
+            return
         before = self.at_begin.pop(connection.connection, {})
-        self.changed[connection.connection] = {name: value for name, value in json.loads(text).items() if value and value != before.get(name, value)}
+        self.changed[connection.connection] = {name: value for name, value in values.items() if value and value != before.get(name, value)}
 
     def remove(self, set_by_request: set[str]) -> None:
         """Gives the settings the values of a new connection. Making the request's own again could keep a right that the rollback has to end."""
         names = set_by_request | self.lasting
         try:
             if names.intersection(SET_AT_CONNECT) and not connection.in_atomic_block:
-                self.reconnect_without(names)
+                reconnect_without(names)
             else:
                 for name in names.difference(SET_AT_CONNECT):
                     select("set_config(%s, NULL, false)", name)
         except Error:
             discard_connection()
 
-    def reconnect_without(self, names: set[str]) -> None:
-        """The default of a role or a search path may allow more than what the application sets when it connects."""
-        values = json.loads(select(VALUES, self.names()))
+
+@functools.lru_cache(maxsize=None)
+def watched_names() -> list[str]:
+    """Reads the names once per process, past Django's count of queries. An extension may hide some of its settings from the application's role."""
+    connection.ensure_connection()
+    names = []
+    with connection.wrap_database_errors, connection.connection.cursor() as cursor:
+        cursor.execute(NAMES_IN_DATABASE)
+        for (name,) in cursor.fetchall():
+            if is_readable(cursor, name):
+                names.append(name)
+    return [*names, *SET_AT_CONNECT]
+
+
+def is_readable(cursor: Any, name: str) -> bool:
+    begin, end = ("BEGIN", "ROLLBACK") if connection.get_autocommit() else ("SAVEPOINT foreshard", "ROLLBACK TO foreshard")
+    cursor.execute(begin)
+    try:
+        with connection.wrap_database_errors:
+            cursor.execute("SELECT current_setting(%s, true)", [name])
+        return True
+    except Error as error:
+        if sql_state(error) != NOT_ALLOWED:
+            raise
+        return False
+    finally:
+        cursor.execute(end)
+
+
+def reconnect_without(names: set[str]) -> None:
+    """The default of a role or a search path may allow more than what the application sets when it connects."""
+    values = json.loads(select(VALUES, watched_names()))
+    database = connections[DEFAULT_DB_ALIAS]
+    if getattr(database, "pool", None):
+        # The pool's next session may have another tenant's values, so this one is set up again instead.
+        initial = {"role": database.settings_dict["OPTIONS"].get("assume_role")}
+        for name in names:
+            select("set_config(%s, %s, false)", name, initial.get(name))
+        connection_created.send(sender=type(database), connection=database)
+    else:
         discard_connection()
-        with connection.cursor() as cursor:
-            for name, value in values.items():
-                if value and name not in names:
-                    cursor.execute("SELECT set_config(%s, %s, false)", [name, value])
+    with connection.cursor() as cursor:
+        for name, value in values.items():
+            if value and name not in names:
+                cursor.execute("SELECT set_config(%s, %s, false)", [name, value])
 
 
 def discard_connection() -> None:
@@ -409,13 +452,9 @@ def in_order(*steps: Callable[[], object]) -> Callable[[], None]:
 
 
 def select(expression: str, *parameters: object) -> Any:
-    return select_row(expression, *parameters)[0]
-
-
-def select_row(expressions: str, *parameters: object) -> tuple[Any, ...]:
     with deferring_connection_created(), connection.cursor() as cursor:
-        cursor.execute("SELECT " + expressions, parameters)
-        return cursor.fetchone()
+        cursor.execute("SELECT " + expression, parameters)
+        return cursor.fetchone()[0]
 
 
 def sql_state(error: Exception) -> object:

@@ -200,10 +200,13 @@ module Foreshard
       result
     end
 
+    # Only after the commit do the values lack what SET LOCAL has set. The request has succeeded, so a failure is only logged.
     def note_end(model)
       values = values_of(model).select { |_, value| value.present? }
       session = session_of(model)
       session[:changed] = values.to_a - session.fetch(:at_begin, values).to_a
+    rescue ActiveRecord::ActiveRecordError => e
+      model.logger&.warn("Foreshard could not read the settings of a connection: #{e.message}")
     end
 
     # Gives the settings the values of a new connection. Making the request's own again could keep a right that the rollback has to end.
@@ -221,7 +224,15 @@ module Foreshard
     private
 
     def names(model)
-      @names ||= Foreshard.select(model, NAMES_IN_DATABASE).split + SET_AT_CONNECT
+      @names ||= Foreshard.select(model, NAMES_IN_DATABASE).split.select { |name| readable?(model, name) } + SET_AT_CONNECT
+    end
+
+    # An extension may hide some of its settings from the application's role.
+    def readable?(model, name)
+      model.transaction(requires_new: true) { Foreshard.select(model, "current_setting(?, true)", name) }
+      true
+    rescue ActiveRecord::StatementInvalid => e
+      e.cause.is_a?(PG::InsufficientPrivilege) ? false : raise
     end
 
     def values_of(model)
@@ -260,6 +271,7 @@ module Foreshard
     def reset_unless_committed(model)
       names = Thread.current[:foreshard_settings] = []
       has_committed = yield
+      @leftovers.note_end(model) if has_committed
     ensure
       Thread.current[:foreshard_settings] = nil
       @leftovers.remove(model, names) unless has_committed
@@ -374,10 +386,19 @@ module Foreshard
           raise ActiveRecord::Rollback if response.first >= 500
 
           # If the application has swallowed an error of the database, this fails, where a commit would roll back in silence.
-          @settings.leftovers.note_end(model)
+          Foreshard.select(model, "1") if may_have_failed?
+          true
         end
       end
       response
+    end
+
+    # Asking Rails for the driver's connection would end its lazy transactions.
+    def may_have_failed?
+      model.connection_pool.with_connection do |connection|
+        driver = connection.instance_variable_get(:@raw_connection) || connection.instance_variable_get(:@connection)
+        !driver || driver.transaction_status == PG::PQTRANS_INERROR
+      end
     end
 
     def draw_id

@@ -27,6 +27,10 @@ final class UnseenSettings {
 
     private static final String RESET = "SELECT pg_catalog.set_config(name, NULL, false) FROM unnest(?::text[]) name";
 
+    private static final String READ =
+            "SELECT coalesce(pg_catalog.current_setting(name, true), '') FROM unnest(?::text[]) name";
+    private static final String NOT_ALLOWED = "42501";
+
     private final Pools pools;
 
     /** What the pool of each server sets. The values may differ between partitions on purpose. */
@@ -51,11 +55,30 @@ final class UnseenSettings {
         // The server lists those of its own settings that may be changed, and refuses to show or to set some others.
         names.removeIf(name -> !name.contains("."));
         names.add("role");
-        if (asked.addAll(names)) {
+        names.removeAll(asked);
+        if (asked.addAll(readable(former, names))) {
             ofPools.clear();
         }
         settings = changedAt(former);
         origin = former.location();
+    }
+
+    /** An extension may hide some of its settings from the application's role. Only a failed attempt to read one shows that. */
+    private static Set<String> readable(PartitionSession session, Set<String> names) throws SQLException {
+        try {
+            var unused = ArrayQuery.run(session.driver(), READ, names);
+            return names;
+        } catch (SQLException e) {
+            if (!NOT_ALLOWED.equals(e.getSQLState())) {
+                throw e;
+            }
+            session.end(false);
+        }
+        Set<String> readable = new HashSet<>();
+        for (String name : names.size() > 1 ? names : Set.<String>of()) {
+            readable.addAll(readable(session, Set.of(name)));
+        }
+        return readable;
     }
 
     void forget() {
@@ -76,13 +99,15 @@ final class UnseenSettings {
             return List.of();
         }
         Map<String, String> wanted = new HashMap<>(settings);
-        for (Map.Entry<String, String> initial : ofPool(next.location()).entrySet()) {
-            String name = initial.getKey();
+        Map<String, String> initial = ofPool(next.location());
+        Set<String> names = new HashSet<>(initial.keySet());
+        names.addAll(settings.keySet());
+        for (String name : names) {
             String value = settings.get(name);
             // The former pool is only asked if that decides the value, since its server may be gone by now.
-            if (!initial.getValue().equals(value)
+            if (!Objects.equals(value, initial.get(name))
                     && Objects.equals(value, ofPool(former).get(name))) {
-                wanted.put(name, initial.getValue());
+                wanted.compute(name, (same, carried) -> initial.get(name));
             }
         }
         Set<String> unwanted = new HashSet<>(changedAt(next).keySet());

@@ -154,6 +154,23 @@ class SessionStateIT {
     }
 
     @Test
+    void what_only_the_former_pool_sets_stays_behind() throws SQLException {
+        try (ForeshardDataSource source = partitions
+                        .builder()
+                        .pool((home, config) -> config.setConnectionInitSql(
+                                home.partition().equals("eu-1") ? "SET ROLE neighbour" : null))
+                        .build();
+                Connection connection = source.forCustomer(customer).getConnection()) {
+            execute(connection, "SELECT 1");
+            execute(connection.unwrap(PgConnection.class), "SET app.tenant = 5");
+            partitions.movers.move(customer);
+            assertEquals(
+                    "none|5",
+                    text(connection, "SELECT current_setting('role') || '|' || current_setting('app.tenant')"));
+        }
+    }
+
+    @Test
     void a_rollback_undoes_only_the_settings_of_its_own_transaction() throws SQLException {
         try (Connection connection = connect()) {
             connection.setAutoCommit(false);

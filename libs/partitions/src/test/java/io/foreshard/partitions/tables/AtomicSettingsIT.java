@@ -76,6 +76,12 @@ class AtomicSettingsIT extends MiddlewareFixture {
     @EnumSource(names = {"DJANGO", "RAILS"})
     void whatWasSetOutsideTheTransactionStays(Framework framework) throws Exception {
         try (ChildProcess unused = startAtomic(framework)) {
+            assertEquals(200, set("local", "2"));
+            assertEquals(
+                    200, post("/set/session", NAMED, "false", CUSTOMER, "2").statusCode());
+            assertEquals(500, set("local/failed", "5"));
+            assertEquals("shop|2|\"$user\", public", settings(), "a value that a SET LOCAL also had");
+
             assertEquals(
                     200, post("/set/session", NAMED, "false", CUSTOMER, "5").statusCode());
             assertEquals(200, set("localrole", "2"));
