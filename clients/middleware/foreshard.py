@@ -40,10 +40,8 @@ IMPOSSIBLE_CUSTOMER = "22P02"
 NOT_ALLOWED = "42501"
 FAILED_TRANSACTION = 3
 NOT_INSTALLED = ("3F000", "42883")
-SETS_TENANT = re.compile(r"(^|;|\*/)\s*set\s+(session\s+)?\"?(role\b|schema\b|search_path\b|\w+\.)|set_config\s*\([^;]{0,1000}?,\s*false\s*\)", re.IGNORECASE)
-SETS_OWN_NAME = re.compile(
-    r"(?:^|;|\*/)\s*set\s+(?:session\s+)?\"?(\w+\.[\w.]+)|set_config\s*\(\s*'(\w+\.[\w.]+)'(?=[^;]{0,1000}?,\s*false\s*\))", re.IGNORECASE
-)
+NAME = r"(\w+\.[\w.]+|role\b|schema\b|search_path\b)"
+SETS_NAME = re.compile(r"(?:^|;|\*/)\s*set\s+(?:session\s+)?\"?" + NAME + r"|set_config\s*\(\s*'" + NAME + r"'(?=[^;]{0,1000}?,\s*false\s*\))", re.IGNORECASE)
 NAMES_IN_DATABASE = r"""
     SELECT DISTINCT lower(coalesce(found[1], found[2])) FROM (
         SELECT CASE WHEN prosrc = '' THEN pg_get_functiondef(oid) ELSE prosrc END FROM pg_catalog.pg_proc
@@ -113,7 +111,8 @@ class Middleware:
 
     def serve(self, request: HttpRequest, customer: str, drawn_id: str) -> HttpResponse:
         if not customer or "\0" in customer:
-            return self.get_response(request)
+            with watching_settings(self.leftovers.set_without_customer) if self.leftovers else contextlib.nullcontext():
+                return self.get_response(request)
         group = self.options["group"]
         try:
             hold = Hold(group, customer, self.options.get("hold_seconds", DEFAULT_HOLD_SECONDS), self.leftovers)
@@ -154,6 +153,8 @@ class Middleware:
             leftovers.note_end()
             return response
         finally:
+            if names:
+                warn_once(SET_IN_TRANSACTION)
             if not has_committed:
                 leftovers.remove(names)
 
@@ -242,6 +243,7 @@ class Leftovers:
 
     def __init__(self) -> None:
         self.lasting: frozenset[str] = frozenset()  # A request has changed these, and the next one has found its values.
+        self.set_without_customer: set[str] = set()  # Such requests send no statement of ours, so only their text shows what they leave.
         self.at_begin: weakref.WeakKeyDictionary[object, dict[str, object]] = weakref.WeakKeyDictionary()
         self.changed: weakref.WeakKeyDictionary[object, dict[str, object]] = weakref.WeakKeyDictionary()
 
@@ -260,11 +262,13 @@ class Leftovers:
             logger.warning("Foreshard could not read the settings of a connection: %s", error)
             return
         before = self.at_begin.pop(connection.connection, {})
-        self.changed[connection.connection] = {name: value for name, value in values.items() if value and value != before.get(name, value)}
+        if not connection.in_atomic_block:  # A test's transaction keeps local values too.
+            self.changed[connection.connection] = {name: value for name, value in values.items() if value and value != before.get(name, value)}
 
     def remove(self, set_by_request: set[str]) -> None:
         """Gives the settings the values of a new connection. Making the request's own again could keep a right that the rollback has to end."""
-        names = set_by_request | self.lasting
+        # A request may change the role only for a while, and the rollback then rightly restores that of an outer middleware.
+        names = self.lasting | {name for name in set_by_request if name not in SET_AT_CONNECT or name in self.set_without_customer}
         try:
             if names.intersection(SET_AT_CONNECT) and not connection.in_atomic_block:
                 reconnect_without(names)
@@ -335,13 +339,13 @@ def warn_once(text: str) -> None:
 
 @contextlib.contextmanager
 def watching_settings(names: set[str]) -> Iterator[None]:
-    """Warns of a SET that a rollback would replace with the previous request's value, and collects the names such as app.tenant."""
+    """Collects the settings that statements make for the session: the role, the search path, and names such as app.tenant."""
 
     def watch(execute: Callable[..., object], sql: object, parameters: Any, many: bool, context: dict[str, Any]) -> object:
         text = statement_text(context["cursor"], sql, None if many else parameters)
-        if SETS_TENANT.search(text):
-            warn_once(SET_IN_TRANSACTION)
-            names.update((one or other).lower() for one, other in SETS_OWN_NAME.findall(text))
+        for one, other in SETS_NAME.findall(text):
+            name = (one or other).lower()
+            names.add("search_path" if name == "schema" else name)
         return execute(sql, parameters, many, context)
 
     # Django's own context manager would remove a wrapper that the application has added meanwhile.

@@ -187,6 +187,7 @@ module Foreshard
     def initialize(on_found)
       @on_found = on_found
       @lasting = [] # A request has changed these, and the next one has found its values.
+      @set_without_customer = []
     end
 
     # Returns the value of the expression.
@@ -204,14 +205,21 @@ module Foreshard
     def note_end(model)
       values = values_of(model).select { |_, value| value.present? }
       session = session_of(model)
-      session[:changed] = values.to_a - session.fetch(:at_begin, values).to_a
+      is_in_test = model.connection_pool.with_connection(&:transaction_open?) # A test's transaction keeps local values too.
+      session[:changed] = values.to_a - session.fetch(:at_begin, values).to_a unless is_in_test
     rescue ActiveRecord::ActiveRecordError => e
       model.logger&.warn("Foreshard could not read the settings of a connection: #{e.message}")
     end
 
+    # Such a request sends no statement of ours, so only its text shows what it leaves.
+    def note_without_customer(names)
+      @set_without_customer |= names & SET_AT_CONNECT
+    end
+
     # Gives the settings the values of a new connection. Making the request's own again could keep a right that the rollback has to end.
     def remove(model, set_by_request)
-      names = set_by_request | @lasting
+      # A request may change the role only for a while, and the rollback then rightly restores that of an outer middleware.
+      names = @lasting | (set_by_request - (SET_AT_CONNECT - @set_without_customer))
       model.connection_pool.with_connection do |connection|
         next reconnect_without(model, connection, names) if (names & SET_AT_CONNECT).any? && !connection.transaction_open?
 
@@ -253,10 +261,10 @@ module Foreshard
     end
   end
 
-  # Warns of a SET that a rollback replaces with the previous request's value, and collects the names such as app.tenant.
+  # Warns of a SET that a rollback replaces with the previous request's value, and collects the role, the search path and the names such as app.tenant that requests set.
   class SettingWatcher
-    SETS_TENANT = %r{(\A|;|\*/)\s*set\s+(session\s+)?"?(role\b|schema\b|search_path\b|\w+\.)|set_config\s*\([^;]{0,1000}?,\s*false\s*\)}i
-    SETS_OWN_NAME = %r{(?:\A|;|\*/)\s*set\s+(?:session\s+)?"?(\w+\.[\w.]+)|set_config\s*\(\s*'(\w+\.[\w.]+)'(?=[^;]{0,1000}?,\s*false\s*\))}i
+    NAME = /(\w+\.[\w.]+|role\b|schema\b|search_path\b)/i.freeze
+    SETS_NAME = %r{(?:\A|;|\*/)\s*set\s+(?:session\s+)?"?#{NAME}|set_config\s*\(\s*'#{NAME}'(?=[^;]{0,1000}?,\s*false\s*\))}i.freeze
     WARNING = 'Foreshard: with the option "atomic", a request has changed a setting of its session, so code could run with the value of the previous ' \
               "request. If the setting names the tenant, use SET LOCAL in the request, or set it in a middleware before Foreshard's."
 
@@ -268,23 +276,34 @@ module Foreshard
     end
 
     # The block runs a transaction, and returns whether it has committed.
-    def reset_unless_committed(model)
-      names = Thread.current[:foreshard_settings] = []
-      has_committed = yield
+    def reset_unless_committed(model, &block)
+      names = []
+      has_committed = collecting(names, &block)
       @leftovers.note_end(model) if has_committed
     ensure
-      Thread.current[:foreshard_settings] = nil
+      warn_once if names.any?
       @leftovers.remove(model, names) unless has_committed
+    end
+
+    def without_customer(&block)
+      names = []
+      collecting(names, &block)
+    ensure
+      @leftovers.note_without_customer(names)
     end
 
     private
 
+    def collecting(names)
+      Thread.current[:foreshard_settings] = names
+      yield
+    ensure
+      Thread.current[:foreshard_settings] = nil
+    end
+
     def check(statement)
       names = Thread.current[:foreshard_settings]
-      return unless names && SETS_TENANT.match?(sql = text_of(statement))
-
-      names.concat(sql.scan(SETS_OWN_NAME).flatten.compact.map { |name| name.encode("UTF-8").downcase })
-      warn_once
+      names&.concat(text_of(statement).scan(SETS_NAME).flatten.compact.map { |name| name.encode("UTF-8").downcase.sub(/\Aschema\z/, "search_path") })
     end
 
     def warn_once
@@ -355,11 +374,15 @@ module Foreshard
     end
 
     def serve(env, customer, drawn_id:)
-      return @app.call(env) if customer.empty? || customer.include?("\0")
+      return serve_without_customer(env) if customer.empty? || customer.include?("\0")
 
       model.include(DrawnId) unless model < DrawnId
       hold = Hold.new(model, @options.fetch(:group), customer)
       on_one_connection { hold.take(@options[:hold_seconds], @settings&.leftovers) ? serve_held(env, hold, drawn_id) : answer(env, 421) }
+    end
+
+    def serve_without_customer(env)
+      @settings ? @settings.without_customer { @app.call(env) } : @app.call(env)
     end
 
     # The hold reads the settings of the connection that the transaction will use. This keeps it for as long as a transaction does in this version of Rails.

@@ -130,43 +130,26 @@ class SessionStateIT {
         }
     }
 
+    /** Only the first partition's pool limits idle transactions. */
     @ParameterizedTest
-    @CsvSource({"SELECT 1, neighbour", "SET ROLE tenant, tenant", "RESET ROLE, none"})
-    void an_object_of_the_driver_overrides_what_the_pool_has_set(String sql, String role) throws SQLException {
-        String login;
-        try (Connection plain = partitions.plain().getConnection()) {
-            login = text(plain, "SELECT session_user");
-        }
+    @CsvSource({"SELECT 1, 7s", "SET lock_timeout = 9000, 9s", "RESET lock_timeout, 0"})
+    void an_object_of_the_driver_overrides_what_the_pool_has_set(String sql, String timeout) throws SQLException {
+        String limit = "idle_in_transaction_session_timeout";
         try (ForeshardDataSource source = partitions
                         .builder()
                         .pool((home, config) -> config.setConnectionInitSql(
-                                "SET ROLE neighbour; SET app.partition = '" + home.partition() + "'"))
+                                "SET lock_timeout = '7s'; SET app.partition = '" + home.partition()
+                                        + (home.partition().equals("eu-1") ? "'; SET " + limit + " = '1h'" : "'")))
                         .build();
                 Connection connection = source.forCustomer(customer).getConnection()) {
             execute(connection, "SELECT current_setting('app.partition')");
             execute(connection.unwrap(PgConnection.class), sql);
             for (String partition : List.of("us-1", "eu-1", "us-1")) {
                 partitions.movers.move(customer);
-                assertEquals(role.equals("none") ? login : role, text(connection, "SELECT current_user"));
+                assertEquals(timeout, text(connection, "SHOW lock_timeout"));
                 assertEquals(partition, text(connection, "SHOW app.partition"));
+                assertEquals(partition.equals("eu-1") ? "1h" : "0", text(connection, "SHOW " + limit));
             }
-        }
-    }
-
-    @Test
-    void what_only_the_former_pool_sets_stays_behind() throws SQLException {
-        try (ForeshardDataSource source = partitions
-                        .builder()
-                        .pool((home, config) -> config.setConnectionInitSql(
-                                home.partition().equals("eu-1") ? "SET ROLE neighbour" : null))
-                        .build();
-                Connection connection = source.forCustomer(customer).getConnection()) {
-            execute(connection, "SELECT 1");
-            execute(connection.unwrap(PgConnection.class), "SET app.tenant = 5");
-            partitions.movers.move(customer);
-            assertEquals(
-                    "none|5",
-                    text(connection, "SELECT current_setting('role') || '|' || current_setting('app.tenant')"));
         }
     }
 

@@ -71,6 +71,19 @@ class AtomicSettingsIT extends MiddlewareFixture {
         }
     }
 
+    @ParameterizedTest
+    @EnumSource(names = {"DJANGO", "RAILS"})
+    void aRollbackDoesNotBringBackWhatARequestWithoutACustomerHasSet(Framework framework) throws Exception {
+        try (ChildProcess unused = startAtomic(framework)) {
+            for (String way : List.of("role", "path", "session")) {
+                assertEquals(
+                        200, post("/set/" + way, NAMED, "false", CUSTOMER, "2").statusCode());
+                assertEquals(500, set(way + "/failed", "5"));
+                assertEquals(NEW_CONNECTION, settings(), way);
+            }
+        }
+    }
+
     /** A request without a customer has no transaction, like the middlewares before Foreshard's. */
     @ParameterizedTest
     @EnumSource(names = {"DJANGO", "RAILS"})
