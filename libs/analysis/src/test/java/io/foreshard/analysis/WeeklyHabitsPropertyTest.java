@@ -7,6 +7,7 @@ import static io.foreshard.analysis.HabitTrace.ZONES;
 import static io.foreshard.analysis.HabitTrace.alice;
 import static io.foreshard.analysis.HabitTrace.at;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.foreshard.core.anomaly.Anomaly;
@@ -132,6 +133,21 @@ class WeeklyHabitsPropertyTest {
         }
         // The budget of false alarms is one per item and month.
         assertTrue(spikes <= 1, spikes + " of 30 Mondays");
+    }
+
+    @Test
+    void theFirstMondayOfAnOldCustomersNewOfficeIsNoSpike() {
+        HabitTrace trace = new HabitTrace(1);
+        IntStream.range(0, 50).filter(day -> day % 7 < 5).forEach(day -> trace.steady(NEW_YORK, day, 9, 17, 12));
+        IntStream.range(43, 50).filter(day -> day % 7 < 5).forEach(day -> trace.steady(DUBLIN, day, 9, 17, 12));
+        assertFalse(kindsOn(trace.anomalies(), 49, 1).contains(AnomalyKind.SPIKE));
+    }
+
+    @Test
+    void aSecondWeekendIsNoDropIfTheFirstBeganLater() {
+        HabitTrace trace = new HabitTrace(1).steady(DUBLIN, 4, 17, 23, 4);
+        IntStream.range(0, 15).filter(day -> day % 7 < 5).forEach(day -> trace.steady(DUBLIN, day, 9, 17, 4));
+        assertFalse(kindsOn(trace.anomalies(), 12, 2).contains(AnomalyKind.DROP));
     }
 
     @Test

@@ -120,18 +120,23 @@ public final class WeeklyHabits {
             return false; // with so short a history, every weekend would be the first
         }
         List<Long> earlier = earlierWeeks(count.from());
-        return earlier.size() < MIN_WEEKS && earlier.stream().allMatch(then -> wasAlike(count, then));
+        // The period may begin on Friday, which ends at another hour each week.
+        long ofFriday = Math.max(0, windows.indexOf(begin + 2 * WEEKEND_MARGIN_MILLIS) - count.from());
+        return earlier.size() < MIN_WEEKS
+                && earlier.stream()
+                        .allMatch(then -> sum(own, then + ofFriday, then + count.windows()) < middleOf(count));
     }
 
     /**
-     * A quiet weekend lowers the forecasts, and the first two Mondays cannot be relied on to expect the return to work. So an early Monday is compared with
+     * A quiet weekend lowers the forecasts, and a region's first two Mondays cannot be relied on to expect the return to work. So an early Monday is compared with
      * the busiest period of the same length on the workdays before.
      */
     private boolean isEarlyMonday(CountSum count) {
         long weekend = beginOfWeekend(count.to() - 1);
         if (windows.startOf(count.to() - 1) >= weekend + WEEKEND_MILLIS + DAY_MILLIS + 2 * WEEKEND_MARGIN_MILLIS
                 || windows.startOf(count.to()) <= weekend + WEEKEND_MILLIS
-                || earlierWeeks(count.from()).size() > MIN_WEEKS) {
+                || (count.from() - own.firstWindow()) * windows.millis()
+                        >= (MIN_WEEKS + 1) * DAYS_PER_WEEK * DAY_MILLIS) {
             return false;
         }
         long from = windows.indexOf(weekend - (DAYS_PER_WEEK * DAY_MILLIS - WEEKEND_MILLIS));
@@ -157,9 +162,13 @@ public final class WeeklyHabits {
 
     /** Whether the period from an earlier window on was nearer to the observed count than to the forecast, by ratio. */
     private boolean wasAlike(CountSum count, long from) {
-        double middle = Math.sqrt((count.observed() + 1) * (count.mean() + 1)) - 1;
+        double middle = middleOf(count);
         long then = sum(own, from, from + count.windows());
         return count.observed() > count.mean() ? then > middle : then < middle;
+    }
+
+    private static double middleOf(CountSum count) {
+        return Math.sqrt((count.observed() + 1) * (count.mean() + 1)) - 1;
     }
 
     /** The history has lost the height of a short peak. It still shows that this weekday lay above the interval, and that the others did not. */

@@ -39,7 +39,7 @@ class AnalyzeTest {
     void theExampleShowsWhatItsGeneratorHasPlanted() throws IOException {
         assertEquals(0, run(EXAMPLE), printed::toString);
 
-        assertPrinted("(?m)^ITEM .*\\ncarol +0\\.9\\d +us-east +eu-west");
+        assertPrinted("(?m)^ITEM .*\\ncarol +1\\.00 +us-east +eu-west");
         assertPrinted("(?m)^erin +0\\.00 ");
         String anomalies = Files.readString(folder.resolve("anomalies.csv"));
         assertTrue(anomalies.contains("bob,\"*\",SPIKE,us-east,2026-01-27T1"), anomalies);
