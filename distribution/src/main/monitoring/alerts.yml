@@ -112,6 +112,16 @@ groups:
           summary: 'No expired value was erased from {{ $labels.partition }} for six hours, although some were on the day before.'
           runbook_url: docs/runbook.md#expired-values-stay
 
+      - alert: ForeshardEndedKeysStay
+        expr: |
+          sum by (partition) (increase(foreshard_sidecar_keys_forgotten_total[6h])) == 0
+          and sum by (partition) (increase(foreshard_sidecar_keys_forgotten_total[1d] offset 6h)) > 0
+        for: 15m
+        labels: {severity: info}
+        annotations:
+          summary: '{{ $labels.partition }} has forgotten no key for six hours, although it did on the day before.'
+          runbook_url: docs/runbook.md#expired-values-stay
+
       - alert: ForeshardAccessesDropped
         expr: rate(foreshard_sidecar_access_log_dropped_total[5m]) > 0
         for: 15m

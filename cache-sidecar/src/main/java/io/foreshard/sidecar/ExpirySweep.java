@@ -10,11 +10,13 @@ import io.foreshard.runtime.Ticker;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Erases the expired values of one partition of this region, while that is this process's job (see {@link StoreUpkeep}). It passes through all records at a bounded rate, so it also
+ * Erases the expired values of one partition of this region, and has it forget the keys that have ended, while that is this process's job (see {@link StoreUpkeep}). It passes through all records at a bounded rate, so it also
  * finds what earlier releases have written. It starts another pass only when the store has changed or a value that it has seen is due. Runs on one thread.
  */
 final class ExpirySweep {
@@ -28,7 +30,7 @@ final class ExpirySweep {
     /** Where a few values keep expiring, or clients keep writing, a pass is always due. The limit bounds how long expired values pile up. */
     private static final Backoff AFTER_MEAGRE_PASSES = Backoff.doubling(PAUSE_BETWEEN_PASSES, Duration.ofMinutes(5));
 
-    /** A pass that reads more records than this for each value that it erases is meagre. */
+    /** A pass that reads more records than this for each one that it erases or forgets is meagre. */
     private static final int MAX_RECORDS_PER_ERASURE = 20;
 
     /** The mark of a store may miss a change. */
@@ -39,7 +41,9 @@ final class ExpirySweep {
     private final AsyncPartitionStore store;
     private final BooleanSupplier isResponsible;
     private final int recordsPerSecond;
+    private final Supplier<Optional<Duration>> forgetAfter;
     private final Counter erased;
+    private final Counter forgotten;
     private String cursor = PartitionStore.ItemPage.START;
     private long resumeAtNanos;
     private long dueAtNanos;
@@ -49,14 +53,26 @@ final class ExpirySweep {
     private long meagrePasses;
     private @Nullable String markOfPass;
 
-    /** @param recordsPerSecond 0 turns it off */
+    /**
+     * @param recordsPerSecond 0 turns it off
+     * @param forgetAfter returns empty while the deployment forgets nothing
+     */
     ExpirySweep(
-            AsyncPartitionStore store, BooleanSupplier isResponsible, int recordsPerSecond, MeterRegistry registry) {
+            AsyncPartitionStore store,
+            BooleanSupplier isResponsible,
+            int recordsPerSecond,
+            Supplier<Optional<Duration>> forgetAfter,
+            MeterRegistry registry) {
+        this.forgetAfter = forgetAfter;
         this.store = store;
         this.isResponsible = isResponsible;
         this.recordsPerSecond = recordsPerSecond;
         this.erased = Counter.builder("foreshard.sidecar.expired.erased")
                 .description("Expired values that this sidecar has erased from a partition")
+                .tag("partition", store.id().name())
+                .register(registry);
+        this.forgotten = Counter.builder("foreshard.sidecar.keys.forgotten")
+                .description("Records of ended keys that this sidecar has removed from a partition")
                 .tag("partition", store.id().name())
                 .register(registry);
     }
@@ -105,7 +121,7 @@ final class ExpirySweep {
 
     /** The mark is read before the pass, so that a write behind the cursor causes another one. */
     private boolean beginPassIfDue(long nowNanos) {
-        String mark = store.changeMark();
+        String mark = store.changeMark() + " " + forgetAfter.get();
         if (!mark.equals(markOfPass) || nowNanos - dueAtNanos >= 0) {
             markOfPass = mark;
             dueAtNanos = nowNanos + MAX_REST.toNanos();
@@ -115,11 +131,12 @@ final class ExpirySweep {
     }
 
     private void sweepPage(long nowNanos) {
-        PartitionStore.Sweep sweep = store.eraseExpired(cursor, recordsPerCall());
+        PartitionStore.Sweep sweep = store.sweep(cursor, recordsPerCall(), forgetAfter.get());
         erased.increment(sweep.erased());
+        forgotten.increment(sweep.forgotten());
         cursor = sweep.next();
         isInPass = !cursor.equals(PartitionStore.ItemPage.END);
-        erasedInPass += sweep.erased();
+        erasedInPass += sweep.erased() + sweep.forgotten();
         // The last page is not full. Leaving it out keeps the erasure prompt in a store of one page.
         readInPass += isInPass ? recordsPerCall() : 0;
         sweep.untilNextExpiry()

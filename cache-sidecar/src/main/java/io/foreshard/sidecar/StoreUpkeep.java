@@ -8,8 +8,11 @@ import io.foreshard.sidecar.changes.ChangePublisher;
 import io.foreshard.sidecar.changes.FallbackTrimmer;
 import io.foreshard.sidecar.items.ChangeLogWatermarks;
 import io.micrometer.core.instrument.MeterRegistry;
+import java.time.Duration;
 import java.time.InstantSource;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 
 /**
  * Starts the tasks that keep this region's partitions from growing. While a partition's heartbeats arrive, its elected publisher does that work, and the
@@ -17,6 +20,7 @@ import java.util.function.BooleanSupplier;
  *
  * @param holdsLease whether this process has a lease in etcd
  * @param sweepPerSecond how many records of a partition are checked for expired values
+ * @param forgetAfter how long the record of an ended key is kept; empty while the deployment forgets nothing
  */
 record StoreUpkeep(
         Supervisor supervisor,
@@ -25,6 +29,7 @@ record StoreUpkeep(
         BooleanSupplier holdsLease,
         FallbackTrimmer.Limits limits,
         int sweepPerSecond,
+        Supplier<Optional<Duration>> forgetAfter,
         MeterRegistry registry,
         InstantSource clock) {
 
@@ -39,7 +44,7 @@ record StoreUpkeep(
         BooleanSupplier sweeps = () -> isPublisherAbsent.getAsBoolean()
                 ? trimmer.hasTurn()
                 : election.term().isPresent();
-        new ExpirySweep(store, sweeps, sweepPerSecond, registry).start(supervisor);
+        new ExpirySweep(store, sweeps, sweepPerSecond, forgetAfter, registry).start(supervisor);
     }
 
     /**

@@ -27,6 +27,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -110,10 +111,10 @@ class ExpirySweepIT {
         SteppedSweep(PartitionStore store) {
             AsyncPartitionStore counting =
                     Reflection.newProxy(AsyncPartitionStore.class, (proxy, method, arguments) -> {
-                        pages += method.getName().equals("eraseExpired") ? 1 : 0;
+                        pages += method.getName().equals("sweep") ? 1 : 0;
                         return method.invoke(store, arguments);
                     });
-            sweep = new ExpirySweep(counting, () -> true, 5_000, new SimpleMeterRegistry());
+            sweep = new ExpirySweep(counting, () -> true, 5_000, Optional::empty, new SimpleMeterRegistry());
         }
 
         boolean passesAfter(Duration pause) {

@@ -10,6 +10,7 @@ import io.foreshard.partitions.AsyncPartitionStore;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -20,10 +21,11 @@ class ExpirySweepTest {
             Reflection.newProxy(AsyncPartitionStore.class, (proxy, method, arguments) -> switch (method.getName()) {
                 case "id" -> new PartitionId("eu-1");
                 case "changeMark" -> "unchanged";
-                case "eraseExpired" -> nextPage();
+                case "sweep" -> nextPage();
                 default -> throw new UnsupportedOperationException(method.getName());
             });
-    private final ExpirySweep sweep = new ExpirySweep(store, () -> true, 5_000, new SimpleMeterRegistry());
+    private final ExpirySweep sweep =
+            new ExpirySweep(store, () -> true, 5_000, Optional::empty, new SimpleMeterRegistry());
     private Duration now = Duration.ZERO;
     private int expiredPerPage = 1;
     private int pages;

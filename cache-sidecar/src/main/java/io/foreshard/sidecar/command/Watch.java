@@ -1,5 +1,6 @@
 package io.foreshard.sidecar.command;
 
+import io.foreshard.core.store.ForgettingRules;
 import io.foreshard.sidecar.items.Draft;
 import io.foreshard.sidecar.items.ItemCopy;
 import io.foreshard.sidecar.items.Key;
@@ -13,9 +14,19 @@ final class Watch {
     private volatile boolean broken;
 
     /** An item expires without getting a new version, so its presence counts too. */
-    private record Seen(long version, boolean present) {
+    private record Seen(long version, boolean present, long epoch, long asOfMillis) {
+
         static Seen of(ItemCopy copy) {
-            return new Seen(copy.version(), copy.value() != null);
+            return new Seen(copy.version(), copy.value() != null, copy.home().epoch(), copy.asOfMillis());
+        }
+
+        /** Given enough time, a key can end, be forgotten, and reach the same version at another home. Until then, one without a record has not been written. */
+        boolean isStateOf(Seen later) {
+            boolean isSame = version == later.version && present == later.present;
+            if (later.asOfMillis - asOfMillis >= ForgettingRules.MIN_KEPT.toMillis()) {
+                return isSame && epoch == later.epoch;
+            }
+            return isSame || (!ForgettingRules.hasRecord(version) && !ForgettingRules.hasRecord(later.version));
         }
     }
 
@@ -42,6 +53,11 @@ final class Watch {
 
     /** False also if the key could not be read. */
     boolean isUnchangedIn(Draft draft) {
-        return Seen.of(draft.copy()).equals(seen);
+        return isUnchangedIn(draft.copy());
+    }
+
+    boolean isUnchangedIn(ItemCopy present) {
+        Seen first = seen;
+        return first != null && first.isStateOf(Seen.of(present));
     }
 }

@@ -2,6 +2,7 @@ package io.foreshard.sidecar.items;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
+import io.foreshard.core.store.ForgettingRules;
 import io.foreshard.core.store.Mutation;
 import io.foreshard.runtime.LimitedLog;
 import java.time.Duration;
@@ -43,7 +44,7 @@ public final class CrowdedCustomers {
 
     /** Counts a write if it is the first one of its item. */
     public void note(WriteResult written) {
-        if (written.version() != 1 || written.reply() instanceof Mutation.Reply.NotPerformed) {
+        if (!ForgettingRules.isFirst(written.version()) || written.reply() instanceof Mutation.Reply.NotPerformed) {
             return;
         }
         String customer = written.key().item().customerId();

@@ -110,7 +110,8 @@ public final class Draft {
         if (state.changes() == 0 || (value.isEmpty() && read.value() == null)) {
             return Optional.empty();
         }
-        Condition condition = read.value() == null ? Condition.ALWAYS : Condition.IF_PRESENT;
+        // The version alone does not do: an ended key may be forgotten, and get the same version at another home.
+        Condition condition = read.value() == null ? Condition.IF_ABSENT : Condition.IF_PRESENT;
         Mutation change = value.isPresent()
                 ? new Mutation.Put(value.get(), state.expiry(), condition, false)
                 : new Mutation.Delete(false);

@@ -4,6 +4,7 @@ import io.foreshard.core.Home;
 import io.foreshard.core.access.ItemVersion;
 import io.foreshard.core.access.Watermark;
 import io.foreshard.core.store.Bytes;
+import io.foreshard.core.store.ForgettingRules;
 import io.foreshard.core.store.ItemValue;
 import io.foreshard.core.store.ReadOutcome;
 import org.jspecify.annotations.Nullable;
@@ -13,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param value null if the item does not exist
  * @param home that returned it, and at which epoch
- * @param version 0 if it was never written
+ * @param version the home's version floor if it has no record of the item
  * @param expiresAtMillis by the home's clock, {@link #NEVER} if it does not expire
  * @param asOfMillis clock time before the home was asked
  * @param watermark of the change log that has this item's changes
@@ -103,6 +104,11 @@ public record ItemCopy(
         return new ItemVersion(home.epoch(), version);
     }
 
+    /** Returns false if the item was never written, or was forgotten after its end. */
+    public boolean hasRecord() {
+        return ForgettingRules.hasRecord(version);
+    }
+
     /** Whether it was prefetched. */
     public boolean isPrefetched() {
         return origin == Origin.AWAITED || origin == Origin.FORESEEN;
@@ -119,11 +125,11 @@ public record ItemCopy(
     }
 
     /**
-     * Whether this is known to be no older than {@code oldestMillis}. An item that was never written may be created at another home, whose
+     * Whether this is known to be no older than {@code oldestMillis}. An item without a record may be created at another home, whose
      * change log this watermark does not follow.
      */
     public boolean isAsYoungAs(long oldestMillis) {
-        return (version == 0 ? Watermark.NONE : watermark).vouchesFor(asOfMillis, oldestMillis);
+        return (hasRecord() ? watermark : Watermark.NONE).vouchesFor(asOfMillis, oldestMillis);
     }
 
     /** Bytes it takes in memory, roughly. */

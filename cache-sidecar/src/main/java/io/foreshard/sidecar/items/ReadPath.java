@@ -255,12 +255,12 @@ public final class ReadPath {
         }
     }
 
-    /** Asks the region about a copy that this process alone would have to reject. An item that was never written is in no change log. */
+    /** Asks the region about a copy that this process alone would have to reject. An item without a record is in no change log. */
     private void confirmIfOld(Lookup lookup, Found found, Consumer<Found> then) {
         ItemCopy copy = found.copy();
         long now = copy == null ? 0 : clock.millis();
         if (copy == null
-                || copy.version() == 0
+                || !copy.hasRecord()
                 || !copy.watermark().clocksAgree()
                 || (isValid(copy, now) && local.admitsCopy(copy.key(), copy.stamp(), copy.asOfMillis()))) {
             then.accept(found);

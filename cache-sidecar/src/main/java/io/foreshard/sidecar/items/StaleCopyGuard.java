@@ -5,6 +5,7 @@ import com.github.benmanes.caffeine.cache.Caffeine;
 import io.foreshard.configuration.StaleBounds;
 import io.foreshard.core.Home;
 import io.foreshard.core.access.ItemVersion;
+import io.foreshard.core.store.ForgettingRules;
 import io.foreshard.runtime.Callbacks;
 import java.util.Objects;
 import java.util.Optional;
@@ -98,7 +99,7 @@ final class StaleCopyGuard {
 
     /** An erased item may have lost its version, so no stamp shows which copies are older. */
     private CompletableFuture<Boolean> dropOlder(Key key, ItemVersion stamp) {
-        if (stamp.version() == 0) {
+        if (!ForgettingRules.hasRecord(stamp.version())) {
             regional.discard(key);
         } else {
             regional.invalidate(key, stamp, false);

@@ -2,6 +2,7 @@ package io.foreshard.sidecar.items;
 
 import io.foreshard.core.Home;
 import io.foreshard.core.access.ItemVersion;
+import io.foreshard.core.store.ForgettingRules;
 import io.foreshard.core.store.ItemValue;
 import io.foreshard.core.store.Mutation;
 import io.foreshard.core.store.WriteOutcome;
@@ -17,7 +18,7 @@ import java.util.Optional;
 public record WriteResult(Key key, Mutation.Reply reply, Home home, long version, long endMillis, boolean isRepeated) {
 
     static WriteResult of(Key key, Mutation mutation, Home home, WriteOutcome.Accepted accepted) {
-        boolean gone = accepted.version() == 0 || deletes(mutation, accepted.reply());
+        boolean gone = !ForgettingRules.hasRecord(accepted.version()) || deletes(mutation, accepted.reply());
         long end = gone ? 0 : accepted.expiresAtMillis().orElse(ItemCopy.NEVER);
         return new WriteResult(key, accepted.reply(), home, accepted.version(), end, accepted.repeated());
     }

@@ -12,6 +12,7 @@ import io.foreshard.core.migration.Trigger;
 import io.foreshard.core.policy.AllowedHomes;
 import io.foreshard.core.policy.OperatorPolicy;
 import io.foreshard.core.store.Bytes;
+import io.foreshard.core.store.ForgettingRules;
 import io.foreshard.core.store.Mutation;
 import io.foreshard.core.store.OperationId;
 import io.foreshard.core.store.PartitionStore;
@@ -128,7 +129,8 @@ public final class FirstHomes implements AutoCloseable {
 
     private void find(String customerId, Homeless first) {
         // A deleted item counts as data: its versions have to continue.
-        boolean hasData = first.version() > 0 || attempt("the first home of a customer", () -> !assign(first));
+        boolean hasData = ForgettingRules.hasRecord(first.version())
+                || attempt("the first home of a customer", () -> !assign(first));
         Map<ItemId, Homeless> items = waiting.remove(customerId);
         if (hasData && items != null) {
             items.values().forEach(item -> attempt("the first home of an item", () -> migrate(item)));
@@ -158,7 +160,8 @@ public final class FirstHomes implements AutoCloseable {
         }
         Home home = homeless.home();
         PartitionStore store = stores.get(home.partition());
-        boolean exists = homeless.version() > 0 || (store != null && leaveTrace(store, item, home.epoch()));
+        boolean exists = ForgettingRules.hasRecord(homeless.version())
+                || (store != null && leaveTrace(store, item, home.epoch()));
         if (exists) {
             String reason = "policy " + homeless.policy().id();
             requests.send(Trigger.POLICY, item, home, target.get(), reason, failure -> {
@@ -181,7 +184,8 @@ public final class FirstHomes implements AutoCloseable {
                         new Mutation.HashPut(Map.of(field, Bytes.EMPTY), false), new Mutation.HashRemove(Set.of(field)))
                 .map(mutation -> new PartitionStore.Write(item, epoch, OperationId.of(UUID.randomUUID()), mutation))
                 .toList());
-        return outcomes.get(1) instanceof WriteOutcome.Accepted accepted && accepted.version() > 0;
+        return outcomes.get(1) instanceof WriteOutcome.Accepted accepted
+                && ForgettingRules.hasRecord(accepted.version());
     }
 
     /** What the step returns; false if it failed. */

@@ -5,6 +5,7 @@ import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.policy.AllowedHomes;
 import io.foreshard.core.policy.OperatorPolicy;
+import io.foreshard.core.store.ForgettingRules;
 import io.foreshard.core.store.PartitionStore;
 import io.foreshard.core.store.PartitionStore.Located;
 import io.foreshard.core.store.PartitionStore.Write;
@@ -83,7 +84,9 @@ record RestrictedWrites(RegionPolicies policies, AllowedHomes allowed, Consumer<
             } else if (read instanceof ReadOutcome.Answered answered
                     && answered.value().isEmpty()) {
                 // A new customer gets an allowed home like any other. If it has data after all, its write comes again.
-                boolean isFirst = perhapsFirst.contains(item) && answered.version() == 0 && policies.areKnown();
+                boolean isFirst = perhapsFirst.contains(item)
+                        && !ForgettingRules.hasRecord(answered.version())
+                        && policies.areKnown();
                 Home home = new Home(store.id(), located.epoch());
                 refusals.put(item, isFirst ? new Refusal.UnknownCustomer() : refuseNew(item, home, answered.version()));
             }

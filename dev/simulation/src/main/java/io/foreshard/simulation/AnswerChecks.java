@@ -48,7 +48,7 @@ final class AnswerChecks {
 
     /** What the home answered to a read is what was written. */
     void read(ItemId item, ItemVersion stamp, ReadOutcome.Answered read, ItemVersion floor) {
-        if (!matches(item, read.version(), read.value())) {
+        if (!matches(item, stamp, read.value())) {
             throw new Violation("a read matches its write", connection + " was answered " + read + " of " + item);
         }
         strict(item, stamp, floor, false);
@@ -57,23 +57,22 @@ final class AnswerChecks {
     /** A write that took effect counts at the epoch at which it did, whichever home has answered its repetition. */
     void write(Client.Write write, ItemVersion stamp, WriteOutcome.Accepted accepted) {
         Truth truth = cluster.truth(write.item());
-        boolean tookEffect = accepted.version() > 0 && truth.versionOf(write.id()) == accepted.version();
-        if (tookEffect && !truth.version(accepted.version()).reply().equals(accepted.reply())) {
-            throw new Violation("a repeated write gets its first answer", connection + " was kept " + accepted);
-        }
-        if (!tookEffect && truth.versionOf(write.id()) > 0) {
+        Optional<Truth.Version> made = truth.madeBy(write.id());
+        if (made.isPresent() && made.get().number() != accepted.version()) {
             throw appliedUnnoticed(write, accepted);
         }
+        if (made.isPresent() && !made.get().reply().equals(accepted.reply())) {
+            throw new Violation("a repeated write gets its first answer", connection + " was kept " + accepted);
+        }
         truth.answered.add(write.id());
-        long epoch = tookEffect ? truth.version(accepted.version()).epoch() : stamp.epoch();
-        strict(write.item(), new ItemVersion(epoch, accepted.version()), write.floor(), tookEffect);
+        strict(write.item(), made.map(Truth.Version::stamp).orElse(stamp), write.floor(), made.isPresent());
     }
 
     /** Every reason but UNKNOWN promises that the write has not happened, and never will. */
     void givenUp(Client.Write write, Routing.Reason reason) {
         Truth truth = cluster.truth(write.item());
         if (reason != Routing.Reason.UNKNOWN) {
-            if (truth.versionOf(write.id()) > 0) {
+            if (truth.madeBy(write.id()).isPresent()) {
                 throw appliedUnnoticed(write, reason);
             }
             truth.answered.add(write.id());
@@ -94,8 +93,7 @@ final class AnswerChecks {
                     connection + " was served " + copy.stamp() + " of " + item + " after " + seen.get(item));
         }
         long oldestMicros = world.scheduler.nowMicros() - SidecarCache.BOUND.toMillis() * 1_000;
-        long version = copy.stamp().version();
-        if (isOverwrittenBefore(item, version, oldestMicros) || !matches(item, version, copy.value())) {
+        if (isOverwrittenBefore(item, copy.stamp(), oldestMicros) || !matches(item, copy.stamp(), copy.value())) {
             throw new Violation(
                     "a cached copy is no older than its bound",
                     connection + " was served " + copy + " of " + item + ", overwritten long ago");
@@ -106,7 +104,8 @@ final class AnswerChecks {
     /** A shadow's answer was the home's at the time that it names, or later. */
     void shadow(ItemId item, ReadOutcome.Answered read) {
         long asOfMicros = world.scheduler.microsAt(read.asOfMillis().orElseThrow()) - skewMicros();
-        if (isOverwrittenBefore(item, read.version(), asOfMicros) || !matches(item, read.version(), read.value())) {
+        ItemVersion stamp = new ItemVersion(Long.MAX_VALUE, read.version());
+        if (isOverwrittenBefore(item, stamp, asOfMicros) || !matches(item, stamp, read.value())) {
             throw new Violation("a shadow reports how old it is", read + " of " + item);
         }
     }
@@ -115,14 +114,16 @@ final class AnswerChecks {
         seen.merge(item, stamp, (old, fresh) -> old.isBelow(fresh) ? fresh : old);
     }
 
-    private boolean isOverwrittenBefore(ItemId item, long version, long micros) {
-        Truth truth = cluster.truth(item);
-        return version < truth.version() && truth.version(version + 1).atMicros() < micros;
+    private boolean isOverwrittenBefore(ItemId item, ItemVersion stamp, long micros) {
+        return cluster.truth(item)
+                .after(stamp)
+                .filter(next -> next.atMicros() < micros)
+                .isPresent();
     }
 
     /** The value of this version; none, if it may have expired by some store's clock. */
-    private boolean matches(ItemId item, long version, Optional<ItemValue> value) {
-        ItemContent written = cluster.truth(item).contentAt(version);
+    private boolean matches(ItemId item, ItemVersion stamp, Optional<ItemValue> value) {
+        ItemContent written = cluster.truth(item).contentAt(stamp);
         if (value.isPresent() || written.value().isEmpty()) {
             return value.equals(written.value());
         }

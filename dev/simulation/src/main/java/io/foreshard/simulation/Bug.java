@@ -148,6 +148,26 @@ enum Bug {
     LOSS_UNNOTICED_IF_TOPIC_IS_FIRST,
     /** A repair does not see the old copies. */
     REPAIR_IGNORES_OLD_COPIES,
+    /** A key that was forgotten begins with version 1 again. */
+    NO_VERSION_FLOOR,
+    /** Caches are not told that a key was forgotten, and keep trusting the log of its former home. */
+    FORGETTING_LOGS_NOTHING,
+    /** A key is forgotten although it has a value. */
+    LIVE_KEY_FORGOTTEN,
+    /** A key is forgotten while a write of it may still be repeated. */
+    FORGOTTEN_DESPITE_OPERATION_IDS,
+    /** A record is forgotten although a command has reached it. */
+    FENCED_RECORD_FORGOTTEN,
+    /** A former home forgets where the key has gone. */
+    REDIRECT_FORGOTTEN,
+    /** A store forgets records after it has closed for their customer. */
+    CLOSED_HOME_FORGETS,
+    /** A migration relies on a record that may be forgotten. */
+    MOVE_PINS_NOTHING,
+    /** So does a handover that transfers records before the closing. */
+    HANDOVER_PINS_NOTHING,
+    /** So does the refusal of an assignment. */
+    REFUSED_ASSIGNMENT_PINS_NOTHING,
     /** The commit compares the map and not the record. */
     COMMIT_WITHOUT_CLAIM;
 

@@ -13,6 +13,8 @@ final class ChangeFeed extends Actor {
     private static final long PERIOD_MICROS = 150_000;
     private static final long TIMEOUT_MICROS = 300_000;
     private static final int PAGE = 100;
+    private static final double STALL_CHANCE = 0.04;
+    private static final long MAX_STALL_MICROS = 6_000_000;
 
     final StoreServer store;
 
@@ -32,7 +34,9 @@ final class ChangeFeed extends Actor {
     }
 
     private void publish() {
-        after(PERIOD_MICROS, this::publish);
+        // Only while the next home's log is late does it show whether a forgotten key's former home still vouches.
+        boolean stalls = world.forgets && world.profile().isTurmoil() && dice.chance(STALL_CHANCE);
+        after(stalls ? dice.between(0, MAX_STALL_MICROS) : PERIOD_MICROS, this::publish);
         if (dice.chance(world.profile().crash())) {
             position = durablePosition;
         }

@@ -34,9 +34,11 @@ final class Client extends Actor {
     private final String name;
     private final AnswerChecks checks;
     private final long maxThinkMicros;
+    private final double deletes;
     private final List<ItemId> toReadFinally = new ArrayList<>();
     private long operations;
     private boolean finishing;
+    private boolean onlyUsesCache;
 
     /** One write, however often it is sent; the floor is what had been answered before it was first. */
     record Write(ItemId item, OperationId id, Mutation mutation, ItemVersion floor) {}
@@ -46,8 +48,15 @@ final class Client extends Actor {
         this.sidecar = sidecar;
         this.name = name;
         this.checks = new AnswerChecks(cluster, name);
-        this.maxThinkMicros = dice.between(20_000, 400_000);
+        this.maxThinkMicros = dice.between(20_000, world.forgets ? 1_200_000 : 400_000);
+        this.deletes = world.forgets ? dice.oneOf(0.5, 0.8, 0.9) : 0;
         this.toReadFinally.addAll(cluster.values());
+    }
+
+    /** Makes it a client that never writes, and asks a home only if the cache has no copy. Its sidecar then keeps a copy for as long as it may. */
+    Client onlyUsingCache() {
+        onlyUsesCache = true;
+        return this;
     }
 
     void start() {
@@ -73,6 +82,10 @@ final class Client extends Actor {
             return;
         }
         ItemId item = dice.pick(cluster.valuesInUse());
+        if (onlyUsesCache) {
+            readBounded(item);
+            return;
+        }
         switch (dice.below(5)) {
             case 0, 1 -> write(item);
             case 2 -> read(item);
@@ -119,6 +132,9 @@ final class Client extends Actor {
 
     /** @param seen the latest version that any client was answered, which a script would have read */
     private Mutation mutation(long seen) {
+        if (world.forgets && dice.chance(deletes)) {
+            return new Mutation.Delete(false);
+        }
         StringValue text = new StringValue(Bytes.utf8(Long.toString(operations)));
         long life = dice.between(1, MAX_LIFE_MILLIS);
         Expiry soon = dice.chance(0.5) ? new Expiry.After(life) : new Expiry.At(nowMillis() + life);

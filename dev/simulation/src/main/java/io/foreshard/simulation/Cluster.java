@@ -133,6 +133,9 @@ final class Cluster {
     }
 
     private void addClients(Dice dice) {
+        if (world.forgets) {
+            clients.add(new Client(new Sidecar(this, skewedNode("sidecar-0")), "client-0").onlyUsingCache());
+        }
         int sidecars = (int) dice.between(1, 3);
         for (int i = 1; i <= sidecars; i++) {
             Sidecar sidecar = new Sidecar(this, skewedNode("sidecar-" + i));
@@ -150,6 +153,9 @@ final class Cluster {
         clients.forEach(Client::start);
         shoppers.forEach(Shopper::start);
         planner.start();
+        if (world.forgets) {
+            stores.forEach(store -> new Sweeper(this, store).start());
+        }
         if (world.hasPolicies) {
             residency.start();
         }

@@ -19,6 +19,7 @@ import io.foreshard.core.store.StoreCommand;
 import io.foreshard.core.store.StoreException.Code;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BinaryOperator;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -131,6 +132,10 @@ final class EffectCalls extends Actor {
 
     private void inspect(Effect.Inspect inspect) {
         long asOf = nowMillis();
+        if (inspect.pins() && world.forgets && !ModelRows.isOf(attempt.item) && !world.has(Bug.MOVE_PINS_NOTHING)) {
+            inspectAndPin(inspect, asOf);
+            return;
+        }
         inspect(inspect.source(), inspect.operationsAfter(), source -> {
             Consumer<Optional<Held>> then =
                     target -> attempt.signal(new Signal.Read(at.ticket(), source, target, asOf));
@@ -139,6 +144,27 @@ final class EffectCalls extends Actor {
             } else {
                 inspect(inspect.target().get(), PartitionStore.NO_OPERATIONS, held -> then.accept(Optional.of(held)));
             }
+        });
+    }
+
+    /** The two calls go their own ways, so either may reach the store first. */
+    private void inspectAndPin(Effect.Inspect inspect, long asOf) {
+        CompletableFuture<Held> source = new CompletableFuture<>();
+        CompletableFuture<Boolean> pinned = new CompletableFuture<>();
+        Runnable signalIfBoth = () -> {
+            if (source.isDone() && pinned.isDone()) {
+                attempt.signal(
+                        new Signal.Read(at.ticket(), source.join().ifPinned(pinned.join()), Optional.empty(), asOf));
+            }
+        };
+        inspect(inspect.source(), inspect.operationsAfter(), held -> {
+            source.complete(held);
+            signalIfBoth.run();
+        });
+        StoreServer to = cluster.store(inspect.source());
+        ask(to.node, "pin", () -> !to.store.pinItems(List.of(attempt.item)).isEmpty(), isKnown -> {
+            pinned.complete(isKnown);
+            signalIfBoth.run();
         });
     }
 

@@ -5,6 +5,7 @@ import io.foreshard.core.ItemId;
 import io.foreshard.core.homes.HomeChange;
 import io.foreshard.core.homes.HomeEffect;
 import io.foreshard.core.homes.HomeGoal;
+import io.foreshard.core.homes.HomePhase;
 import io.foreshard.core.homes.HomeProtocol;
 import io.foreshard.core.homes.HomeSignal;
 import io.foreshard.core.store.StoreException.Code;
@@ -67,6 +68,10 @@ final class HomeChanger extends Actor {
 
     private void answered(HomeSignal signal) {
         change = protocol.step(change, signal);
+        if (change.phase() == HomePhase.PINNING && !world.forgets) {
+            // Where nothing is forgotten, the step would only spend events.
+            change = protocol.step(change, new HomeSignal.Listed(((HomeEffect.Pin) change.effect()).items()));
+        }
         if (change.hasEnded()) {
             change.home().ifPresent(settled);
             return;

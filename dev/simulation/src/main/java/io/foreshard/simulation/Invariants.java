@@ -8,6 +8,7 @@ import io.foreshard.core.migration.MigrationState;
 import io.foreshard.core.migration.StoredRecord;
 import io.foreshard.core.store.CommandOutcome;
 import io.foreshard.core.store.Fence;
+import io.foreshard.core.store.ForgettingRules;
 import io.foreshard.core.store.Mutation;
 import io.foreshard.core.store.MutationResult;
 import io.foreshard.core.store.MutationRules;
@@ -197,23 +198,31 @@ final class Invariants {
         world.log(() -> at.id() + " applies " + write.mutation() + " to " + write.item() + " at epoch " + write.epoch()
                 + ": " + accepted);
         if (accepted.repeated()) {
-            int made = truth.versionOf(write.operation());
+            long made =
+                    truth.madeBy(write.operation()).map(Truth.Version::number).orElse(0L);
             if (made > 0 && made != accepted.version()) {
                 throw new Violation(
                         "a repeated write gets its first answer",
                         at.id() + " answers " + accepted + ", but it made version " + made);
             }
         } else if (accepted.version() > versionBefore) {
-            append(truth, at, write, accepted);
+            append(truth, at, write, versionBefore, accepted);
         }
     }
 
-    private void append(Truth truth, StoreServer at, PartitionStore.Write write, WriteOutcome.Accepted accepted) {
-        if (truth.versionOf(write.operation()) > 0) {
+    private void append(
+            Truth truth,
+            StoreServer at,
+            PartitionStore.Write write,
+            long versionBefore,
+            WriteOutcome.Accepted accepted) {
+        Optional<Truth.Version> earlier = truth.madeBy(write.operation());
+        if (earlier.isPresent()) {
             throw new Violation(
                     "no write is applied twice",
                     at.id() + " made version " + accepted.version() + " of " + write.item()
-                            + " by an operation that had made version " + truth.versionOf(write.operation()));
+                            + " by an operation that had made version "
+                            + earlier.get().number());
         }
         if (truth.answered.contains(write.operation())) {
             throw new Violation(
@@ -221,32 +230,46 @@ final class Invariants {
                     at.id() + " made version " + accepted.version() + " of " + write.item() + " by "
                             + write.mutation());
         }
-        if (write.mutation() instanceof Mutation.IfVersion conditional && conditional.version() != truth.version()) {
+        long present = truth.version() > 0 ? truth.version() : versionBefore;
+        if (write.mutation() instanceof Mutation.IfVersion conditional && conditional.version() != present) {
             throw new Violation(
                     "a conditional write overwrites only what its client has seen",
                     at.id() + " replaced version " + truth.version() + " of " + write.item()
                             + " for a client that knew " + conditional.version());
         }
-        MutationResult expected =
-                MutationRules.apply(write.mutation(), truth.content(), truth.version(), at.nowMillis());
+        MutationResult expected = MutationRules.apply(write.mutation(), truth.content(), present, at.nowMillis());
         ModelItem now = at.store.item(write.item());
         boolean same = expected.change().filter(now.content()::equals).isPresent()
                 && expected.reply().equals(accepted.reply());
-        if (accepted.version() != truth.version() + 1 || !same) {
+        Truth.Version made = new Truth.Version(
+                accepted.version(), write.operation(), now.content(), accepted.reply(), write.epoch(), at.nowMicros());
+        boolean grows = truth.latestWrite()
+                .filter(last -> !last.stamp().isBelow(made.stamp()))
+                .isEmpty();
+        if (accepted.version() != present + 1 || !same || !grows) {
             throw new Violation(
                     "every write follows the one before",
                     at.id() + " made version " + accepted.version() + " of " + write.item() + " at epoch "
                             + write.epoch() + " after " + truth.version() + ", reply " + accepted.reply());
         }
-        truth.append(
-                new Truth.Version(write.operation(), now.content(), accepted.reply(), write.epoch(), at.nowMicros()));
+        truth.append(made);
+    }
+
+    void forgot(StoreServer at, ItemId item) {
+        Truth truth = cluster.truth(item);
+        if (truth.content().value().isPresent()) {
+            throw new Violation("only keys that have ended are forgotten", at.id() + " forgot " + item);
+        }
+        truth.forget();
+        world.tally.forgotten++;
     }
 
     /** A write has reached a store that its sidecar knew to be forbidden. It may change an item that is there, but not be its first one. */
     void wroteWhereForbidden(StoreServer at, ItemId item, OperationId operation, WriteOutcome outcome) {
         if (outcome instanceof WriteOutcome.Accepted accepted
                 && !accepted.repeated()
-                && cluster.truth(item).versionOf(operation) == 1) {
+                && cluster.truth(item).madeBy(operation).isPresent()
+                && ForgettingRules.isFirst(accepted.version())) {
             throw new Violation("nothing is created where a policy forbids it", item + " at " + at.id());
         }
     }
@@ -254,7 +277,7 @@ final class Invariants {
     void read(StoreServer at, ItemId item, long epoch, ReadOutcome outcome) {
         Truth truth = cluster.truth(item);
         if (outcome instanceof ReadOutcome.Answered answered
-                && (answered.version() != truth.version()
+                && ((ForgettingRules.hasRecord(answered.version()) ? answered.version() : 0) != truth.version()
                         || !answered.value()
                                 .equals(truth.content().at(at.nowMillis()).value()))) {
             throw new Violation(

@@ -158,6 +158,10 @@ final class ModelHomeEffects {
         if (effect instanceof HomeEffect.ListKnown) {
             return new HomeSignal.Listed(known(change.phase(), store));
         }
+        if (effect instanceof HomeEffect.Pin pin) {
+            return new HomeSignal.Listed(
+                    world.has(Bug.HANDOVER_PINS_NOTHING) ? pin.items() : store.pinItems(pin.items()));
+        }
         if (effect instanceof HomeEffect.Assign assign) {
             return observed(change.reservation(), store.assignCustomer(item.customerId(), assign.next()));
         }

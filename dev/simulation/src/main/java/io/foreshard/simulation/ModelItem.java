@@ -19,6 +19,7 @@ import io.foreshard.core.store.Role;
 import io.foreshard.core.store.StoreCommand;
 import io.foreshard.core.store.StoreCommand.InstallShadow;
 import io.foreshard.core.store.WriteOutcome.Accepted;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -39,6 +40,7 @@ final class ModelItem {
     private final Map<OperationId, AppliedOperation> operations = new LinkedHashMap<>();
     private long shadowAsOfMillis;
     private long shadowReads;
+    private OptionalLong endedAtMillis = OptionalLong.empty();
     /** In place of a content, if it is the item of a table group. */
     private Optional<ModelRows> rows = Optional.empty();
 
@@ -98,6 +100,21 @@ final class ModelItem {
         return version;
     }
 
+    long versionOr(long floor) {
+        return version > 0 ? version : floor;
+    }
+
+    /** Returns the time since the end of a record without a value, which counts from the first call unless the value has expired. */
+    Duration sinceEnd(long nowMillis) {
+        endedAtMillis = OptionalLong.of(endedAtMillis.orElse(nowMillis));
+        return Duration.ofMillis(nowMillis - endedAtMillis.getAsLong());
+    }
+
+    /** Changes of the set change what the item remembers. */
+    Set<OperationId> operationIds() {
+        return operations.keySet();
+    }
+
     long shadowReads() {
         return shadowReads;
     }
@@ -107,35 +124,36 @@ final class ModelItem {
             return new ReadOutcome.Refused(new Refusal.AskMap());
         }
         shadowReads++;
-        return read(nowMillis, OptionalLong.of(shadowAsOfMillis));
+        return read(nowMillis, OptionalLong.of(shadowAsOfMillis), 0);
     }
 
-    ReadOutcome read(long nowMillis, OptionalLong asOfMillis) {
+    ReadOutcome read(long nowMillis, OptionalLong asOfMillis, long floor) {
         ItemContent current = content.at(nowMillis);
-        return new ReadOutcome.Answered(current.value(), version, current.expiresAtMillis(), asOfMillis);
+        return new ReadOutcome.Answered(current.value(), versionOr(floor), current.expiresAtMillis(), asOfMillis);
     }
 
     void becomeOwnedBy(OwnerRecord record) {
         own = record;
     }
 
-    Accepted write(OperationId operation, Mutation mutation, boolean mustBeRemembered, long now) {
+    Accepted write(OperationId operation, Mutation mutation, boolean mustBeRemembered, long now, long floor) {
         AppliedOperation known = operations.get(operation);
         if (known != null) {
             Mutation.Reply reply =
                     RememberedReplies.toRepeat(mutation, known.reply(), content.at(now), Bytes::hashCode);
             return new Accepted(reply, known.version(), content.at(now).expiresAtMillis(), true);
         }
-        MutationResult result = MutationRules.apply(mutation, content, version, now);
+        MutationResult result = MutationRules.apply(mutation, content, versionOr(floor), now);
         if (result.change().isPresent()) {
             content = result.change().get();
-            version++;
+            version = versionOr(floor) + 1;
+            endedAtMillis = OptionalLong.empty();
         }
         if (result.change().isPresent() || mustBeRemembered) {
             Mutation.Reply kept = RememberedReplies.toKeep(mutation, result.reply(), Bytes::hashCode);
-            operations.put(operation, new AppliedOperation(operation, now, version, kept));
+            operations.put(operation, new AppliedOperation(operation, now, versionOr(floor), kept));
         }
-        return new Accepted(result.reply(), version, content.at(now).expiresAtMillis(), false);
+        return new Accepted(result.reply(), versionOr(floor), content.at(now).expiresAtMillis(), false);
     }
 
     void obey(CommandRules.Decision decision, StoreCommand command) {
@@ -176,6 +194,7 @@ final class ModelItem {
         if (!expired || (own.role() != Role.INHERIT && own.role() != Role.OWNER)) {
             return false;
         }
+        endedAtMillis = content.expiresAtMillis();
         content = ItemContent.ABSENT;
         version++;
         return true;

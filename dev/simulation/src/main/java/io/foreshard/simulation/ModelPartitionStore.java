@@ -8,6 +8,7 @@ import io.foreshard.core.store.Bytes;
 import io.foreshard.core.store.ChangeLogPage;
 import io.foreshard.core.store.CommandOutcome;
 import io.foreshard.core.store.CommandRules;
+import io.foreshard.core.store.ForgettingRules;
 import io.foreshard.core.store.ItemSnapshot;
 import io.foreshard.core.store.ItemValue;
 import io.foreshard.core.store.OwnerRecord;
@@ -53,6 +54,7 @@ public final class ModelPartitionStore implements PartitionStore {
     private final Map<String, Home> customers = new HashMap<>();
     private final ModelChangeLog log = new ModelChangeLog();
     private @Nullable DefaultRule rule;
+    private long versionFloor;
 
     /**
      * @param clock what expiry and the retry window are measured by
@@ -137,7 +139,11 @@ public final class ModelPartitionStore implements PartitionStore {
         ModelItem held = item(write.item());
         long before = held.version();
         WriteOutcome.Accepted accepted = held.write(
-                write.operation(), rules.toApply(write.mutation()), write.mustBeRemembered(), clock.millis());
+                write.operation(),
+                rules.toApply(write.mutation()),
+                write.mustBeRemembered(),
+                clock.millis(),
+                versionFloor);
         if (held.version() > before) {
             log.append(ChangeLogPage.Kind.WRITE, write.item(), write.epoch(), held.version());
         }
@@ -147,6 +153,11 @@ public final class ModelPartitionStore implements PartitionStore {
     /** Under the lock, or for the simulation with its one thread. */
     ModelItem item(ItemId item) {
         return items.computeIfAbsent(item, key -> new ModelItem(item, own -> effective(item, own)));
+    }
+
+    /** Returns the version that a client is answered. */
+    synchronized long versionOf(ItemId item) {
+        return item(item).versionOr(versionFloor);
     }
 
     /** The process starts again over what it kept durably. */
@@ -166,7 +177,9 @@ public final class ModelPartitionStore implements PartitionStore {
     synchronized Runnable backUp() {
         List<ModelItem> keptItems = items.values().stream().map(ModelItem::copy).toList();
         Map<String, Home> keptCustomers = Map.copyOf(customers);
+        long keptFloor = versionFloor;
         return () -> {
+            versionFloor = keptFloor;
             items.clear();
             keptItems.stream().map(ModelItem::copy).forEach(this::restore);
             customers.clear();
@@ -227,13 +240,17 @@ public final class ModelPartitionStore implements PartitionStore {
         if (known.filter(home::equals).isPresent()) {
             return true;
         }
-        boolean hasHeldCopy = itemsOf(customerId)
-                .anyMatch(held -> held.version() > 0 || held.own().role() != Role.INHERIT);
-        if (hasHeldCopy || !OwnerRules.mayAssign(home, known, rule())) {
+        if (!OwnerRules.mayAssign(home, known, rule())) {
             return false;
         }
-        customers.put(customerId, home);
-        return true;
+        List<ItemId> obstacle = listKnown(customerId, Optional.empty(), 1);
+        if (obstacle.isEmpty()) {
+            customers.put(customerId, home);
+        } else if (item(obstacle.get(0)).own().role() == Role.INHERIT
+                && !rules.has(Bug.REFUSED_ASSIGNMENT_PINS_NOTHING)) {
+            var unused = pinItems(obstacle);
+        }
+        return obstacle.isEmpty();
     }
 
     @Override
@@ -327,12 +344,38 @@ public final class ModelPartitionStore implements PartitionStore {
 
     /** Looks at all records in one call. */
     @Override
-    public synchronized Sweep eraseExpired(String cursor, int limit) {
+    public synchronized Sweep sweep(String cursor, int limit, Optional<Duration> forgetAfter) {
         int erased = 0;
-        for (ModelItem held : items.values()) {
+        int forgotten = 0;
+        for (ModelItem held : List.copyOf(items.values())) {
             erased += held.eraseIfExpired(clock.millis()) ? 1 : 0;
+            forgotten +=
+                    forgetAfter.filter(after -> forgetIfDue(held.id, after)).isPresent() ? 1 : 0;
         }
-        return new Sweep(erased, ItemPage.END);
+        return new Sweep(erased, forgotten, ItemPage.END, Optional.of(Duration.ZERO));
+    }
+
+    /** Returns whether the record is gone. */
+    synchronized boolean forgetIfDue(ItemId item, Duration after) {
+        ModelItem held = item(item);
+        OwnerRecord inherited = effective(item, OwnerRecord.NONE);
+        if (!rules.hasEnded(held, inherited.role() == Role.OWNER)
+                || !rules.isDue(held.sinceEnd(clock.millis()), after, held.operationIds())) {
+            return false;
+        }
+        items.remove(item);
+        if (!rules.has(Bug.NO_VERSION_FLOOR)) {
+            versionFloor = ForgettingRules.floorAfter(versionFloor, held.version());
+        }
+        if (!rules.has(Bug.FORGETTING_LOGS_NOTHING)) {
+            log.append(ChangeLogPage.Kind.FREEZE, item, inherited.epoch(), held.version());
+        }
+        return true;
+    }
+
+    @Override
+    public void allowForgetting() {
+        // No earlier release can open a store in memory.
     }
 
     @Override
@@ -354,7 +397,7 @@ public final class ModelPartitionStore implements PartitionStore {
         ModelItem held = item(located.item());
         return rules.refusalOfRead(id, held.effective(), located.epoch())
                 .<ReadOutcome>map(ReadOutcome.Refused::new)
-                .orElseGet(() -> held.read(clock.millis(), OptionalLong.empty()));
+                .orElseGet(() -> held.read(clock.millis(), OptionalLong.empty(), versionFloor));
     }
 
     private static Listed listed(ModelItem held) {

@@ -28,7 +28,8 @@ final class Planner extends Actor {
     }
 
     void start() {
-        afterBetween(50_000, MAX_GAP_MICROS / 4, this::plan);
+        // A move keeps its key from being forgotten.
+        afterBetween(50_000, world.forgets ? 4 * MAX_GAP_MICROS : MAX_GAP_MICROS / 4, this::plan);
     }
 
     void finish() {

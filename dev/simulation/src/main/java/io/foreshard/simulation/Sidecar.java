@@ -8,6 +8,7 @@ import io.foreshard.core.access.Routing;
 import io.foreshard.core.access.WriteAttempts;
 import io.foreshard.core.homes.HomeGoal;
 import io.foreshard.core.store.Bytes;
+import io.foreshard.core.store.ForgettingRules;
 import io.foreshard.core.store.ItemValue.StringValue;
 import io.foreshard.core.store.Mutation;
 import io.foreshard.core.store.Mutation.Condition;
@@ -160,7 +161,7 @@ final class Sidecar extends Actor {
                             refused(((ReadOutcome.Refused) read).refusal(), home);
                         } else if (answered.value().isPresent()) {
                             super.askHome(home);
-                        } else if (answered.version() == 0 && mayBeFirst(home.epoch())) {
+                        } else if (!ForgettingRules.hasRecord(answered.version()) && mayBeFirst(home.epoch())) {
                             place(home);
                         } else {
                             findAllowedHome(home, answered.version());
@@ -181,7 +182,7 @@ final class Sidecar extends Actor {
         private void findAllowedHome(Home home, long version) {
             PartitionId allowed = cluster.residency.otherThan(home.partition());
             Runnable migrate = () -> cluster.planner.request(write.item(), home, allowed, Optional.empty());
-            if (version > 0) {
+            if (ForgettingRules.hasRecord(version)) {
                 migrate.run();
             } else if (!hasTriedAssignment) {
                 hasTriedAssignment = true;

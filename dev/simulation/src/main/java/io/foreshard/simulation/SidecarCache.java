@@ -7,6 +7,7 @@ import io.foreshard.core.access.ItemVersion;
 import io.foreshard.core.access.Staleness;
 import io.foreshard.core.access.Watermark;
 import io.foreshard.core.store.ChangeLogPage;
+import io.foreshard.core.store.ForgettingRules;
 import io.foreshard.core.store.ItemValue;
 import java.time.Duration;
 import java.util.HashMap;
@@ -50,9 +51,9 @@ final class SidecarCache {
                 .filter(copy -> watermarkOf(copy).vouchesFor(copy.asOfMillis(), staleness.oldestMillis(nowMillis)));
     }
 
-    /** An item that was never written may be created at another home. */
+    /** An item without a record may be created at another home. */
     private static Watermark watermarkOf(Copy copy) {
-        return copy.stamp().version() == 0 ? Watermark.NONE : copy.watermark();
+        return ForgettingRules.hasRecord(copy.stamp().version()) ? copy.watermark() : Watermark.NONE;
     }
 
     long token(ItemId item) {

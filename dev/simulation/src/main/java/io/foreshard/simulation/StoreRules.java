@@ -5,14 +5,19 @@ import io.foreshard.core.PartitionId;
 import io.foreshard.core.store.CommandRules;
 import io.foreshard.core.store.CommandRules.Copy;
 import io.foreshard.core.store.Fence;
+import io.foreshard.core.store.ForgettingRules;
+import io.foreshard.core.store.ItemContent;
 import io.foreshard.core.store.Mutation;
+import io.foreshard.core.store.OperationId;
 import io.foreshard.core.store.OwnerRecord;
 import io.foreshard.core.store.OwnerRules;
 import io.foreshard.core.store.Refusal;
 import io.foreshard.core.store.Role;
 import io.foreshard.core.store.StoreCommand;
 import io.foreshard.core.store.StoreCommand.Kind;
+import java.time.Duration;
 import java.util.Optional;
+import java.util.Set;
 
 /** The rules by which a model store judges: those of core, without the one that a bug takes away. Immutable. */
 record StoreRules(Optional<Bug> bug) {
@@ -55,6 +60,23 @@ record StoreRules(Optional<Bug> bug) {
                         && command.kind() == Kind.DELETE_RELEASED
                 ? new CommandRules.Decision(true, OwnerRecord.NONE, Copy.DELETE, false)
                 : decision;
+    }
+
+    boolean hasEnded(ModelItem held, boolean isCustomersHome) {
+        OwnerRecord own = held.own();
+        if (has(Bug.REDIRECT_FORGOTTEN) && own.role() == Role.RELEASED && held.version() == 0) {
+            return true;
+        }
+        return ForgettingRules.hasEnded(
+                has(Bug.FENCED_RECORD_FORGOTTEN) ? withFence(own, Fence.NONE) : own,
+                isCustomersHome || has(Bug.CLOSED_HOME_FORGETS),
+                held.version(),
+                has(Bug.LIVE_KEY_FORGOTTEN) ? ItemContent.ABSENT : held.content());
+    }
+
+    boolean isDue(Duration sinceEnd, Duration forgetAfter, Set<OperationId> operations) {
+        return ForgettingRules.isDue(
+                sinceEnd, forgetAfter, !operations.isEmpty() && !has(Bug.FORGOTTEN_DESPITE_OPERATION_IDS));
     }
 
     Mutation toApply(Mutation sent) {

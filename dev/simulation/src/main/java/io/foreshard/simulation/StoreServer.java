@@ -71,6 +71,9 @@ final class StoreServer extends Actor {
 
     void write(PartitionStore.Write write, Consumer<WriteOutcome> answer) {
         gate(write.item()).pass(false, () -> {
+            if (cluster.truth(write.item()).pastDeadline.contains(write.operation())) {
+                return;
+            }
             invariants.storeChanged();
             Optional<Refusal> refusal = store.isOfUnknownCustomer(write)
                     ? Optional.of(new Refusal.UnknownCustomer())
@@ -86,7 +89,7 @@ final class StoreServer extends Actor {
     }
 
     private WriteOutcome apply(PartitionStore.Write write) {
-        long versionBefore = store.item(write.item()).version();
+        long versionBefore = store.versionOf(write.item());
         WriteOutcome.Accepted accepted = store.applyAdmitted(write);
         invariants.wrote(this, write, versionBefore, accepted);
         return accepted;

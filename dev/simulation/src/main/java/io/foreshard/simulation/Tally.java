@@ -21,6 +21,7 @@ final class Tally {
     long aborted;
     long parked;
     long rolledBack;
+    long forgotten;
 
     /** How often each fault met a migration in each state. */
     private final Map<Fault, Map<MigrationState, Long>> met = new EnumMap<>(Fault.class);
@@ -40,6 +41,7 @@ final class Tally {
         aborted += other.aborted;
         parked += other.parked;
         rolledBack += other.rolledBack;
+        forgotten += other.forgotten;
         other.met.forEach((fault, row) -> row.forEach((state, times) -> met(state, fault, times)));
     }
 

@@ -3,6 +3,7 @@ package io.foreshard.simulation;
 import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.access.ItemVersion;
+import io.foreshard.core.store.ForgettingRules;
 import io.foreshard.core.store.ItemContent;
 import io.foreshard.core.store.Mutation;
 import io.foreshard.core.store.OperationId;
@@ -11,6 +12,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -36,45 +38,84 @@ final class Truth {
     /** The writes whose clients have got a definite answer. */
     final Set<OperationId> answered = new HashSet<>();
 
+    /** The writes whose retry window is over. Stores ignore their late attempts. */
+    final Set<OperationId> pastDeadline = new HashSet<>();
+
     private final List<Version> versions = new ArrayList<>();
-    private final Map<OperationId, Integer> byOperation = new HashMap<>();
+    private final Map<OperationId, Version> byOperation = new HashMap<>();
     private final TreeMap<Long, Home> homes = new TreeMap<>();
     private ItemVersion acknowledged = new ItemVersion(0, 0);
 
+    /** How many of the versions precede the item's present record. The others were forgotten. */
+    private int forgotten;
+
     /** One write that took effect. */
-    record Version(OperationId operation, ItemContent content, Mutation.Reply reply, long epoch, long atMicros) {}
+    record Version(
+            long number, OperationId operation, ItemContent content, Mutation.Reply reply, long epoch, long atMicros) {
+
+        ItemVersion stamp() {
+            return new ItemVersion(epoch, number);
+        }
+    }
 
     Truth(ItemId item, Home first) {
         this.item = item;
         commit(first);
     }
 
-    /** How many writes took effect, and so the version that the home has to have. */
-    int version() {
-        return versions.size();
+    /** The version that the home has to hold; 0 if the item was never written, or is forgotten. */
+    long version() {
+        return versions.size() > forgotten ? versions.get(versions.size() - 1).number() : 0;
     }
 
-    /** @param number from 1 */
-    Version version(long number) {
-        return versions.get((int) number - 1);
+    Optional<Version> latestWrite() {
+        return versions.isEmpty() ? Optional.empty() : Optional.of(versions.get(versions.size() - 1));
     }
 
     ItemContent content() {
-        return contentAt(versions.size());
+        return latestWrite().map(Version::content).orElse(ItemContent.ABSENT);
     }
 
-    ItemContent contentAt(long number) {
-        return number == 0 ? ItemContent.ABSENT : version(number).content();
+    ItemContent contentAt(ItemVersion stamp) {
+        int writes = writesUpTo(stamp);
+        return writes == 0 ? ItemContent.ABSENT : versions.get(writes - 1).content();
     }
 
-    /** The version that this operation made; 0 if it made none. */
-    int versionOf(OperationId operation) {
-        return byOperation.getOrDefault(operation, 0);
+    /** Returns the write that has replaced this state. */
+    Optional<Version> after(ItemVersion stamp) {
+        int writes = writesUpTo(stamp);
+        return writes < versions.size() ? Optional.of(versions.get(writes)) : Optional.empty();
+    }
+
+    /** A move raises the epoch and keeps the version. An item without a record is newer than all writes at earlier homes, whatever their versions. */
+    private int writesUpTo(ItemVersion stamp) {
+        boolean hasRecord = ForgettingRules.hasRecord(stamp.version());
+        int writes = versions.size();
+        while (writes > 0) {
+            Version write = versions.get(writes - 1);
+            boolean isLast = hasRecord
+                    ? write.number() == stamp.version() && write.epoch() <= stamp.epoch()
+                    : !stamp.isBelow(write.stamp());
+            if (isLast) {
+                break;
+            }
+            writes--;
+        }
+        return writes;
+    }
+
+    /** Returns the write of this operation, if it has taken effect. */
+    Optional<Version> madeBy(OperationId operation) {
+        return Optional.ofNullable(byOperation.get(operation));
     }
 
     void append(Version version) {
         versions.add(version);
-        byOperation.put(version.operation(), versions.size());
+        byOperation.put(version.operation(), version);
+    }
+
+    void forget() {
+        forgotten = versions.size();
     }
 
     /** Whether any client may carry this epoch: it was committed. */

@@ -40,6 +40,9 @@ final class World {
     /** Sidecars ask their region's stores for homes, with the same exception. */
     final boolean looksUp;
 
+    /** In a third of the seeds, the stores forget keys that have ended. Clients then delete more often, and moves begin later. */
+    final boolean forgets;
+
     /** Once a store has gone back in time, it may refuse commands that it would otherwise have to obey. */
     boolean hasRolledBack;
 
@@ -61,6 +64,7 @@ final class World {
         this.handsOverDuringFreeze = seed % 7 == 1;
         this.refreshes = bug.map(Bug.REFRESH_WITHOUT_TOKEN::equals).orElse(true);
         this.looksUp = bug.map(ModelLookUps.BUGS::contains).orElse(true);
+        this.forgets = bug.map(Sweeper.BUGS::contains).orElse(seed % 11 < 4);
         this.dice = new Dice(seed);
         this.keepsStory = keepsStory;
         this.rules = new StoreRules(bug);

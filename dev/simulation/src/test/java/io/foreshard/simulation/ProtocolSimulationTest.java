@@ -33,6 +33,7 @@ class ProtocolSimulationTest {
                 () -> report.tally().committed + " commits");
         assertTrue(report.tally().parked >= FIXED_SEEDS / 2, () -> report.tally().parked + " parked");
         assertTrue(report.tally().rolledBack >= FIXED_SEEDS / 10, () -> report.tally().rolledBack + " rollbacks");
+        assertTrue(report.tally().forgotten >= FIXED_SEEDS / 10, () -> report.tally().forgotten + " forgotten");
         for (Fault fault : Fault.values()) {
             assertTrue(report.tally().count(MigrationState.FROZEN, fault) > 0, () -> fault + " while frozen");
         }

@@ -28,7 +28,14 @@ public record ShardMapConfiguration(
                 text =
                         "Where a new customer is created: local (in the region of its first write) or hash (spread over all"
                                 + " partitions, which suits an import from one place)")
-        FirstHome firstHome)
+        FirstHome firstHome,
+
+        @Setting(
+                value = "1h",
+                range = "1s..365d",
+                text =
+                        "How long a store keeps the record of a key that has expired or was deleted, but at least for operationRetryWindow")
+        Duration forgetAfter)
         implements Serializable {
 
     /** Where a new customer is created, unless a policy forbids that. */
@@ -41,6 +48,11 @@ public record ShardMapConfiguration(
 
     /** With the defaults for where items are created. */
     public ShardMapConfiguration(int localEntries, Duration operationRetryWindow) {
-        this(localEntries, operationRetryWindow, true, FirstHome.LOCAL);
+        this(localEntries, operationRetryWindow, true, FirstHome.LOCAL, Duration.ofHours(1));
+    }
+
+    /** Returns how long the record of an ended key is kept. A file with a long retry window need not give {@code forgetAfter}. */
+    public Duration keptAfterEnd() {
+        return forgetAfter.compareTo(operationRetryWindow) < 0 ? operationRetryWindow : forgetAfter;
     }
 }

@@ -63,10 +63,11 @@ public record StartOptions(Map<String, String> texts) {
             OF_SERVICES,
             "sidecar\\.(?!users\\.).*",
             "sidecars\\.[^.]*\\.drainDelay",
-            "shardMap\\.(firstHome|localEntries)");
+            "shardMap\\.(firstHome|localEntries|forgetAfter)");
 
-    /** Release 0.5 does not report these, so they are left out while they are off. An unchanged file then needs no restart. */
-    private static final List<String> LATER_SWITCHES = List.of("analyzer.jsonTopics", "accessLogs.strictOwnJson");
+    /** Release 0.5 does not report these, so they are left out while they have these defaults. An unchanged file then needs no restart. */
+    private static final Map<String, String> LATER_DEFAULTS =
+            Map.of("analyzer.jsonTopics", "false", "accessLogs.strictOwnJson", "false", "shardMap.forgetAfter", "1h");
 
     public StartOptions {
         texts = Collections.unmodifiableMap(new TreeMap<>(texts));
@@ -97,7 +98,7 @@ public record StartOptions(Map<String, String> texts) {
 
     private static StartOptions select(Pattern used, Map<String, String> texts) {
         texts.keySet().removeIf(used.asMatchPredicate().negate());
-        LATER_SWITCHES.forEach(path -> texts.remove(path, "false"));
+        LATER_DEFAULTS.forEach(texts::remove);
         texts.replaceAll((path, text) -> text.length() <= MAX_TEXT_LENGTH
                 ? text
                 : "a long value with the hash " + UUID.nameUUIDFromBytes(text.getBytes(UTF_8)));

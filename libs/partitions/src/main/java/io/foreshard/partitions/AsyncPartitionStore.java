@@ -3,6 +3,7 @@ package io.foreshard.partitions;
 import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.store.CommandOutcome;
+import io.foreshard.core.store.ForgettingRules;
 import io.foreshard.core.store.Holding;
 import io.foreshard.core.store.ItemSnapshot;
 import io.foreshard.core.store.OwnerRecord;
@@ -13,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.stream.IntStream;
 
 /**
  * A partition whose commands take no thread while they wait. Answers fail as the blocking calls do; what follows them runs on a thread that serves
@@ -22,6 +24,22 @@ public interface AsyncPartitionStore extends PartitionStore {
 
     /** As {@link #execute}, without blocking. */
     CompletableFuture<CommandOutcome> executeAsync(ItemId item, StoreCommand command);
+
+    /** As {@link #pinItems} for one item, without blocking. Returns whether the store knows it. The item of a table group needs no pin. */
+    default CompletableFuture<Boolean> pinAsync(ItemId item) {
+        return executeAsync(item, ForgettingRules.PIN).thenApply(ForgettingRules::isKnown);
+    }
+
+    /** The commands share batches. */
+    @Override
+    default List<ItemId> pinItems(List<ItemId> items) {
+        List<CompletableFuture<Boolean>> answers =
+                items.stream().map(this::pinAsync).toList();
+        return IntStream.range(0, items.size())
+                .filter(i -> join(answers.get(i)))
+                .mapToObj(items::get)
+                .toList();
+    }
 
     /** Requests a worker for the cutover of an item. Empty if the item needs none, because its commands share batches that leave immediately. */
     default Optional<CutoverWorker> reserveWorker(ItemId item) {

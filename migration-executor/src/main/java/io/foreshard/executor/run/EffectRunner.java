@@ -196,11 +196,13 @@ record EffectRunner(
     private CompletableFuture<Answer> inspect(Effect.Inspect effect, long ticket) {
         long asOfMillis = clock.millis();
         CompletableFuture<Held> source = store(effect.source()).inspectAsync(effect.item(), effect.operationsAfter());
-        if (effect.target().isEmpty()) {
-            return source.thenApply(held -> new Signal.Read(ticket, held, Optional.empty(), asOfMillis));
+        if (effect.pins()) {
+            return source.thenCombine(
+                    store(effect.source()).pinAsync(effect.item()),
+                    (held, isKnown) -> new Signal.Read(ticket, held.ifPinned(isKnown), Optional.empty(), asOfMillis));
         }
         return source.thenCombine(
-                store(effect.target().get()).inspectAsync(effect.item(), PartitionStore.NO_OPERATIONS),
+                store(effect.target().orElseThrow()).inspectAsync(effect.item(), PartitionStore.NO_OPERATIONS),
                 (held, copy) -> new Signal.Read(ticket, held, Optional.of(copy), asOfMillis));
     }
 

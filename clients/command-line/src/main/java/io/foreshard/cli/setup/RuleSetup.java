@@ -1,6 +1,7 @@
 package io.foreshard.cli.setup;
 
 import io.foreshard.cli.CommandFailure;
+import io.foreshard.controlplane.members.ForgettingSwitch;
 import io.foreshard.controlplane.shardmap.ShardMap;
 import io.foreshard.core.DefaultRule;
 import io.foreshard.core.PartitionId;
@@ -52,6 +53,8 @@ record RuleSetup(Servers servers, PrintWriter out) {
             throw new CommandFailure("holds no default rule, and gets no new one while a store may hold the true one: "
                     + (failures.isEmpty() ? "list all partitions in the configuration" : String.join("; ", failures)));
         }
+        // No store has a rule, so the deployment is new, and no process of an earlier release runs in it.
+        new ForgettingSwitch(servers.etcd()).turnOn();
         return map.initializeRule(partitions);
     }
 
@@ -68,6 +71,9 @@ record RuleSetup(Servers servers, PrintWriter out) {
                     + " evacuation has not reached the store yet, and a running executor passes it on");
         }
         store.initialize(ofEtcd);
+        if (new ForgettingSwitch(servers.etcd()).isOn()) {
+            store.allowForgetting();
+        }
         other.filter(held -> !held.names(RuleHandover.NOWHERE))
                 .ifPresent(held -> out.println("WARNING partition " + store.id() + ": it " + difference(held, ofEtcd)
                         + "; etcd is older than the store, or is not the etcd of these stores"));

@@ -155,6 +155,11 @@ public record EtcdKeys(String prefix) {
         return policyReceipts() + "sidecar/";
     }
 
+    /** Is present once the stores forget keys that have ended. {@code foreshard init} writes it for a new deployment, and {@code start-forgetting} for others. */
+    public String forgetting() {
+        return prefix + "/forgetting";
+    }
+
     /** Sidecars record here under which key rules the data was written. */
     public String keyRules() {
         return prefix + "/key-rules";

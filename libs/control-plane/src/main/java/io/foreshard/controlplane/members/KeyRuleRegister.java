@@ -13,6 +13,7 @@ import io.foreshard.controlplane.client.WatchedKeys;
 import io.foreshard.core.keys.KeyRule;
 import io.foreshard.core.keys.KeyRules;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -76,6 +77,25 @@ public final class KeyRuleRegister {
         return names;
     }
 
+    /** Counts the running sidecars by the name of their region. A sidecar's name is its region, a hyphen and its process id. */
+    public Map<String, Integer> countByRegion() {
+        Map<String, Integer> counts = new HashMap<>();
+        for (String name : runningSidecars()) {
+            counts.merge(name.substring(0, Math.max(0, name.lastIndexOf('-'))), 1, Integer::sum);
+        }
+        return counts;
+    }
+
+    /** Returns those of {@link #runningSidecars} that have a lower level than this, or declare none. */
+    public List<String> sidecarsBelow(ProtocolLevel needed) {
+        List<String> names = new ArrayList<>(runningSidecars());
+        client.list(client.keys().sidecars()).stream()
+                .filter(stored ->
+                        Json.read(stored, node -> node.path(Membership.LEVEL).asLong()) >= needed.number())
+                .forEach(stored -> names.remove(Json.text(stored, "id")));
+        return names;
+    }
+
     /**
      * Records the rules, and the sidecar for as long as it holds its lease.
      *
@@ -122,7 +142,10 @@ public final class KeyRuleRegister {
     }
 
     private Op member(String sidecar, long leaseId) {
-        ObjectNode value = Json.object().put("id", sidecar).put(RunningService.OPTIONS, options.encode());
+        ObjectNode value = Json.object()
+                .put("id", sidecar)
+                .put(RunningService.OPTIONS, options.encode())
+                .put(Membership.LEVEL, ProtocolLevel.CURRENT.number());
         return Ops.putUnderLease(client.keys().sidecars() + Long.toHexString(leaseId), Json.bytes(value), leaseId);
     }
 

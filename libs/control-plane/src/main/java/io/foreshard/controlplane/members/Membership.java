@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class Membership implements AutoCloseable {
 
-    private static final String LEVEL = "protocolLevel";
+    static final String LEVEL = "protocolLevel";
 
     /** Release 0.3 reads and writes this flag instead of a level. */
     private static final String MOVES_CUSTOMERS = "movesCustomers";
@@ -72,8 +72,15 @@ public final class Membership implements AutoCloseable {
      * @throws ControlPlaneException if etcd does not answer, or the key of a member cannot be read
      */
     public static boolean allSupport(EtcdClient client, ProtocolLevel needed) {
+        return listBelow(client, needed).isEmpty();
+    }
+
+    /** Returns the ids of the executors that are alive now, and have a lower level than this. */
+    public static List<String> listBelow(EtcdClient client, ProtocolLevel needed) {
         return client.list(client.keys().members()).stream()
-                .allMatch(member -> Json.read(member, Membership::levelOf) >= needed.number());
+                .filter(member -> Json.read(member, Membership::levelOf) < needed.number())
+                .map(member -> Json.text(member, "id"))
+                .toList();
     }
 
     /** Returns the ids of the executors that delete old copies although moves are paused: those before release 0.4, the first to declare a level. */

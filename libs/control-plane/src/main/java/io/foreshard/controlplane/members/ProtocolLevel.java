@@ -1,7 +1,7 @@
 package io.foreshard.controlplane.members;
 
 /**
- * What an executor understands of the records that other processes write. Releases run side by side during an upgrade, so a feature that an earlier
+ * What a process understands of the records that other processes write. Releases run side by side during an upgrade, so a feature that an earlier
  * executor would misread waits until {@link Membership#allSupport} its level. Each level includes those before it, and its number never changes.
  */
 public enum ProtocolLevel {
@@ -10,10 +10,13 @@ public enum ProtocolLevel {
     ITEM_MOVES(1),
 
     /** Release 0.3 adds moves of whole customers, which evacuations and balancing need, and parked cooldowns. */
-    CUSTOMER_MOVES(2);
+    CUSTOMER_MOVES(2),
 
-    /** The level that the executors of this release declare. */
-    static final ProtocolLevel CURRENT = CUSTOMER_MOVES;
+    /** Release 0.6 pins the records that it relies on, and knows version floors, so the stores may forget keys. Sidecars declare a level from here on. */
+    FORGETTING(3);
+
+    /** The level that the processes of this release declare. */
+    static final ProtocolLevel CURRENT = FORGETTING;
 
     private final int number;
 

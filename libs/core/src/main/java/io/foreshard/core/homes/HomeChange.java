@@ -57,6 +57,7 @@ public final class HomeChange {
             case CLOSING_EMPTY -> new HomeEffect.Assign(present().partition(), next());
             case OPENING_EMPTY -> new HomeEffect.Assign(next().partition(), next());
             case SURVEYING, LISTING -> new HomeEffect.ListKnown(present().partition());
+            case PINNING -> new HomeEffect.Pin(present().partition(), items().atPresent());
             case CLOSING -> new HomeEffect.HandOver(present().partition(), next());
             case READING_ENTRIES -> new HomeEffect.ReadEntries();
             case KEEPING ->

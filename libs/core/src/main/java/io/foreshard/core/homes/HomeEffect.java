@@ -56,6 +56,9 @@ public sealed interface HomeEffect {
     /** Calls {@link PartitionStore#listKnown(String)}. The answer is LISTED. */
     record ListKnown(PartitionId store) implements AtStore {}
 
+    /** Calls {@link PartitionStore#pinItems} for each page of the items. The answer is LISTED, with those that the store still knows. */
+    record Pin(PartitionId store, List<ItemId> items) implements AtStore {}
+
     /** Calls {@link PartitionStore#assignCustomer}. The answer is DONE or REFUSED. */
     record Assign(PartitionId store, Home next) implements AtStore {}
 

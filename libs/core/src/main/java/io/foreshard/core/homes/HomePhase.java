@@ -19,6 +19,8 @@ public enum HomePhase {
     OPENING_EMPTY(Stage.TRANSFER),
     /** The present home lists the items while it is still open. */
     SURVEYING(Stage.TRANSFER),
+    /** The present home pins the records of these items. While it is open, it could forget one that the next home and the map are about to name. */
+    PINNING(Stage.TRANSFER),
     /** The present home closes for new items, whatever it holds. */
     CLOSING(Stage.TRANSFER),
     /** The present home lists the items after it has closed, so this list is final. */

@@ -52,8 +52,9 @@ final class HomeTable {
 
             // The present home closes first. No store then accepts a first write until the next home opens,
             // so the records of many items are transferred before, at the price of looking twice.
-            new Row(SURVEYING, LISTED, MANY_ITEMS, READING_ENTRIES),
+            new Row(SURVEYING, LISTED, MANY_ITEMS, PINNING),
             new Row(SURVEYING, LISTED, ALWAYS, CLOSING),
+            new Row(PINNING, LISTED, ALWAYS, READING_ENTRIES),
             new Row(CLOSING, DONE, ALWAYS, LISTING),
             new Row(CLOSING, REFUSED, ALWAYS, CANCELLING),
             new Row(CLOSING_EMPTY, DONE, ALWAYS, OPENING_EMPTY),

@@ -51,7 +51,16 @@ public sealed interface Effect {
      * @param operationsAfter of the source, those of later versions; of the target none, since nothing is done with them
      */
     record Inspect(ItemId item, PartitionId source, Optional<PartitionId> target, long operationsAfter)
-            implements Effect {}
+            implements Effect {
+
+        /**
+         * Whether the shell also pins the record at the source, at the same time. An aborted attempt leaves its target refusing the item, and only the source's
+         * record keeps that target from becoming the item's first home.
+         */
+        public boolean pins() {
+            return target.isEmpty();
+        }
+    }
 
     /** A fenced command to a store. Answers EXECUTED or REJECTED. */
     record Send(ItemId item, PartitionId partition, StoreCommand command) implements Effect {}

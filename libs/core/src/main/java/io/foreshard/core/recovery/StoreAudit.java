@@ -75,6 +75,9 @@ public record StoreAudit(PartitionId partition, DefaultRule rule, MapRecords map
                             ? new Correction.Replace(partition, item, record, record.inDoubt())
                             : map.erase(partition, item, record));
         }
+        if (wasForgottenSince(item, record)) {
+            return Optional.of(new Correction.Replace(partition, item, record, record.released()));
+        }
         return map.entry(item)
                 .filter(entry -> record.role() == Role.INHERIT
                         || record.own().epoch() <= entry.home().epoch())
@@ -82,6 +85,21 @@ public record StoreAudit(PartitionId partition, DefaultRule rule, MapRecords map
                         ? atHome(item, record, entry)
                         : elsewhere(item, record, entry.home()))
                 .map(next -> new Correction.Replace(partition, item, record, next));
+    }
+
+    /**
+     * A customer leaves a store only with an entry for each of its items, so a copy without one was forgotten before. Unless it is fenced, it would be served
+     * again when the customer returns.
+     */
+    private boolean wasForgottenSince(ItemId item, ItemRecord record) {
+        return record.role() == Role.INHERIT
+                && record.hasCopy()
+                && map.group().isEmpty()
+                && map.entry(item).isEmpty()
+                && map.customer()
+                        .map(MapRecords.Entry::home)
+                        .filter(home -> !home.partition().equals(partition) && store.customerEpoch() < home.epoch())
+                        .isPresent();
     }
 
     private Optional<OwnerRecord> atHome(ItemId item, ItemRecord record, MapRecords.Entry entry) {

@@ -157,7 +157,8 @@ public interface PartitionStore extends AutoCloseable {
     /**
      * Sets the owner of a customer that has no entry yet: OWNER here, or RELEASED towards another
      * partition. Refused if the store has ever held a copy (a tombstone included) of an item of the customer, even if that has moved away, or if the
-     * epoch is not above the one that it knows: the customer's, else the rule's.
+     * epoch is not above the one that it knows: the customer's, else the rule's. Forgotten items do not count, so a refusal pins one of the customer's
+     * records. A late copy of the call would otherwise redirect to a home that never opens.
      *
      * @return whether it is so now
      */
@@ -206,6 +207,18 @@ public interface PartitionStore extends AutoCloseable {
      */
     default void disownItems(List<ItemId> items, Home next) {
         throw cannotHandOver();
+    }
+
+    /**
+     * Keeps the records of these items from being forgotten, see {@link ForgettingRules#PIN}.
+     *
+     * @param items at most {@link #MAX_HANDED_OVER}, and none of a table group
+     * @return those that the store still knows, in the same order
+     */
+    default List<ItemId> pinItems(List<ItemId> items) {
+        return items.stream()
+                .filter(item -> ForgettingRules.isKnown(execute(item, ForgettingRules.PIN)))
+                .toList();
     }
 
     /**
@@ -279,7 +292,24 @@ public interface PartitionStore extends AutoCloseable {
      * @param cursor {@link ItemPage#START}, then the one that the call before returned
      * @param limit records to look at, 1 to {@link #MAX_WRITES}
      */
-    Sweep eraseExpired(String cursor, int limit);
+    default Sweep eraseExpired(String cursor, int limit) {
+        return sweep(cursor, limit, Optional.empty());
+    }
+
+    /**
+     * Does what {@link #eraseExpired} does, and also removes the records of keys that have ended, by the {@link ForgettingRules}. The time of a deletion
+     * counts from the first sweep that sees it. Each removal leaves a FREEZE entry in the change log, since the key may be created at another home next.
+     *
+     * @param forgetAfter empty while the deployment forgets nothing. Otherwise the call includes {@link #allowForgetting}
+     */
+    Sweep sweep(String cursor, int limit, Optional<Duration> forgetAfter);
+
+    /**
+     * Raises the store's schema version for good, so that releases up to 0.5 refuse it. They know neither version floors nor pins. Idempotent.
+     *
+     * @throws StoreException BROKEN if the store lacks the SQL of this release
+     */
+    void allowForgetting();
 
     Size size();
 
@@ -362,7 +392,13 @@ public interface PartitionStore extends AutoCloseable {
      * @param snapshot the copy held, a tombstone included; absent if there is none
      * @param shadowReads how often {@link #readShadow} was answered for the attempt of the fence
      */
-    record Held(OwnerRecord own, OwnerRecord effective, Optional<ItemSnapshot> snapshot, long shadowReads) {}
+    record Held(OwnerRecord own, OwnerRecord effective, Optional<ItemSnapshot> snapshot, long shadowReads) {
+
+        /** Leaves the copy out unless a pin has found its record. The store may have forgotten it between the two calls. */
+        public Held ifPinned(boolean isKnown) {
+            return isKnown ? this : new Held(own, effective, Optional.empty(), shadowReads);
+        }
+    }
 
     record Listed(ItemId item, Role role, long version, long bytes) {}
 
@@ -385,16 +421,18 @@ public interface PartitionStore extends AutoCloseable {
     }
 
     /**
-     * What one call of {@link #eraseExpired} has done and seen.
+     * What one call of {@link #sweep} has done and seen.
      *
+     * @param erased the expired values
+     * @param forgotten the records that were removed
      * @param next the cursor at which to continue; {@link ItemPage#END} once all records were looked at
-     * @param untilNextExpiry how long these records need no further look unless they change; empty if none of them expires
+     * @param untilNextExpiry how long these records need no further look unless they change; empty if none of them expires or is to be forgotten
      */
-    record Sweep(int erased, String next, Optional<Duration> untilNextExpiry) {
+    record Sweep(int erased, int forgotten, String next, Optional<Duration> untilNextExpiry) {
 
         /** For a store that does not know when its next value expires. */
         public Sweep(int erased, String next) {
-            this(erased, next, Optional.of(Duration.ZERO));
+            this(erased, 0, next, Optional.of(Duration.ZERO));
         }
     }
 

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Each test is the dialogue of one process with the servers. The simulation covers what several processes do to each other. */
@@ -78,7 +79,10 @@ class HomeProtocolTest {
                 .mapToObj(i -> new ItemId(ANNA, "item" + i))
                 .toList();
         begin(new HomeGoal.Completion(), with(HANDOVER));
-        expect(new HomeEffect.ListKnown(US), new HomeSignal.Listed(many));
+        List<ItemId> withForgotten =
+                Stream.concat(many.stream(), Stream.of(CART)).toList();
+        expect(new HomeEffect.ListKnown(US), new HomeSignal.Listed(withForgotten));
+        expect(new HomeEffect.Pin(US, withForgotten), new HomeSignal.Listed(many));
         expect(new HomeEffect.ReadEntries(), new HomeSignal.Entries(Map.of()));
         expect(new HomeEffect.ListKnown(EU), listed());
         expect(new HomeEffect.Disown(EU, many, NEXT), DONE);

@@ -3,6 +3,7 @@ package io.foreshard.operations.status;
 import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.configuration.PartitionConfiguration;
 import io.foreshard.controlplane.controls.ControlEntry;
+import io.foreshard.controlplane.members.KeyRuleRegister;
 import io.foreshard.core.Region;
 import io.foreshard.core.store.PartitionStore;
 import io.foreshard.operations.PendingAnswer;
@@ -26,7 +27,7 @@ public record RegionSurvey(Servers servers, Executor threads) {
             sizes.put(partition, PendingAnswer.ask(threads, () -> servers.ask(partition.id(), store -> store.size())));
         }
         Controls controls = Controls.read(servers, now);
-        Map<String, Integer> sidecars = StatusSurvey.sidecarsByRegion(servers);
+        Map<String, Integer> sidecars = new KeyRuleRegister(servers.etcd()).countByRegion();
         List<Overview.RegionSummary> regions = new ArrayList<>();
         for (Region region : configuration.regions()) {
             regions.add(new Overview.RegionSummary(

@@ -5,6 +5,7 @@ import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.configuration.PartitionConfiguration;
 import io.foreshard.controlplane.controls.PolicyRegister;
 import io.foreshard.controlplane.homes.ErasureRegister;
+import io.foreshard.controlplane.members.ForgettingSwitch;
 import io.foreshard.controlplane.members.KeyRuleRegister;
 import io.foreshard.controlplane.members.Membership;
 import io.foreshard.core.Region;
@@ -29,7 +30,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -67,6 +67,8 @@ public record StatusSurvey(
         PendingAnswer<List<Part>> erasures = PendingAnswer.ask(threads, this::erasures);
 
         PendingAnswer<List<Part>> policies = PendingAnswer.ask(threads, this::policies);
+        PendingAnswer<List<Part>> forgetting = PendingAnswer.ask(threads, this::forgetting);
+
         List<Part> parts = new ArrayList<>();
         askServersAndProcesses().forEach(answer -> parts.add(answer.get()));
         ofJobs.await(why -> {
@@ -80,6 +82,8 @@ public record StatusSurvey(
         erasures.await(why -> parts.add(unknown(Kind.MOVES, "erasures", why))).ifPresent(parts::addAll);
         policies.await(why -> parts.add(unknown(Kind.POLICIES, "policies", why)))
                 .ifPresent(parts::addAll);
+        // The row of etcd shows if it does not answer.
+        forgetting.await(why -> {}).ifPresent(parts::addAll);
         Optional<Controls> set = controls.await(why -> parts.add(unknown(Kind.ETCD, "pauses and holds", why)));
         // The ledger says nothing about health, so it has no row.
         Health health = Collections.max(parts.stream().map(Part::health).toList());
@@ -182,7 +186,7 @@ public record StatusSurvey(
     }
 
     private Part sidecars() {
-        Map<String, Integer> running = sidecarsByRegion(servers);
+        Map<String, Integer> running = new KeyRuleRegister(servers.etcd()).countByRegion();
         List<String> regions = servers.configuration().sidecars().keySet().stream()
                 .map(Region::name)
                 .toList();
@@ -193,13 +197,16 @@ public record StatusSurvey(
                 Kind.SIDECARS, "sidecars", running.keySet().containsAll(regions) ? Health.OK : Health.FAILED, text);
     }
 
-    /** The name of a sidecar is its region, a hyphen and its process id. */
-    static Map<String, Integer> sidecarsByRegion(Servers servers) {
-        Map<String, Integer> counts = new HashMap<>();
-        for (String name : new KeyRuleRegister(servers.etcd()).runningSidecars()) {
-            counts.merge(name.substring(0, Math.max(0, name.lastIndexOf('-'))), 1, Integer::sum);
-        }
-        return counts;
+    /** Has a row only while an upgraded deployment keeps the record of every key. That is no fault, so scripts see the same exit code. */
+    private List<Part> forgetting() {
+        return servers.configuration().sidecars().isEmpty() || new ForgettingSwitch(servers.etcd()).isOn()
+                ? List.of()
+                : List.of(
+                        new Part(
+                                Kind.MOVES,
+                                "forgetting",
+                                Health.OK,
+                                "off, so the stores grow with every key; once all processes are upgraded, run: foreshard start-forgetting"));
     }
 
     /** Reads only the latest ones. More are counted by their offsets, which also count the markers of transactions. */

@@ -29,6 +29,7 @@ import io.foreshard.partitions.Trimming;
 import io.foreshard.partitions.calls.KnownRule;
 import io.foreshard.partitions.calls.WriteSender;
 import io.foreshard.runtime.Ticker;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.List;
@@ -312,9 +313,24 @@ public final class PostgresPartitionStore implements AsyncPartitionStore {
     }
 
     @Override
-    public Sweep eraseExpired(String cursor, int limit) {
+    public Sweep sweep(String cursor, int limit, Optional<Duration> forgetAfter) {
         PartitionStore.requirePage(limit);
-        return pool.write(connection -> PostgresExpiry.erase(connection, cursor, limit));
+        return pool.write(connection -> new PostgresSweep(id(), forgetAfter).page(connection, cursor, limit));
+    }
+
+    @Override
+    public void allowForgetting() {
+        var unused = pool.write(connection -> {
+            new PostgresSchema(id()).allowForgetting(connection);
+            return true;
+        });
+    }
+
+    @Override
+    public CompletableFuture<Boolean> pinAsync(ItemId item) {
+        return rule.get().isOfTables(item)
+                ? CompletableFuture.completedFuture(true)
+                : AsyncPartitionStore.super.pinAsync(item);
     }
 
     @Override

@@ -103,7 +103,8 @@ final class PostgresReads {
 
     private static ReadOutcome answered(ResultSet row, OptionalLong asOfMillis) throws SQLException {
         ItemContent current = PostgresRows.content(row).at(row.getLong("now"));
-        return new ReadOutcome.Answered(current.value(), row.getLong("version"), current.expiresAtMillis(), asOfMillis);
+        return new ReadOutcome.Answered(
+                current.value(), row.getLong("version_or_floor"), current.expiresAtMillis(), asOfMillis);
     }
 
     OwnerRecord effective(ResultSet row, ItemId item, OwnerRecord own) throws SQLException {

@@ -24,6 +24,9 @@ record PostgresSchema(PartitionId id) {
     /** Every release refuses a store with another version. Steps and revisions leave it as it is, so that earlier releases still open the store. */
     static final int VERSION = 3;
 
+    /** A store that forgets has the same tables. Its version keeps releases up to 0.5 from opening it. */
+    static final int FORGETTING_VERSION = 4;
+
     /** Serializes every change of the rule with the writes that were judged by it. */
     static final long RULE_LOCK = StableHash.of("foreshard/rule");
 
@@ -31,7 +34,7 @@ record PostgresSchema(PartitionId id) {
     private static final long SCHEMA_LOCK = StableHash.of("foreshard/schema");
 
     /** Raise this with every change of a function. */
-    private static final int REVISION = 5;
+    private static final int REVISION = 6;
 
     static final VersionedSql SQL = new VersionedSql(
             new VersionedSql.Schema("foreshard", "partition", 1, "number_change"),
@@ -51,7 +54,30 @@ record PostgresSchema(PartitionId id) {
     }
 
     private boolean needsNoSql(Connection connection) throws SQLException {
-        return hasVersionTable(connection) && recordedVersion(connection) == VERSION && !shouldUpdate(connection);
+        return hasVersionTable(connection) && isSupported(recordedVersion(connection)) && !shouldUpdate(connection);
+    }
+
+    private static boolean isSupported(int version) {
+        return version == VERSION || version == FORGETTING_VERSION;
+    }
+
+    /** Adds a row for the version, since the first one identifies the database. The functions of earlier releases ignore the version floor. */
+    void allowForgetting(Connection connection) throws SQLException {
+        if (forgets(connection)) {
+            return;
+        }
+        State state = SQL.state(connection);
+        if (state != State.CURRENT && state != State.LATER) {
+            throw broken("cannot forget keys, since it "
+                    + warning(state).orElse("lacks SQL of this release; run foreshard init"));
+        }
+        Statements.run(
+                connection,
+                "INSERT INTO foreshard.schema_version VALUES (" + FORGETTING_VERSION + ") ON CONFLICT DO NOTHING");
+    }
+
+    static boolean forgets(Connection connection) throws SQLException {
+        return recordedVersion(connection) == FORGETTING_VERSION;
     }
 
     private DefaultRule change(Connection connection, DefaultRule given) throws SQLException {
@@ -60,8 +86,8 @@ record PostgresSchema(PartitionId id) {
             int version = version(connection);
             if (version == 0) {
                 create(connection, given);
-            } else if (version != VERSION) {
-                throw broken("has schema version " + version + "; expected " + VERSION
+            } else if (!isSupported(version)) {
+                throw broken("has schema version " + version + "; expected " + VERSION + " or " + FORGETTING_VERSION
                         + ": run the release that wrote it, or a newer one");
             }
             if (shouldUpdate(connection)) {

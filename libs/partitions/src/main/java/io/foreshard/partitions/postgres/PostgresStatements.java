@@ -91,7 +91,9 @@ final class PostgresStatements {
             + " c.home AS customer_home, c.epoch AS customer_epoch, i.version, i.expires_at,"
             + " i.role, i.epoch, i.fence_epoch, i.fence_claim, i.closed, i.inherited, i.successor, i.shadow_reads,";
 
-    private static final String ITEM_COLUMNS = OWNER_COLUMNS + " i.kind, i.value, i.fields";
+    private static final String ITEM_COLUMNS =
+            OWNER_COLUMNS + " i.kind, i.value, i.fields, coalesce(nullif(i.version, 0),"
+                    + " (SELECT f.fence_epoch FROM foreshard.item f WHERE f.customer = '' AND f.item = '')) AS version_or_floor";
 
     /** OFFSET 0 forces a look-up for each key. A plain join that was planned for an empty table would read its whole index. */
     private static final String RECORDS_OF_KEYS = " LEFT JOIN foreshard.partition p ON p.singleton"
@@ -148,7 +150,8 @@ final class PostgresStatements {
 
     static final String NOW = "SELECT foreshard.now_millis()";
 
-    static final String READ_SHADOW = "SELECT foreshard.now_millis() AS now, s.* FROM foreshard.read_shadow(?, ?) s";
+    static final String READ_SHADOW =
+            "SELECT foreshard.now_millis() AS now, s.*, s.version AS version_or_floor FROM foreshard.read_shadow(?, ?) s";
 
     static final String LIST = "SELECT item, role, version, size FROM foreshard.item"
             + " WHERE customer = ? AND item > ? AND kind IS NOT NULL"

@@ -51,6 +51,9 @@ public final class RedisPartitionStore implements AsyncPartitionStore {
     private static final Logger LOG = LoggerFactory.getLogger(RedisPartitionStore.class);
     private static final String SCHEMA = "1";
 
+    /** A store that forgets has the same layout. Its version keeps releases up to 0.5 from opening it. */
+    private static final String FORGETTING_SCHEMA = "2";
+
     private static final long ANY_SIZE = Long.MAX_VALUE;
 
     /** The cursor with which a {@code SCAN} begins, and which it answers at its end. */
@@ -95,14 +98,15 @@ public final class RedisPartitionStore implements AsyncPartitionStore {
                         .text(id().name())
                         .text(SCHEMA)
                         .number(given.epoch())
-                        .text(partitions)));
+                        .text(partitions)
+                        .text(FORGETTING_SCHEMA)));
         if (!held.text(0).equals(id().name())) {
             throw answers.broken("shares its database with partition " + held.text(0)
                     + "; expected a database of its own for each partition");
         }
-        if (!held.text(1).equals(SCHEMA)) {
-            throw answers.broken("has schema version " + held.text(1) + "; expected " + SCHEMA
-                    + ": run the release that wrote it, or a newer one");
+        if (!held.text(1).equals(SCHEMA) && !held.text(1).equals(FORGETTING_SCHEMA)) {
+            throw answers.broken("has schema version " + held.text(1) + "; expected " + SCHEMA + " or "
+                    + FORGETTING_SCHEMA + ": run the release that wrote it, or a newer one");
         }
         if (held.number(2) == given.epoch() && !held.text(3).equals(partitions)) {
             throw answers.broken("holds another default rule of epoch " + given.epoch() + " (" + held.text(3)
@@ -363,15 +367,30 @@ public final class RedisPartitionStore implements AsyncPartitionStore {
     }
 
     @Override
-    public Sweep eraseExpired(String cursor, int limit) {
+    public Sweep sweep(String cursor, int limit, Optional<Duration> forgetAfter) {
         PartitionStore.requirePage(limit);
-        String from = cursor.equals(ItemPage.START) ? SCAN_BOUND : cursor;
-        RedisRows answer = RedisRows.of(connections.write(
-                RedisScripts.ERASE_EXPIRED, new ScriptArguments().text(from).number(limit)));
+        ScriptArguments arguments = new ScriptArguments()
+                .text(cursor.equals(ItemPage.START) ? SCAN_BOUND : cursor)
+                .number(limit)
+                .text(forgetAfter.map(time -> Long.toString(time.toMillis())).orElse(""))
+                .text(SCHEMA)
+                .text(FORGETTING_SCHEMA);
+        RedisRows answer = RedisRows.of(connections.write(RedisScripts.SWEEP, arguments));
         return new Sweep(
                 (int) answer.number(1),
+                (int) answer.number(2),
                 answer.text(0).equals(SCAN_BOUND) ? ItemPage.END : answer.text(0),
-                answer.text(2).isEmpty() ? Optional.empty() : Optional.of(Duration.ofMillis(answer.number(2))));
+                answer.text(3).isEmpty() ? Optional.empty() : Optional.of(Duration.ofMillis(answer.number(3))));
+    }
+
+    @Override
+    public void allowForgetting() {
+        ScriptArguments versions = new ScriptArguments().text(SCHEMA).text(FORGETTING_SCHEMA);
+        String held = RedisRows.of(connections.write(RedisScripts.ALLOW_FORGETTING, versions))
+                .text(0);
+        if (!held.equals(FORGETTING_SCHEMA)) {
+            throw answers.broken("was not initialized by this release; run foreshard init");
+        }
     }
 
     /** Items past their expiry count until they are erased. */

@@ -53,6 +53,10 @@ BEGIN
         v_epoch := v_home.epoch;
     END IF;
 
+    IF p_epoch = 0 AND version = 0 THEN
+        -- A conditional write asks in this way for the version that a client sees, which is the version floor.
+        version := coalesce((SELECT f.fence_epoch FROM foreshard.item f WHERE f.customer = '' AND f.item = ''), 0);
+    END IF;
     v_same := p_epoch = fence_epoch;
     -- A store that holds a version knows the operations up to it: a copy without others is no use here.
     IF p_epoch < fence_epoch OR p_epoch = 0 OR p_operations_after > version
@@ -186,6 +190,7 @@ RETURNS boolean LANGUAGE plpgsql AS $$
 DECLARE
     v_known record;
     v_epoch bigint;
+    v_item bytea;
 BEGIN
     -- Waits for the writes in flight that were judged by what holds so far.
     PERFORM pg_advisory_xact_lock(p_customer_lock);
@@ -199,8 +204,14 @@ BEGIN
     ELSE
         SELECT p.rule_epoch INTO v_epoch FROM foreshard.partition p WHERE p.singleton;
     END IF;
-    IF p_epoch <= v_epoch
-        OR EXISTS (SELECT FROM foreshard.item i WHERE i.customer = p_customer AND i.version > 0) THEN
+    IF p_epoch <= v_epoch THEN
+        RETURN false;
+    END IF;
+    SELECT i.item INTO v_item FROM foreshard.item i WHERE i.customer = p_customer AND i.version > 0 ORDER BY i.item LIMIT 1;
+    IF FOUND THEN
+        -- The reason for the refusal must not be forgotten, so it gets core.store.ForgettingRules.PIN.
+        UPDATE foreshard.item i SET fence_epoch = 1, closed = true
+        WHERE i.customer = p_customer AND i.item = v_item AND i.role = 'INHERIT' AND i.fence_epoch = 0;
         RETURN false;
     END IF;
     INSERT INTO foreshard.customer_owner VALUES (p_customer, p_home, p_epoch)

@@ -172,6 +172,10 @@ BEGIN
     v_now := foreshard.now_millis();
     v_present := v_held.kind IS NOT NULL AND (v_held.expires_at IS NULL OR v_held.expires_at > v_now);
     version := coalesce(v_held.version, 0);
+    IF version = 0 THEN
+        -- A key without a record has the version floor, which is in the stamp's row: see core.store.ForgettingRules.
+        version := coalesce((SELECT f.fence_epoch FROM foreshard.item f WHERE f.customer = '' AND f.item = ''), 0);
+    END IF;
     expires_at := CASE WHEN v_present THEN v_held.expires_at END;
     IF role = 'PREPARED' THEN
         -- The epoch that the write carries proves the commit.

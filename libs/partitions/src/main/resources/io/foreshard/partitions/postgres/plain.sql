@@ -33,7 +33,8 @@ BEGIN
     -- This statement takes its snapshot after the locks. OFFSET 0 keeps the look-up by key, whatever the statistics say. Of several writes of one item,
     -- which are neighbours, only the first can be done here.
     RETURN QUERY WITH accepted AS MATERIALIZED (
-        SELECT k.place, k.customer, k.item, coalesce(i.version, 0) + 1 AS version, k.value,
+        SELECT k.place, k.customer, k.item, k.value,
+            coalesce(nullif(i.version, 0), (SELECT f.fence_epoch FROM foreshard.item f WHERE f.customer = '' AND f.item = ''), 0) + 1 AS version,
             CASE WHEN k.value IS NULL THEN coalesce(encode(i.value, 'escape')::bigint, 0) + p_amounts[k.place] END AS total,
             CASE k.expiry WHEN 'KEEP' THEN i.expires_at WHEN 'AT' THEN p_amounts[k.place] WHEN 'AFTER' THEN v_now + p_amounts[k.place] END AS expires_at
         FROM (SELECT generate_series(1, cardinality(p_items)), unnest(p_customers), unnest(p_items), unnest(p_rule_homes), unnest(p_values), unnest(p_expiries))

@@ -25,6 +25,7 @@ if not accepts then
         held.successor, home, home_epoch}
 end
 if only_if_known and redis.call('EXISTS', list_key(customer)) == 0 then return {'UNKNOWN_CUSTOMER'} end
+if held.version == '0' then held.version = version_floor() end
 if held.role == 'PREPARED' then
     -- The epoch that the write carries proves the commit.
     redis.call('HSET', key, 'role', 'OWNER')

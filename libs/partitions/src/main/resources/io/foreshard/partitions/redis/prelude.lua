@@ -74,6 +74,9 @@ local function inherited_home(customer, rule_epoch, rule_home)
     return rule_home, rule_epoch
 end
 
+-- The version of a key without a record; see core.store.ForgettingRules.
+local function version_floor() return redis.call('HGET', META, 'version_floor') or '0' end
+
 -- Names and values in turn, from this place on.
 local function set_fields(key, pairs_list, first)
     for from = first, #pairs_list, 1000 do

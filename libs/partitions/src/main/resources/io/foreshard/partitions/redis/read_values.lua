@@ -2,10 +2,10 @@
 -- needs, in one flat list. ARGV has customer and item in turn, and then the bytes of values after which no further item is answered.
 -- After the time and the rule, the answer has five columns for each item:
 --   1, 2  its own record as a list and nil, or else the home and epoch of its customer's entry, which are nil if there is none
---   3, 4  its version and expiry, or nil
+--   3, 4  its version or else the version floor, and its expiry; or nil
 --   5     its string, the list of its fields, or nil
 local call = redis.call
-local meta = call('HMGET', META, 'rule_epoch', 'rule_partitions')
+local meta = call('HMGET', META, 'rule_epoch', 'rule_partitions', 'version_floor')
 local columns, n = {now_millis(), meta[1] or '', meta[2] or ''}, 3
 local bytes_left = tonumber(ARGV[#ARGV])
 for i = 1, #ARGV - 1, 2 do
@@ -21,7 +21,7 @@ for i = 1, #ARGV - 1, 2 do
         local entry = call('HMGET', customer_key(customer), 'home', 'epoch')
         columns[n + 1], columns[n + 2] = entry[1], entry[2]
     end
-    columns[n + 3], columns[n + 4] = held[3], held[4]
+    columns[n + 3], columns[n + 4] = held[3] or meta[3], held[4]
     columns[n + 5] = (kind == 'STRING' and held[5]) or (kind == 'HASH' and call('HGETALL', fields_key(customer, item)))
     n = n + 5
     if kind == 'HASH' then

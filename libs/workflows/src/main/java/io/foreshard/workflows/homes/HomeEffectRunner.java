@@ -92,6 +92,11 @@ record HomeEffectRunner(Reservations reservations, Map<PartitionId, ? extends Pa
         if (effect instanceof HomeEffect.ListKnown) {
             return new HomeSignal.Listed(store.listKnown(customerId));
         }
+        if (effect instanceof HomeEffect.Pin pin) {
+            return new HomeSignal.Listed(pages(pin.items()).stream()
+                    .flatMap(page -> store.pinItems(page).stream())
+                    .toList());
+        }
         if (effect instanceof HomeEffect.HandOver handOver) {
             return new Answered(store.handOverCustomer(customerId, handOver.next()));
         }

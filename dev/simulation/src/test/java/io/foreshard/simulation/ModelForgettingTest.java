@@ -1,0 +1,29 @@
+package io.foreshard.simulation;
+
+import io.foreshard.core.PartitionId;
+import io.foreshard.core.store.ForgettingContractTest;
+import io.foreshard.core.store.PartitionStore;
+import java.time.InstantSource;
+
+/** The model forgets as the real stores do. */
+class ModelForgettingTest extends ForgettingContractTest {
+
+    private final PartitionStore here = open(HERE);
+    private final PartitionStore there = open(THERE);
+
+    private static PartitionStore open(PartitionId id) {
+        PartitionStore store = new ModelPartitionStore(id, InstantSource.system(), RETRY_WINDOW);
+        store.initialize(RULE);
+        return store;
+    }
+
+    @Override
+    public PartitionStore here() {
+        return here;
+    }
+
+    @Override
+    public PartitionStore there() {
+        return there;
+    }
+}

@@ -1,0 +1,63 @@
+package io.foreshard.core.store;
+
+import java.time.Duration;
+
+/**
+ * Decides when a store may remove the record of a key that has ended, and how its versions go on without one. Pure.
+ *
+ * <p>A record is more than its value. It stops late commands, redirects clients, and tells a handover that the key exists. So only one that has never had a
+ * role or a fence is removed, and whatever comes to rely on such a record gives it a fence first: the {@link #PIN}.
+ *
+ * <p>A key without a record has its store's <em>version floor</em> as its version, which is above every version that the store has forgotten. Versions thus
+ * keep growing for caches and conditional writes. Floors are multiples of a large step, so a version also shows whether the key has a record.
+ */
+public final class ForgettingRules {
+
+    /** The stores' scripts have the same number. A floor rises at most once in the time for which ended keys are kept. */
+    public static final long FLOOR_STEP = 1_000_000_000;
+
+    /** No configuration forgets a key sooner, because the retry window is longer. */
+    public static final Duration MIN_KEPT = Duration.ofSeconds(30);
+
+    /** Keeps a record from being forgotten, and changes nothing else. Its fence is below that of every migration, so a late one does no harm. */
+    public static final StoreCommand PIN = new StoreCommand.Thaw(new Fence(1, 0));
+
+    private ForgettingRules() {}
+
+    /**
+     * Returns whether nothing needs this record but the repetitions of its latest writes.
+     *
+     * @param isCustomersHome false once the store has closed for the customer, whose handover then goes by the records that are there
+     */
+    public static boolean hasEnded(OwnerRecord own, boolean isCustomersHome, long heldVersion, ItemContent held) {
+        return own.role() == Role.INHERIT
+                && own.fence().equals(Fence.NONE)
+                && isCustomersHome
+                && heldVersion > 0
+                && held.value().isEmpty();
+    }
+
+    /** Returns whether a record that {@link #hasEnded} goes now. With an operation id, it is all that keeps a repetition from being applied at another home. */
+    public static boolean isDue(Duration sinceEnd, Duration forgetAfter, boolean remembersOperations) {
+        return sinceEnd.compareTo(forgetAfter) >= 0 && !remembersOperations;
+    }
+
+    public static long floorAfter(long floor, long forgottenVersion) {
+        return Math.max(floor, (forgottenVersion / FLOOR_STEP + 1) * FLOOR_STEP);
+    }
+
+    /** Returns false if a client was answered a floor, which is 0 in a store that has forgotten nothing. A key's billionth version passes for one. */
+    public static boolean hasRecord(long answeredVersion) {
+        return answeredVersion % FLOOR_STEP != 0;
+    }
+
+    /** Returns whether this is the version of a write that has created its record. */
+    public static boolean isFirst(long version) {
+        return version % FLOOR_STEP == 1;
+    }
+
+    /** Returns whether the {@link #PIN} has found an item that exists or has existed. If not, it was forgotten before. */
+    public static boolean isKnown(CommandOutcome ofPin) {
+        return ofPin.version() > 0 || ofPin.record().role() != Role.INHERIT;
+    }
+}

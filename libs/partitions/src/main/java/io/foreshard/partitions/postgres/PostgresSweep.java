@@ -1,0 +1,124 @@
+package io.foreshard.partitions.postgres;
+
+import io.foreshard.core.ItemId;
+import io.foreshard.core.PartitionId;
+import io.foreshard.core.store.PartitionStore.ItemPage;
+import io.foreshard.core.store.PartitionStore.Sweep;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/**
+ * Erases expired values, and has the records of ended keys forgotten. It walks the primary key, since an index on the expiry would slow every write that renews
+ * one. The cursor is the last key that was seen.
+ *
+ * @param forgetAfter is empty unless records are forgotten. A record without a value then keeps the time of its end as its expiry
+ */
+record PostgresSweep(PartitionId self, Optional<Duration> forgetAfter) {
+
+    private static final String EXPIRED =
+            "i.kind IS NOT NULL AND i.expires_at <= foreshard.now_millis() AND i.role IN ('INHERIT', 'OWNER')";
+
+    private static final String PAGE = """
+            SELECT i.customer, i.item, %s AS expired, CASE WHEN ? THEN %s END AS ended,
+                CASE WHEN i.role <> 'RELEASED' THEN i.expires_at - (SELECT foreshard.now_millis()) END AS millis_left, i.kind IS NOT NULL AS has_value
+            FROM foreshard.item i WHERE (i.customer, i.item) > (?, ?) ORDER BY i.customer, i.item LIMIT ?""".formatted(EXPIRED, PostgresForgetting.HAS_ENDED);
+
+    /** It never waits: an item that is being written or moved is left for the next pass. Locking a row checks it again in its latest state. */
+    private static final String CHOSEN = """
+             WHERE e.ctid = ANY (ARRAY(SELECT (SELECT i.ctid FROM foreshard.item i WHERE i.customer = k.customer AND i.item = k.item
+                AND %s AND pg_try_advisory_xact_lock(k.item_lock) FOR UPDATE SKIP LOCKED)
+            FROM unnest(?::bytea[], ?::bytea[], ?::bigint[]) AS k(customer, item, item_lock)))""";
+
+    private static final String ERASE = "UPDATE foreshard.item e"
+            + " SET kind = NULL, value = NULL, fields = NULL, size = 0, expires_at = %s, version = e.version + 1"
+            + CHOSEN.formatted(EXPIRED);
+
+    private static final String NOTE_END = "UPDATE foreshard.item e SET expires_at = foreshard.now_millis()"
+            + CHOSEN.formatted("i.kind IS NULL AND i.expires_at IS NULL");
+
+    /** @param millisLeft until its expiry, and negative for the time since its end */
+    private record Seen(ItemId item, boolean expired, boolean ended, boolean hasValue, OptionalLong millisLeft) {}
+
+    Sweep page(Connection connection, String cursor, int limit) throws SQLException {
+        List<Seen> page = read(connection, cursor, limit);
+        List<Seen> expired = page.stream().filter(Seen::expired).toList();
+        List<Seen> ended = page.stream().filter(Seen::ended).toList();
+        boolean notesEnds = forgetAfter.isPresent() && !expired.isEmpty() && PostgresSchema.forgets(connection);
+        int erased = update(connection, ERASE.formatted(notesEnds ? "e.expires_at" : "NULL"), expired);
+        int forgotten = 0;
+        if (forgetAfter.isPresent() && !ended.isEmpty()) {
+            // A store that was restored from a backup has the earlier schema version again, and perhaps the earlier
+            // functions.
+            new PostgresSchema(self).allowForgetting(connection);
+            forgotten = forget(connection, ended, forgetAfter.get());
+        }
+        return new Sweep(
+                erased,
+                forgotten,
+                page.size() < limit ? ItemPage.END : page.get(limit - 1).item().key(),
+                page.stream().flatMap(seen -> untilDue(seen).stream()).min(Comparator.naturalOrder()));
+    }
+
+    private List<Seen> read(Connection connection, String cursor, int limit) throws SQLException {
+        boolean first = cursor.equals(ItemPage.START);
+        return Statements.list(
+                connection,
+                PAGE,
+                PostgresSweep::seen,
+                forgetAfter.isPresent(),
+                ItemKeys.bytes(first ? "" : ItemId.parse(cursor).customerId()),
+                ItemKeys.bytes(first ? "" : ItemId.parse(cursor).itemId()),
+                limit);
+    }
+
+    private static Seen seen(ResultSet row) throws SQLException {
+        return new Seen(
+                PostgresRows.item(row),
+                row.getBoolean("expired"),
+                row.getBoolean("ended"),
+                row.getBoolean("has_value"),
+                PostgresRows.optionalLong(row, "millis_left"));
+    }
+
+    private int forget(Connection connection, List<Seen> ended, Duration after) throws SQLException {
+        var unused = update(
+                connection,
+                NOTE_END,
+                ended.stream().filter(seen -> seen.millisLeft().isEmpty()).toList());
+        List<ItemId> due = ended.stream()
+                .filter(seen -> seen.millisLeft().orElse(0) + after.toMillis() <= 0)
+                .map(Seen::item)
+                .toList();
+        return due.isEmpty() ? 0 : PostgresForgetting.forget(connection, due, after);
+    }
+
+    /** Records that are due count too, since they may have been skipped. */
+    private Optional<Duration> untilDue(Seen seen) {
+        if (seen.ended()) {
+            return forgetAfter.map(
+                    after -> Duration.ofMillis(Math.max(0, seen.millisLeft().orElse(0) + after.toMillis())));
+        }
+        return seen.hasValue() && seen.millisLeft().isPresent()
+                ? Optional.of(Duration.ofMillis(Math.max(0, seen.millisLeft().getAsLong())))
+                : Optional.empty();
+    }
+
+    private static int update(Connection connection, String sql, List<Seen> chosen) throws SQLException {
+        if (chosen.isEmpty()) {
+            return 0;
+        }
+        try (PreparedStatement update = connection.prepareStatement(sql)) {
+            Parameters set = new Parameters(update);
+            set.items(chosen, Seen::item);
+            set.numbers(chosen, seen -> ItemKeys.of(seen.item()).itemLock());
+            return update.executeUpdate();
+        }
+    }
+}
