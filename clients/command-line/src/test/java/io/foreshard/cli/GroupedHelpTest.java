@@ -38,7 +38,7 @@ class GroupedHelpTest {
     private static List<String> listedBy(String... arguments) {
         StringWriter help = new StringWriter();
         assertEquals(0, Foreshard.run(new PrintWriter(help, true), arguments));
-        return Pattern.compile("(?m)^ {2}([a-z]+)")
+        return Pattern.compile("(?m)^ {2}([a-z][a-z-]*)")
                 .matcher(help.toString())
                 .results()
                 .map(match -> match.group(1))

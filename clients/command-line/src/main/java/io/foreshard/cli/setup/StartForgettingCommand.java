@@ -30,7 +30,7 @@ import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** Lets an upgraded deployment forget keys that have ended. It first shuts earlier releases out of the stores, and only then tells the sidecars. */
+/** Lets an upgraded deployment forget keys that have ended. It first shuts earlier releases out of the stores, and only then sets the switch that the sidecars follow. */
 @Command(
         name = "start-forgetting",
         description = {
