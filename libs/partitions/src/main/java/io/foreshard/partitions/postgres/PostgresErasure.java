@@ -2,6 +2,7 @@ package io.foreshard.partitions.postgres;
 
 import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
+import io.foreshard.core.store.ForgettingRules;
 import io.foreshard.partitions.ItemErasure;
 import io.foreshard.partitions.PartitionOptions;
 import java.sql.Connection;
@@ -27,9 +28,10 @@ record PostgresErasure(PartitionOptions options, PostgresPool pool) implements I
     private static final String PAGE =
             "SELECT item FROM foreshard.item WHERE customer = ? AND item > ? ORDER BY item LIMIT ?";
 
-    /** A write without an effect can be remembered for an item that has no record. */
+    /** A write without an effect can be remembered for an item that has no record, with the version floor of its time. */
     private static final String ERASE_OTHER_REPLIES =
-            "DELETE FROM foreshard.operation WHERE customer = ? AND version = 0 AND (" + HAS_HOME + ")";
+            "DELETE FROM foreshard.operation WHERE customer = ? AND version % " + ForgettingRules.FLOOR_STEP
+                    + " = 0 AND (" + HAS_HOME + ")";
 
     /** It logs every item that was named, so that a repetition after a lost answer, which finds none of them, still returns the end of the erasure's entries. */
     private static final String ERASE = """

@@ -315,15 +315,18 @@ public final class PostgresPartitionStore implements AsyncPartitionStore {
     @Override
     public Sweep sweep(String cursor, int limit, Optional<Duration> forgetAfter) {
         PartitionStore.requirePage(limit);
-        return pool.write(connection -> new PostgresSweep(id(), forgetAfter).page(connection, cursor, limit));
+        return pool.write(connection -> new PostgresSweep(forgetAfter).page(connection, cursor, limit));
     }
 
     @Override
     public void allowForgetting() {
-        var unused = pool.write(connection -> {
-            new PostgresSchema(id()).allowForgetting(connection);
-            return true;
-        });
+        if (!pool.write(PostgresSchema::allowForgetting)) {
+            throw new StoreException(
+                    StoreException.Code.BROKEN,
+                    "partition " + id()
+                            + " cannot forget keys without the SQL of this release; run foreshard init as the role that owns the schema foreshard",
+                    null);
+        }
     }
 
     @Override

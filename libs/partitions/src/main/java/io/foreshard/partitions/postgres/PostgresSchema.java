@@ -61,19 +61,19 @@ record PostgresSchema(PartitionId id) {
         return version == VERSION || version == FORGETTING_VERSION;
     }
 
-    /** Adds a row for the version, since the first one identifies the database. The functions of earlier releases ignore the version floor. */
-    void allowForgetting(Connection connection) throws SQLException {
+    /** Adds a row for the version, since the first one identifies the database. Returns false if the store has functions that may ignore the version floor. */
+    static boolean allowForgetting(Connection connection) throws SQLException {
         if (forgets(connection)) {
-            return;
+            return true;
         }
         State state = SQL.state(connection);
-        if (state != State.CURRENT && state != State.LATER) {
-            throw broken("cannot forget keys, since it "
-                    + warning(state).orElse("lacks SQL of this release; run foreshard init"));
+        boolean knowsFloor = state == State.CURRENT || state == State.LATER;
+        if (knowsFloor) {
+            Statements.run(
+                    connection,
+                    "INSERT INTO foreshard.schema_version VALUES (" + FORGETTING_VERSION + ") ON CONFLICT DO NOTHING");
         }
-        Statements.run(
-                connection,
-                "INSERT INTO foreshard.schema_version VALUES (" + FORGETTING_VERSION + ") ON CONFLICT DO NOTHING");
+        return knowsFloor;
     }
 
     static boolean forgets(Connection connection) throws SQLException {

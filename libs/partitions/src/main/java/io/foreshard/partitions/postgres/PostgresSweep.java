@@ -1,7 +1,6 @@
 package io.foreshard.partitions.postgres;
 
 import io.foreshard.core.ItemId;
-import io.foreshard.core.PartitionId;
 import io.foreshard.core.store.PartitionStore.ItemPage;
 import io.foreshard.core.store.PartitionStore.Sweep;
 import java.sql.Connection;
@@ -20,13 +19,13 @@ import java.util.OptionalLong;
  *
  * @param forgetAfter is empty unless records are forgotten. A record without a value then keeps the time of its end as its expiry
  */
-record PostgresSweep(PartitionId self, Optional<Duration> forgetAfter) {
+record PostgresSweep(Optional<Duration> forgetAfter) {
 
     private static final String EXPIRED =
             "i.kind IS NOT NULL AND i.expires_at <= foreshard.now_millis() AND i.role IN ('INHERIT', 'OWNER')";
 
     private static final String PAGE = """
-            SELECT i.customer, i.item, %s AS expired, CASE WHEN ? THEN %s END AS ended,
+            SELECT i.customer, i.item, i.version, %s AS expired, CASE WHEN ? THEN %s END AS ended,
                 CASE WHEN i.role <> 'RELEASED' THEN i.expires_at - (SELECT foreshard.now_millis()) END AS millis_left, i.kind IS NOT NULL AS has_value
             FROM foreshard.item i WHERE (i.customer, i.item) > (?, ?) ORDER BY i.customer, i.item LIMIT ?""".formatted(EXPIRED, PostgresForgetting.HAS_ENDED);
 
@@ -44,7 +43,8 @@ record PostgresSweep(PartitionId self, Optional<Duration> forgetAfter) {
             + CHOSEN.formatted("i.kind IS NULL AND i.expires_at IS NULL");
 
     /** @param millisLeft until its expiry, and negative for the time since its end */
-    private record Seen(ItemId item, boolean expired, boolean ended, boolean hasValue, OptionalLong millisLeft) {}
+    private record Seen(
+            ItemId item, long version, boolean expired, boolean ended, boolean hasValue, OptionalLong millisLeft) {}
 
     Sweep page(Connection connection, String cursor, int limit) throws SQLException {
         List<Seen> page = read(connection, cursor, limit);
@@ -52,13 +52,10 @@ record PostgresSweep(PartitionId self, Optional<Duration> forgetAfter) {
         List<Seen> ended = page.stream().filter(Seen::ended).toList();
         boolean notesEnds = forgetAfter.isPresent() && !expired.isEmpty() && PostgresSchema.forgets(connection);
         int erased = update(connection, ERASE.formatted(notesEnds ? "e.expires_at" : "NULL"), expired);
-        int forgotten = 0;
-        if (forgetAfter.isPresent() && !ended.isEmpty()) {
-            // A store that was restored from a backup has the earlier schema version again, and perhaps the earlier
-            // functions.
-            new PostgresSchema(self).allowForgetting(connection);
-            forgotten = forget(connection, ended, forgetAfter.get());
-        }
+        // A store that was restored from a backup has the earlier schema version again, and perhaps the earlier
+        // functions.
+        boolean forgets = !ended.isEmpty() && PostgresSchema.allowForgetting(connection);
+        int forgotten = forgets ? forget(connection, ended, forgetAfter.orElseThrow()) : 0;
         return new Sweep(
                 erased,
                 forgotten,
@@ -81,6 +78,7 @@ record PostgresSweep(PartitionId self, Optional<Duration> forgetAfter) {
     private static Seen seen(ResultSet row) throws SQLException {
         return new Seen(
                 PostgresRows.item(row),
+                row.getLong("version"),
                 row.getBoolean("expired"),
                 row.getBoolean("ended"),
                 row.getBoolean("has_value"),
@@ -92,11 +90,16 @@ record PostgresSweep(PartitionId self, Optional<Duration> forgetAfter) {
                 connection,
                 NOTE_END,
                 ended.stream().filter(seen -> seen.millisLeft().isEmpty()).toList());
-        List<ItemId> due = ended.stream()
+        List<Seen> due = ended.stream()
                 .filter(seen -> seen.millisLeft().orElse(0) + after.toMillis() <= 0)
-                .map(Seen::item)
                 .toList();
-        return due.isEmpty() ? 0 : PostgresForgetting.forget(connection, due, after);
+        if (due.isEmpty()) {
+            return 0;
+        }
+        PostgresForgetting.raiseFloor(
+                connection, due.stream().mapToLong(Seen::version).max().orElseThrow());
+        return PostgresForgetting.forget(
+                connection, due.stream().map(Seen::item).toList(), after);
     }
 
     /** Records that are due count too, since they may have been skipped. */

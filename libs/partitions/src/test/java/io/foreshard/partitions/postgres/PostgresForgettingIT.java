@@ -1,12 +1,20 @@
 package io.foreshard.partitions.postgres;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.foreshard.core.Home;
+import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.recovery.StoreProof;
 import io.foreshard.core.store.ForgettingContractTest;
+import io.foreshard.core.store.Mutation;
+import io.foreshard.core.store.OwnerRules;
 import io.foreshard.core.store.PartitionStore;
+import io.foreshard.core.store.ReadOutcome;
+import io.foreshard.core.store.StoreFixture;
 import io.foreshard.partitions.AsyncPartitionStore;
+import io.foreshard.partitions.ItemErasure;
 import io.foreshard.partitions.PartitionOptions;
 import io.foreshard.partitions.PartitionStores;
 import io.foreshard.servers.PostgresOptions;
@@ -15,6 +23,7 @@ import io.foreshard.servers.TemporaryFolder;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
@@ -60,6 +69,47 @@ class PostgresForgettingIT extends ForgettingContractTest {
         }
         there.initialize(RULE);
         assertEquals(before, ((AsyncPartitionStore) there).stamps().prove());
+    }
+
+    /** The open transaction stands for a first write that has read the floor, and would commit below a version that a client has seen since. */
+    @Test
+    void theFloorDoesNotRiseDuringAFirstWrite() throws Exception {
+        ItemId item = itemAt(HERE);
+        StoreFixture.write(here, item, 1, StoreFixture.put("one"));
+        StoreFixture.write(here, item, 1, new Mutation.Delete(false));
+        ItemId unwritten = itemAt(HERE);
+        ReadOutcome before = here.read(unwritten, 1);
+        try (Connection sql =
+                DriverManager.getConnection(hereServer.jdbcUrl(), hereServer.user(), hereServer.password())) {
+            sql.setAutoCommit(false);
+            Statements.call(sql, "SELECT pg_advisory_xact_lock_shared(?)", PostgresSchema.RULE_LOCK);
+            forget();
+            assertEquals(before, here.read(unwritten, 1));
+            assertEquals(List.of(item), here.listKnown(item.customerId()));
+            sql.commit();
+        }
+        forget();
+        assertEquals(List.of(), here.listKnown(item.customerId()));
+    }
+
+    @Test
+    void anErasureRemovesWhatIsRememberedOfAKeyWithoutARecord() throws Exception {
+        ItemId item = itemAt(HERE);
+        StoreFixture.write(here, item, 1, StoreFixture.put("one"));
+        StoreFixture.write(here, item, 1, new Mutation.Delete(false));
+        forget();
+        StoreFixture.accepted(here.applyOne(
+                new PartitionStore.Write(item, 1, StoreFixture.operation(), new Mutation.Delete(false), false, true)));
+
+        ItemErasure erasure = ((AsyncPartitionStore) here).itemErasure();
+        Home closed = new Home(OwnerRules.CLOSED, attempt());
+        assertTrue(erasure.setHome(item.customerId(), closed));
+        assertEquals(1, erasure.eraseItems(item.customerId(), closed).replies());
+
+        try (Connection sql =
+                DriverManager.getConnection(hereServer.jdbcUrl(), hereServer.user(), hereServer.password())) {
+            assertEquals(Optional.of("0"), Statements.text(sql, "SELECT count(*) FROM foreshard.operation"));
+        }
     }
 
     @AfterAll
