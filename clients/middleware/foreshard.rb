@@ -295,10 +295,11 @@ module Foreshard
     private
 
     def collecting(names)
+      of_outer_middleware = Thread.current[:foreshard_settings]
       Thread.current[:foreshard_settings] = names
       yield
     ensure
-      Thread.current[:foreshard_settings] = nil
+      Thread.current[:foreshard_settings] = of_outer_middleware&.concat(names)
     end
 
     def check(statement)
