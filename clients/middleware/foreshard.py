@@ -307,7 +307,7 @@ def is_readable(cursor: Any, name: str) -> bool:
         cursor.execute(end)
 
 
-def reconnect_without(names: set[str]) -> None:
+def reconnect_without(names: frozenset[str]) -> None:
     """The default of a role or a search path may allow more than what the application sets when it connects."""
     values = json.loads(select(VALUES, watched_names()))
     database = connections[DEFAULT_DB_ALIAS]

@@ -168,8 +168,8 @@ module Foreshard
     end
   end
 
-  # Keeps a rollback from bringing back what an earlier request has set for the session, such as its tenant. A function or the driver's own connection can set it
-  # unseen, so the values are compared. They are read by statements that are sent anyway.
+  # Keeps a rollback from bringing back what an earlier request has set for the session, such as its tenant. A function or the driver's own connection
+  # can set it unseen, so the values are compared. They are read by statements that are sent anyway.
   class Leftovers
     NAMES_IN_DATABASE = <<~'SQL'
       array_to_string(ARRAY(
@@ -261,10 +261,10 @@ module Foreshard
     end
   end
 
-  # Warns of a SET that a rollback replaces with the previous request's value, and collects the role, the search path and the names such as app.tenant that requests set.
+  # Warns of a SET that a rollback replaces with the previous request's value, and collects the settings that requests make for the session.
   class SettingWatcher
-    NAME = /(\w+\.[\w.]+|role\b|schema\b|search_path\b)/i.freeze
-    SETS_NAME = %r{(?:\A|;|\*/)\s*set\s+(?:session\s+)?"?#{NAME}|set_config\s*\(\s*'#{NAME}'(?=[^;]{0,1000}?,\s*false\s*\))}i.freeze
+    NAME = /(\w+\.[\w.]+|role\b|schema\b|search_path\b)/i
+    SETS_NAME = %r{(?:\A|;|\*/)\s*set\s+(?:session\s+)?"?#{NAME}|set_config\s*\(\s*'#{NAME}'(?=[^;]{0,1000}?,\s*false\s*\))}i
     WARNING = 'Foreshard: with the option "atomic", a request has changed a setting of its session, so code could run with the value of the previous ' \
               "request. If the setting names the tenant, use SET LOCAL in the request, or set it in a middleware before Foreshard's."
 

@@ -144,7 +144,7 @@ final class HabitTrace {
             }
         }
         var unused = analyzer.closeWindows(state, now / HOUR, any -> profile);
-        Assessment assessment = analyzer.assess(state, new Home(HOME, 1), BOTH_REGIONS, now, ScoreTrigger.values()[0]);
+        Assessment assessment = analyzer.assess(state, new Home(HOME, 1), BOTH_REGIONS, now, ScoreTrigger.SCHEDULED);
         return assessment.forecasts().stream()
                         .filter(forecast -> forecast.region().equals(region))
                         .mapToDouble(RegionForecast::mean)

@@ -17,6 +17,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * With the option {@code atomic}, a rollback undoes what a request has set for its session. The request for {@code /show} stands for any code that then runs on
  * the connection, such as an error page. In Express, no query can follow the rollback.
  */
+@SuppressWarnings("try") // most shops only have to run
 class AtomicSettingsIT extends MiddlewareFixture {
     private static final String NEW_CONNECTION = "shop||\"$user\", public";
 
