@@ -67,20 +67,28 @@ class ForgettingIT {
         }
     }
 
+    /** A key that is created and deleted within one pipeline may never reach its store. */
     private static void fill(Jedis client) {
         for (int first = 0; first < KEYS_OF_EACH_KIND; first += KEYS_PER_PIPELINE) {
             try (Pipeline pipeline = client.pipelined()) {
                 for (int i = first; i < first + KEYS_PER_PIPELINE; i++) {
                     var unused = List.of(
-                            pipeline.setex("session" + i + ":key", 2, "secret"),
+                            pipeline.set(
+                                    "session" + i + ":key",
+                                    "secret",
+                                    SetParams.setParams().ex(2)),
                             pipeline.set(
                                     "lock" + i + ":key",
                                     "mine",
                                     SetParams.setParams().nx().ex(600)),
-                            pipeline.del("lock" + i + ":key"),
                             pipeline.incr("window" + i + ":key"),
+                            pipeline.hset("cart" + i + ":key", "pen", "1"));
+                }
+                pipeline.sync();
+                for (int i = first; i < first + KEYS_PER_PIPELINE; i++) {
+                    var unused = List.of(
+                            pipeline.del("lock" + i + ":key"),
                             pipeline.expire("window" + i + ":key", 1),
-                            pipeline.hset("cart" + i + ":key", "pen", "1"),
                             pipeline.hdel("cart" + i + ":key", "pen"));
                 }
             }
