@@ -150,7 +150,7 @@ enum Bug {
     REPAIR_IGNORES_OLD_COPIES,
     /** A key that was forgotten begins with version 1 again. */
     NO_VERSION_FLOOR,
-    /** Caches are not told that a key was forgotten, and keep trusting the log of its former home. */
+    /** No log entry shows caches that a key was forgotten, so they keep trusting the log of its former home. */
     FORGETTING_LOGS_NOTHING,
     /** A key is forgotten although it has a value. */
     LIVE_KEY_FORGOTTEN,

@@ -7,7 +7,7 @@ import java.util.Collection;
 import java.util.OptionalLong;
 
 /**
- * Finds out whether an item has left its main region for good. One region alone cannot tell a relocation from a holiday, so a {@link LastingChange} waits for
+ * Finds out whether an item has left its main region for good. One region alone cannot distinguish a relocation from a holiday, so a {@link LastingChange} waits for
  * four days of evidence, which takes an item that is used twice a week a fortnight. Use that has continued elsewhere settles the question sooner. Pure
  * functions, whose cost is O(windows of all histories) for each region that has been silent for long.
  */

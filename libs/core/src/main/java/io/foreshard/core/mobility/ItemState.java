@@ -133,7 +133,7 @@ public final class ItemState {
         return first;
     }
 
-    /** Returns the first window that tells where the item is used now, which is a later one than {@link #knownSince} after a relocation. */
+    /** Returns the first window that shows where the item is used now, which is a later one than {@link #knownSince} after a relocation. */
     long settledSince(long present, WindowSize windows) {
         long known = knownSince();
         Collection<DemandSeries> all = series.whole().values();

@@ -5,7 +5,7 @@ import java.time.Duration;
 /**
  * Decides when a store may remove the record of a key that has ended, and how its versions go on without one. Pure.
  *
- * <p>A record is more than its value. It stops late commands, redirects clients, and tells a handover that the key exists. So only one that has never had a
+ * <p>A record is more than its value. It stops late commands, redirects clients, and shows a handover that the key exists. So only one that has never had a
  * role or a fence is removed, and whatever comes to rely on such a record gives it a fence first: the {@link #PIN}.
  *
  * <p>A key without a record has its store's <em>version floor</em> as its version, which is above every version that the store has forgotten. Versions thus
