@@ -13,12 +13,10 @@ import io.foreshard.controlplane.client.ConfiguredEtcd;
 import io.foreshard.controlplane.client.ControlPlaneException;
 import io.foreshard.controlplane.client.EtcdClient;
 import io.foreshard.controlplane.client.SessionLease;
-import io.foreshard.controlplane.client.WatchedKeys;
 import io.foreshard.controlplane.controls.ListeningAddress;
 import io.foreshard.controlplane.controls.PolicyReceipts;
 import io.foreshard.controlplane.controls.PolicyRegister;
 import io.foreshard.controlplane.members.Election;
-import io.foreshard.controlplane.members.ForgettingSwitch;
 import io.foreshard.controlplane.members.KeyRuleRegister;
 import io.foreshard.controlplane.shardmap.ShardMapReader;
 import io.foreshard.core.DefaultRule;
@@ -86,7 +84,6 @@ import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
 import org.apache.kafka.common.KafkaException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -241,6 +238,7 @@ final class SidecarProcess implements Service {
                 new Listeners(configuration.sidecar(), own, plane, directory, this::info, metrics, loops, clock));
         PolicyFollower follower = followPolicies(policies, lease, snapshots);
         int sweepRate = configuration.sidecar().expirySweepPerSecond();
+        var forgetAfter = StoreUpkeep.followForgetting(etcd, configuration.shardMap(), resources);
         var upkeep = new StoreUpkeep(
                 supervisor,
                 messaging,
@@ -248,7 +246,7 @@ final class SidecarProcess implements Service {
                 lease::isHeld,
                 trimming,
                 sweepRate,
-                forgetAfter(),
+                forgetAfter,
                 metrics.registry(),
                 clock);
         publishChanges(map.rule().orElseThrow(), reached, lease, upkeep);
@@ -263,13 +261,6 @@ final class SidecarProcess implements Service {
         readiness = new Readiness(keyRules, lease, policies, partitions, plane, watch(watermarks));
         LOG.info("sidecar of {} listens on {}", region, listeners.server().address());
         ready = true;
-    }
-
-    private Supplier<Optional<Duration>> forgetAfter() {
-        WatchedKeys<Boolean> forgetting = resources.add(new ForgettingSwitch(etcd).watch());
-        return () -> forgetting.current().values().isEmpty()
-                ? Optional.empty()
-                : Optional.of(configuration.shardMap().keptAfterEnd());
     }
 
     private void agreeOnKeyRules(SessionLease lease, boolean etcdAnswers) throws InterruptedException {

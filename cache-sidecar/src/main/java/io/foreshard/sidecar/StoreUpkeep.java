@@ -1,7 +1,12 @@
 package io.foreshard.sidecar;
 
+import io.foreshard.configuration.ShardMapConfiguration;
+import io.foreshard.controlplane.client.EtcdClient;
+import io.foreshard.controlplane.client.WatchedKeys;
+import io.foreshard.controlplane.members.ForgettingSwitch;
 import io.foreshard.partitions.AsyncPartitionStore;
 import io.foreshard.runtime.Leadership;
+import io.foreshard.runtime.Resources;
 import io.foreshard.runtime.Supervisor;
 import io.foreshard.runtime.Task;
 import io.foreshard.sidecar.changes.ChangePublisher;
@@ -32,6 +37,13 @@ record StoreUpkeep(
         Supplier<Optional<Duration>> forgetAfter,
         MeterRegistry registry,
         InstantSource clock) {
+
+    /** Returns the value for {@code forgetAfter}, which follows the deployment's switch until the resources are closed. */
+    static Supplier<Optional<Duration>> followForgetting(
+            EtcdClient etcd, ShardMapConfiguration settings, Resources resources) {
+        WatchedKeys<Boolean> forgetting = resources.add(new ForgettingSwitch(etcd).watch());
+        return () -> forgetting.current().values().isEmpty() ? Optional.empty() : Optional.of(settings.keptAfterEnd());
+    }
 
     /** @param election is that of the store's publisher */
     void start(AsyncPartitionStore store, BooleanSupplier isInitialized, Leadership election) {
