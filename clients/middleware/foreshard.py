@@ -76,7 +76,7 @@ class Middleware:
         self.model = apps.get_model(self.options.get("model", settings.AUTH_USER_MODEL))
         function = self.options.get("customer", lambda request: None)
         self.find_customer: Callable[[HttpRequest], object] = import_string(function) if isinstance(function, str) else function
-        self.leftovers = Leftovers() if self.options.get("atomic") else None
+        self.leftovers = Leftovers(self.options.get("session_settings", [])) if self.options.get("atomic") else None
         pre_save.connect(give_drawn_id, sender=self.model)
         wrap_asgi_handler()
         wrap_connection_created()
@@ -241,8 +241,9 @@ class Leftovers:
     A function or the driver's own connection can set it unseen, so the values are compared. They are read by statements that are sent anyway.
     """
 
-    def __init__(self) -> None:
-        self.lasting: frozenset[str] = frozenset()  # A request has changed these, and the next one has found its values.
+    def __init__(self, declared: str | Iterable[str]) -> None:
+        # The application has named these, or a request has changed them and the next one has found its values.
+        self.lasting = frozenset(name.lower() for name in ([declared] if isinstance(declared, str) else declared))
         self.set_without_customer: set[str] = set()  # Such requests send no statement of ours, so only their text shows what they leave.
         self.at_begin: weakref.WeakKeyDictionary[object, dict[str, object]] = weakref.WeakKeyDictionary()
         self.changed: weakref.WeakKeyDictionary[object, dict[str, object]] = weakref.WeakKeyDictionary()

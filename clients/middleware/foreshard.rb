@@ -184,9 +184,10 @@ module Foreshard
     VALUES = "(SELECT json_object_agg(name, current_setting(name, true))::text FROM unnest(ARRAY[?]) name)"
     SET_AT_CONNECT = %w[search_path role].freeze # The role comes last, since it may lack the right to set the others.
 
-    def initialize(on_found)
+    def initialize(declared, on_found)
       @on_found = on_found
-      @lasting = [] # A request has changed these, and the next one has found its values.
+      # The application has named these, or a request has changed them and the next one has found its values.
+      @lasting = Array(declared).map { |name| name.to_s.downcase }
       @set_without_customer = []
     end
 
@@ -270,8 +271,8 @@ module Foreshard
 
     attr_reader :leftovers
 
-    def initialize
-      @leftovers = Leftovers.new(method(:warn_once))
+    def initialize(declared)
+      @leftovers = Leftovers.new(declared, method(:warn_once))
       ActiveSupport::Notifications.subscribe("sql.active_record") { |*, statement| check(statement) }
     end
 
@@ -335,7 +336,7 @@ module Foreshard
       @options = DEFAULTS.merge(options)
       @look_ups = LookUps.new(@options[:look_ups])
       warn ATOMIC_NOT_SET if @options[:atomic].nil?
-      @settings = SettingWatcher.new if @options[:atomic]
+      @settings = SettingWatcher.new(@options[:session_settings]) if @options[:atomic]
     end
 
     def call(env)

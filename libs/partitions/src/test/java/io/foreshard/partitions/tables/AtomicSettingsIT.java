@@ -85,6 +85,19 @@ class AtomicSettingsIT extends MiddlewareFixture {
         }
     }
 
+    /** Neither the text of such a request nor a comparison shows what it has set. */
+    @ParameterizedTest
+    @CsvSource({"DJANGO, function", "DJANGO, driver", "RAILS, function", "RAILS, driver"})
+    void aNamedSettingIsResetFromTheFirstRequestOn(Framework framework, String way) throws Exception {
+        try (ChildProcess unused = startAtomic(framework, "App.Tenant")) {
+            assertEquals(NEW_CONNECTION, settings());
+            assertEquals(200, post("/set/" + way, NAMED, "false", CUSTOMER, "2").statusCode());
+            assertTrue(settings().contains("2"));
+            assertEquals(500, set(way + "/failed", "5"));
+            assertEquals(NEW_CONNECTION, settings());
+        }
+    }
+
     /** A request without a customer has no transaction, like the middlewares before Foreshard's. */
     @ParameterizedTest
     @EnumSource(names = {"DJANGO", "RAILS"})
@@ -109,8 +122,16 @@ class AtomicSettingsIT extends MiddlewareFixture {
     }
 
     /** The shop takes the role {@code shop} when it connects. */
-    private ChildProcess startAtomic(Framework framework) throws Exception {
-        Map<String, String> options = Map.of("ATOMIC", "1", "CONN_MAX_AGE", "600", "AT_CONNECT", "1");
+    private ChildProcess startAtomic(Framework framework, String... sessionSettings) throws Exception {
+        Map<String, String> options = Map.of(
+                "ATOMIC",
+                "1",
+                "CONN_MAX_AGE",
+                "600",
+                "AT_CONNECT",
+                "1",
+                "SESSION_SETTINGS",
+                String.join(" ", sessionSettings));
         ChildProcess process = start(framework, regions.server(TwoRegions.A).port(), "foreshard", options);
         try {
             awaitStart(process);

@@ -28,6 +28,7 @@ settings.configure(
     FORESHARD={
         "group": "g",
         "atomic": bool(os.getenv("ATOMIC")),
+        "session_settings": os.getenv("SESSION_SETTINGS", "").split(),
         "model": "sessions.User",
         "sign_up": "^/users$",
         "look_ups": [
