@@ -135,6 +135,25 @@ class WeeklyHabitsPropertyTest {
         assertTrue(spikes <= 1, spikes + " of 30 Mondays");
     }
 
+    @ParameterizedTest(name = "{0} accesses per hour")
+    @ValueSource(ints = {5, 20, 200})
+    void theFirstNightsOfAnOfficeAreNoDrops(int perHour) {
+        for (int seed = 0; seed < 5; seed++) {
+            HabitTrace trace = new HabitTrace(seed);
+            IntStream.range(seed, 15)
+                    .filter(day -> day % 7 < 5)
+                    .forEach(day -> trace.steady(DUBLIN, day, 9, 17, perHour));
+            assertEquals(0, daysWith(AnomalyKind.DROP, trace.anomalies()).count(), "seed " + seed);
+        }
+    }
+
+    @Test
+    void anOutageOnTheSecondDayIsADrop() {
+        HabitTrace trace = new HabitTrace(1).steady(DUBLIN, 0, 0, 34, 50).steady(DUBLIN, 1, 16, 24, 50);
+
+        assertTrue(kindsOn(trace.anomalies(), 1, 1).contains(AnomalyKind.DROP));
+    }
+
     @Test
     void theFirstMondayOfAnOldCustomersNewOfficeIsNoSpike() {
         HabitTrace trace = new HabitTrace(1);

@@ -100,13 +100,29 @@ public final class WeeklyHabits {
         return holdsForMost(earlierWeeks(count.from()), then -> wasAlike(count, then))
                 || (count.observed() > count.mean()
                         ? isClippedPeak(count) || isEarlyMonday(count)
-                        : isEarlyWeekend(count));
+                        : isEarlyNight(count) || isEarlyWeekend(count));
     }
 
     /** A single use, such as an import, leaves no habit to miss. It may cross the end of a window. */
     private boolean wasUsedOnceBefore(long window) {
         long last = own.lastActiveBefore(window);
         return last >= own.firstWindow() && last <= own.firstWindow() + 1;
+    }
+
+    /** Until two weeks can vote, a pause is usual if the region made it on each earlier day. On the first day, any pause is taken for the night. */
+    private boolean isEarlyNight(CountSum count) {
+        if (count.windows() * windows.millis() > DAY_MILLIS
+                || own.capacity() * windows.millis() <= DAYS_PER_WEEK * DAY_MILLIS
+                || !isYoung(count, MIN_WEEKS)) {
+            return false;
+        }
+        return daysBefore(count.from(), IntStream.range(1, DAYS_PER_WEEK)).stream()
+                .filter(then -> then >= own.firstWindow())
+                .allMatch(then -> wasAlike(count, then));
+    }
+
+    private boolean isYoung(CountSum count, int weeks) {
+        return (count.from() - own.firstWindow()) * windows.millis() < weeks * DAYS_PER_WEEK * DAY_MILLIS;
     }
 
     /** Until two weekends can vote, a quiet one is taken for granted, unless the one before was busy or the item was first used during this one. */
@@ -135,8 +151,7 @@ public final class WeeklyHabits {
         long weekend = beginOfWeekend(count.to() - 1);
         if (windows.startOf(count.to() - 1) >= weekend + WEEKEND_MILLIS + DAY_MILLIS + 2 * WEEKEND_MARGIN_MILLIS
                 || windows.startOf(count.to()) <= weekend + WEEKEND_MILLIS
-                || (count.from() - own.firstWindow()) * windows.millis()
-                        >= (MIN_WEEKS + 1) * DAYS_PER_WEEK * DAY_MILLIS) {
+                || !isYoung(count, MIN_WEEKS + 1)) {
             return false;
         }
         long from = windows.indexOf(weekend - (DAYS_PER_WEEK * DAY_MILLIS - WEEKEND_MILLIS));
