@@ -9,7 +9,6 @@ import io.foreshard.core.PartitionId;
 import io.foreshard.core.Region;
 import io.foreshard.core.Topology;
 import io.foreshard.core.anomaly.Anomaly;
-import io.foreshard.core.forecast.RegionForecast;
 import io.foreshard.core.mobility.Assessment;
 import io.foreshard.core.mobility.ItemAnalyzer;
 import io.foreshard.core.mobility.ItemState;
@@ -132,6 +131,15 @@ final class HabitTrace {
 
     /** Returns the share of the forecast that is for a region, as of the beginning of a day in Dublin. */
     double forecastShare(Region region, int day) {
+        double all = forecast(DUBLIN, day).mean() + forecast(NEW_YORK, day).mean();
+        return forecast(region, day).mean() / all;
+    }
+
+    /** The accesses of two days, with their 95 % interval. */
+    record Forecast(double mean, double lower, double upper) {}
+
+    /** Returns a region's forecast as of the beginning of a day in Dublin. */
+    Forecast forecast(Region region, int day) {
         ItemAnalyzer analyzer = analyzer(ZONES);
         PopulationProfile profile = new PopulationProfile();
         ItemState state = new ItemState();
@@ -146,12 +154,10 @@ final class HabitTrace {
         var unused = analyzer.closeWindows(state, now / HOUR, any -> profile);
         Assessment assessment = analyzer.assess(state, new Home(HOME, 1), BOTH_REGIONS, now, ScoreTrigger.SCHEDULED);
         return assessment.forecasts().stream()
-                        .filter(forecast -> forecast.region().equals(region))
-                        .mapToDouble(RegionForecast::mean)
-                        .sum()
-                / assessment.forecasts().stream()
-                        .mapToDouble(RegionForecast::mean)
-                        .sum();
+                .filter(each -> each.region().equals(region))
+                .map(each -> new Forecast(48 * each.mean(), 48 * each.lower(), 48 * each.upper()))
+                .findFirst()
+                .orElse(new Forecast(0, 0, 0));
     }
 
     private static ItemAnalyzer analyzer(Map<Region, ZoneId> zones) {

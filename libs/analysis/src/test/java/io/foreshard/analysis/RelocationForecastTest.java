@@ -2,8 +2,11 @@ package io.foreshard.analysis;
 
 import static io.foreshard.analysis.HabitTrace.DUBLIN;
 import static io.foreshard.analysis.HabitTrace.NEW_YORK;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.foreshard.core.Region;
+import java.util.function.IntFunction;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -12,8 +15,14 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Where the shipped defaults expect a customer who works in Dublin or in New York. Day 0 is a Monday. */
 class RelocationForecastTest {
+
+    /** An office day has eight sessions of four requests. */
+    private static final double ACCESSES_PER_DAY = 32;
+
+    private static final int SEEDS = 6;
+
     @ParameterizedTest(name = "used on weekdays {0}")
-    @ValueSource(strings = {"01", "03", "14", "56", "024", "123", "01234"})
+    @ValueSource(strings = {"0", "2", "6", "01", "03", "14", "56", "024", "123", "01234"})
     void tenDaysAfterARelocationAtMostATenthIsForTheOldRegion(String weekdays) {
         for (int day = 28; day < 35; day++) {
             int moved = day;
@@ -23,10 +32,45 @@ class RelocationForecastTest {
     }
 
     @ParameterizedTest(name = "used on weekdays {0}")
-    @ValueSource(strings = {"04", "024"})
+    @ValueSource(strings = {"04", "024", "01234"})
     void afterATripOfOneWeekTheCustomerIsExpectedAtHome(String weekdays) {
         double share = trace(weekdays, 35, day -> day >= 28).forecastShare(DUBLIN, 35);
         assertTrue(share >= 0.5, "share " + share);
+    }
+
+    @ParameterizedTest(name = "seed {0}")
+    @ValueSource(ints = {0, 1, 2, 3, 4, 5})
+    void aWorkingWeekAwayLeavesMoreThanHalfOfTheForecastAtHome(int seed) {
+        double mean =
+                trace(seed, "01234", 35, day -> day >= 28).forecast(DUBLIN, 35).mean();
+        assertTrue(mean > ACCESSES_PER_DAY, "two days have " + mean);
+    }
+
+    @ParameterizedTest(name = "used on weekdays {0}")
+    @ValueSource(strings = {"2", "23", "02"})
+    void aUseOnFewWeekdaysIsForecastInFullAndOnlyForThose(String weekdays) {
+        double usual = ACCESSES_PER_DAY * weekdays.replace("0", "").length();
+        assertEquals(usual, meanOfSeeds(seed -> trace(seed, weekdays, 37, day -> false), DUBLIN, 37), 0.2 * usual);
+        assertEquals(0, meanOfSeeds(seed -> trace(seed, weekdays, 39, day -> false), DUBLIN, 39), 0.1 * usual);
+    }
+
+    @Test
+    void aWeeklyTripIsForecastInFullAndMostlyAfterACancelledOne() {
+        double regular = meanOfSeeds(seed -> trace(seed, "01234", 37, day -> day % 7 == 2), NEW_YORK, 37);
+        double cancelled =
+                meanOfSeeds(seed -> trace(seed, "01234", 37, day -> day % 7 == 2 && day != 30), NEW_YORK, 37);
+
+        assertEquals(ACCESSES_PER_DAY, regular, 0.2 * ACCESSES_PER_DAY);
+        assertTrue(cancelled > ACCESSES_PER_DAY / 2, "two days have " + cancelled);
+    }
+
+    @Test
+    void theIntervalAfterAFewIdleDaysIsNotWiderThanThreeTimesTheUse() {
+        for (int seed = 0; seed < SEEDS; seed++) {
+            double upper =
+                    trace(seed, "23", 9, day -> false).forecast(DUBLIN, 9).upper();
+            assertTrue(upper < 3 * 2 * ACCESSES_PER_DAY, "seed " + seed + ": " + upper);
+        }
     }
 
     @Test
@@ -42,8 +86,19 @@ class RelocationForecastTest {
         assertTrue(trace.forecastShare(DUBLIN, 38) >= 0.8);
     }
 
+    private static double meanOfSeeds(IntFunction<HabitTrace> traces, Region region, int day) {
+        return IntStream.range(0, SEEDS)
+                .mapToDouble(seed -> traces.apply(seed).forecast(region, day).mean())
+                .average()
+                .orElseThrow();
+    }
+
     private static HabitTrace trace(String weekdays, int days, IntPredicate isAway) {
-        HabitTrace trace = new HabitTrace(days);
+        return trace(days, weekdays, days, isAway);
+    }
+
+    private static HabitTrace trace(int seed, String weekdays, int days, IntPredicate isAway) {
+        HabitTrace trace = new HabitTrace(seed);
         IntStream.range(0, days)
                 .filter(day -> weekdays.contains(Integer.toString(day % 7)))
                 .forEach(day -> trace.officeDay(isAway.test(day) ? NEW_YORK : DUBLIN, day));

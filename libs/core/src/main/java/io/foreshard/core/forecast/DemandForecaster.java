@@ -2,6 +2,7 @@ package io.foreshard.core.forecast;
 
 import io.foreshard.core.forecast.series.SeriesForecaster;
 import io.foreshard.core.window.LocalSlots;
+import io.foreshard.core.window.RegionHistory;
 import java.util.Arrays;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -34,6 +35,9 @@ public final class DemandForecaster {
 
     /** In which the difference between the chosen model and the profile of the week halves. */
     private static final double HALF_LIFE_HOURS = 2;
+
+    /** So many weeks show a weekly use, also after a long trip or a holiday. */
+    private static final int WEEKS_OF_PEAK = 5;
 
     private static final double CLIP_PROBABILITY = 0.999;
     private static final double MIN_MEAN = 1e-6;
@@ -287,9 +291,25 @@ public final class DemandForecaster {
         }
         double most = predicted.quantile(CLIP_PROBABILITY);
         if (observed > most) {
-            series.history.clip(series.next, (int) Math.ceil(most));
+            series.history.clip(series.next, Math.max((int) Math.ceil(most), weeklyPeak(series)));
         }
         return Math.min(most, Math.max(observed, predicted.quantile(1 - CLIP_PROBABILITY)));
+    }
+
+    /** The models forget within days, so the use of one weekday surprises them each week. The history keeps of it as much as earlier weeks had at that time. */
+    private int weeklyPeak(DemandSeries series) {
+        RegionHistory history = series.history;
+        long week = 7L * options.slotsPerDay();
+        if (series.closedWindows < week) {
+            return history.peak(history.firstWindow(), series.next); // No earlier week can show the use yet.
+        }
+        int halfDay = options.slotsPerDay() / 2;
+        int peak = 0;
+        for (int weeks = 1; weeks <= WEEKS_OF_PEAK; weeks++) {
+            long then = series.next - weeks * week;
+            peak = Math.max(peak, history.peak(then - halfDay, then + halfDay));
+        }
+        return peak;
     }
 
     private void score(DemandSeries series, double count, PredictiveDistribution chosen, int windows) {

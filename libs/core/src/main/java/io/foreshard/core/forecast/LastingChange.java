@@ -37,7 +37,7 @@ record LastingChange(int days, double factor) {
     /** Beyond this growth, the earlier counts are too few to give the pattern of the week. */
     private static final double MAX_FACTOR = 4;
 
-    /** In a region that was hardly used, a rise may be a business trip until it has outlasted a working week. Days are counted back from now, so five can touch six. */
+    /** A rise from almost nothing, or a fall to it, may be a trip or a holiday until it has outlasted a working week. Days are counted back from now, so five can touch six. */
     private static final int MAX_DAYS_OF_TRIP = 6;
 
     /** Whether the days before the change are better left out. */
@@ -67,10 +67,7 @@ record LastingChange(int days, double factor) {
             double deviance = earlier.deviance(recent, usual, days);
             if (deviance > best && deviance >= MIN_DEVIANCE * earlier.dispersion()) {
                 Evidence evidence = evidence(counts, days, earlier, recent);
-                boolean mayBeTrip = recent > usual
-                        && usual < MIN_DAILY_ACCESSES_OF_RISE * days
-                        && evidence.span <= MAX_DAYS_OF_TRIP;
-                if (evidence.days >= MIN_DAYS && !mayBeTrip) {
+                if (evidence.days >= MIN_DAYS && !evidence.mayBeTrip()) {
                     best = deviance;
                     found = new LastingChange(days, evidence.factor(recent / Math.max(1, usual)));
                 }
@@ -81,10 +78,15 @@ record LastingChange(int days, double factor) {
 
     /**
      * @param days how many days show the change
-     * @param span the days from the first of them to the last
+     * @param absences how many of them have almost no accesses at the lower of the two levels
+     * @param span the days from the first such absence to the last
      */
-    private record Evidence(int days, int span) {
-        static final Evidence NONE = new Evidence(0, 0);
+    private record Evidence(int days, int absences, int span) {
+        static final Evidence NONE = new Evidence(0, 0, 0);
+
+        boolean mayBeTrip() {
+            return span <= MAX_DAYS_OF_TRIP && days - absences < MIN_DAYS;
+        }
 
         /** A holiday begins as a relocation does, so each day halves what is left of the old level. */
         double factor(double ratio) {
@@ -101,6 +103,7 @@ record LastingChange(int days, double factor) {
         int showing = 0;
         int latest = days;
         int earliest = 0;
+        int absences = 0;
         for (int day = 0; day < days; day++) {
             double usual = earlier.means[day % WEEK];
             double atNewLevel = isRise ? raised(counts, day, days, usual, recent / Math.max(1, usualSum)) : 0;
@@ -111,13 +114,16 @@ record LastingChange(int days, double factor) {
                 if (showing == 0) {
                     return Evidence.NONE;
                 }
-                if (shows) {
+                if (shows && Math.min(counts[day], usual) < MIN_DAILY_ACCESSES_OF_RISE) {
                     latest = Math.min(latest, day);
                     earliest = day;
+                    absences++;
                 }
             }
         }
-        return showing >= MIN_SHARE_OF_DAYS * relevant ? new Evidence(showing, earliest - latest + 1) : Evidence.NONE;
+        return showing >= MIN_SHARE_OF_DAYS * relevant
+                ? new Evidence(showing, absences, earliest - latest + 1)
+                : Evidence.NONE;
     }
 
     /** Returns what a day would have if a rise still lasted: what its weekday had a week earlier in that rise, or its usual count at the new level. */

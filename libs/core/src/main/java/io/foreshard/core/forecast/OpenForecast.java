@@ -151,6 +151,8 @@ final class OpenForecast {
             independent += mean + phi * mean * mean;
             sum += mean;
         }
-        return independent + DemandForecaster.levelVariance(series, model) * sum * sum;
+        // The forecast fades into the week's profile, which rests on far more accesses than the latest level.
+        DemandModel basis = slotsPerDay == 0 ? model : DemandModel.MEAN;
+        return independent + DemandForecaster.levelVariance(series, basis) * sum * sum;
     }
 }

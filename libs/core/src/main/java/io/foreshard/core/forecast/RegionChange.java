@@ -18,12 +18,14 @@ public final class RegionChange {
     /** The region's share of the use is that of this period before its last one. At least half of the period must be known. */
     private static final Duration PERIOD_BEFORE = Duration.ofDays(14);
 
+    private static final Duration WEEK = Duration.ofDays(7);
+
     private static final double MIN_MAIN_SHARE = 2.0 / 3;
 
     /** The other regions must have gained this share of what the main one has lost. A few logins during a holiday are less. */
     private static final double MIN_SHARE_GAINED = 1.0 / 3;
 
-    /** Their use must span this time, since one visit shows no habit. */
+    /** Their use must span this time, since one visit shows no habit. Only an item that is used once a week has no more to show. */
     private static final Duration MIN_USE_ELSEWHERE = Duration.ofHours(16);
 
     private RegionChange() {}
@@ -70,10 +72,19 @@ public final class RegionChange {
             firstUse = Math.min(firstUse, history.nextActive(periods.silence));
             lastUse = Math.max(lastUse, history.lastActiveBefore(periods.end));
         }
-        double gained = othersSince / silent - othersBefore / before;
+        double gained = othersSince - othersBefore * silent / before;
+        long week = Math.max(1, WEEK.toMillis() / windows.millis());
+        double lost = own * (silent - silent % week) / before; // Only whole weeks are sure to have had their use.
         return own >= MIN_MAIN_SHARE * (own + othersBefore)
-                && gained > MIN_SHARE_GAINED * own / before
-                && (lastUse - firstUse) * windows.millis() >= MIN_USE_ELSEWHERE.toMillis();
+                && gained > MIN_SHARE_GAINED * lost
+                && ((lastUse - firstUse) * windows.millis() >= MIN_USE_ELSEWHERE.toMillis()
+                        || isUsedOnceAWeek(region, periods.silence, week, windows));
+    }
+
+    /** Whether the last use before the silence, all on one day, was the only one of its week. */
+    private static boolean isUsedOnceAWeek(RegionHistory region, long silence, long week, WindowSize windows) {
+        long day = MIN_USE_ELSEWHERE.toMillis() / windows.millis();
+        return usedWindows(region, silence - week + day, silence - day) == 0;
     }
 
     /** Counts windows and not accesses, because a history keeps little of the counts that surprise it, as those of a new region do. */

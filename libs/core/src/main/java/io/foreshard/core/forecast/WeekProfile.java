@@ -2,10 +2,11 @@ package io.foreshard.core.forecast;
 
 import io.foreshard.core.window.LocalSlots;
 import io.foreshard.core.window.RegionHistory;
+import java.util.Arrays;
 
 /**
  * What each coming window will hold by its hour of the week, on the region's wall clock. The estimate of such an hour is
- * shrunk to that hour of its kind of day (workday, weekend), that to the hour of any day, and that to the mean; each is a
+ * shrunk to that hour of its kind of day (workday, weekend) at its {@linkplain WeekdayLevels weekday's level}, that to the hour of any day, and that to the mean; each is a
  * Gamma prior worth some hours. Counts lose half their weight in three weeks, and those before a {@link LastingChange} are
  * brought to the new level. Immutable and thread-safe.
  */
@@ -68,7 +69,8 @@ final class WeekProfile {
     long means(RegionHistory history, long next, long knownSince, double[] into) {
         long first = Math.max(next - historyWindows, Math.min(knownSince, next));
         int known = (int) Math.max(0, next - first);
-        LastingChange change = LastingChange.in(history.sumsBefore(next, slots, slots, known / slots));
+        double[] byDay = history.sumsBefore(next, slots, slots, known / slots);
+        LastingChange change = LastingChange.in(byDay);
         int span = change.startsAnew() ? change.days() * slots : known;
         int ahead = clock.ahead(next);
         double[] counts = new double[week];
@@ -80,19 +82,21 @@ final class WeekProfile {
         boolean sameTime = clock.ahead(next + into.length) == ahead;
         int latest = slotOfWeek(next - 1 + ahead);
         int latestHour = latest % slots;
+        double[] exposure = new double[week];
+        Arrays.setAll(exposure, any -> together(latest - any, span, week, weeksTogether));
+        double[] levels = WeekdayLevels.of(counts, exposure, Arrays.copyOf(byDay, span / slots));
         int slot = latest;
         for (int i = 0; i < into.length; i++) {
             slot = sameTime ? (slot + 1 == week ? 0 : slot + 1) : slotOfWeek(next + i + clock.ahead(next + i));
             int hour = slot % slots;
             boolean isWeekend = slot >= WORKDAYS * slots;
             double days = together(latestHour - hour, span, slots, daysTogether);
-            double weekendDays = together(latest - WORKDAYS * slots - hour, span, week, weeksTogether)
-                    + together(latest - (WORKDAYS + 1) * slots - hour, span, week, weeksTogether);
+            double weekendDays = exposure[WORKDAYS * slots + hour] + exposure[(WORKDAYS + 1) * slots + hour];
             double anyDay = shrunk(daily[hour], days, mean, HOUR_PRIOR_HOURS);
             double kind = isWeekend
                     ? shrunk(weekend[hour], weekendDays, anyDay, DAY_KIND_PRIOR_HOURS)
                     : shrunk(daily[hour] - weekend[hour], days - weekendDays, anyDay, DAY_KIND_PRIOR_HOURS);
-            into[i] = shrunk(counts[slot], together(latest - slot, span, week, weeksTogether), kind, WEEK_PRIOR_HOURS);
+            into[i] = shrunk(counts[slot], exposure[slot], levels[slot / slots] * kind, WEEK_PRIOR_HOURS);
         }
         return next - span;
     }

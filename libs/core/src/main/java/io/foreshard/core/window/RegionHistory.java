@@ -155,6 +155,15 @@ public final class RegionHistory {
         return at < 0 ? 0 : saturatedSum(reads[at], writes[at]);
     }
 
+    /** Returns the accesses of the busiest window from {@code from} on and before {@code to}. */
+    public int peak(long from, long to) {
+        int peak = 0;
+        for (long window = nextActive(from); window < to; window = nextActive(window + 1)) {
+            peak = Math.max(peak, total(window));
+        }
+        return peak;
+    }
+
     public int writes(long window) {
         int at = find(window);
         return at < 0 ? 0 : writes[at];
