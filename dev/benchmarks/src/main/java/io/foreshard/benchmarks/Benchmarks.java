@@ -3,6 +3,7 @@ package io.foreshard.benchmarks;
 import io.foreshard.benchmarks.anomaly.AnomalyBenchmark;
 import io.foreshard.benchmarks.cost.CostBenchmark;
 import io.foreshard.benchmarks.forecast.ForecastBenchmark;
+import io.foreshard.benchmarks.growth.ChurnSoak;
 import io.foreshard.benchmarks.growth.GrowthBenchmark;
 import io.foreshard.benchmarks.jmh.JmhBenchmark;
 import io.foreshard.benchmarks.migration.MigrationBenchmark;
@@ -36,6 +37,7 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true,
         subcommands = {
             AnomalyBenchmark.class,
+            ChurnSoak.class,
             CostBenchmark.class,
             ForecastBenchmark.class,
             GrowthBenchmark.class,

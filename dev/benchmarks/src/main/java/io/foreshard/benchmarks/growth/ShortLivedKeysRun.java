@@ -12,14 +12,10 @@ import io.foreshard.stack.PrometheusText;
 import io.foreshard.stack.StackOptions;
 import io.foreshard.stack.TopicTail;
 import io.foreshard.stack.report.ProgressLog;
-import io.foreshard.stack.shop.Shop;
 import io.foreshard.stack.soak.ShortLivedKeys;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.sql.Connection;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,7 +28,7 @@ import redis.clients.jedis.Jedis;
 final class ShortLivedKeysRun {
 
     /** An hour of event time passes in ten seconds, so that the jobs forget within the run what they would forget within hours. */
-    private static final double COMPRESSION = 360;
+    static final double COMPRESSION = 360;
 
     private static final int SAMPLES = 8;
     private static final int SECONDS_BETWEEN_SAMPLES = 20;
@@ -114,11 +110,7 @@ final class ShortLivedKeysRun {
         long bytes = 0;
         for (PartitionConfiguration partition :
                 stack.configuration().partitions().values()) {
-            try (Connection connection = Shop.connect(partition);
-                    Statement statement = connection.createStatement();
-                    ResultSet size = statement.executeQuery("SELECT pg_database_size(current_database())")) {
-                bytes += size.next() ? size.getLong(1) : 0;
-            }
+            bytes += StackSizes.databaseBytes(partition);
         }
         return bytes;
     }

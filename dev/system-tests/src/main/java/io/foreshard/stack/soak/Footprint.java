@@ -16,7 +16,7 @@ import java.util.function.ToDoubleFunction;
  * @param heapMebibytes of objects that are reachable
  * @param residentMebibytes of the whole process
  */
-record Footprint(double heapMebibytes, double residentMebibytes, double threads, double files) {
+public record Footprint(double heapMebibytes, double residentMebibytes, double threads, double files) {
 
     /** Of heap and resident memory: a collection may leave a twentieth of the old generation as it is, and a histogram counts that. */
     private static final double TOLERATED_SHARE = 0.1;
@@ -54,13 +54,13 @@ record Footprint(double heapMebibytes, double residentMebibytes, double threads,
     }
 
     /** By the histogram that a JVM makes after a full collection, so that nothing that dies young is in it. */
-    private static double liveBytes(long process) {
+    public static long liveBytes(long process) {
         String total = JavaProgram.jcmd(process, "GC.class_histogram")
                 .lines()
                 .filter(line -> line.startsWith("Total"))
                 .findFirst()
                 .orElseThrow();
-        return Double.parseDouble(total.substring(total.lastIndexOf(' ') + 1));
+        return Long.parseLong(total.substring(total.lastIndexOf(' ') + 1));
     }
 
     /** The first number in the line that begins so. */
