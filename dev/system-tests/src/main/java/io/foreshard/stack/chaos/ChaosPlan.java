@@ -71,6 +71,7 @@ record ChaosPlan(
             stack.sidecarProgram = SidecarWithJumpingClock.class.getName();
             stack.settings.putAll(tables ? Shop.SETTINGS : Map.of());
             stack.settings.put("controlGroup.share", "0");
+            stack.settings.put("shardMap.forgetAfter", "1m");
             stack.settings.put("executor.leaseTimeToLive", LEASE_MILLIS + "ms");
             // Long enough for records to be parked.
             stack.settings.put("executor.cooldown", "4s");

@@ -9,12 +9,14 @@ import java.util.Map;
  *
  * @param faults done and undone, of each kind
  * @param relocated items that had to move when the residency policy came
+ * @param forgotten registers that have been written, and of which no store has a record at the end
  * @param purchases acknowledged ones in the shop
  */
 record ChaosResult(
         ChaosPlan plan,
         Map<FaultKind, Integer> faults,
         int relocated,
+        long forgotten,
         Interventions.Counts interventions,
         long purchases,
         LoadResult load) {
@@ -25,7 +27,7 @@ record ChaosResult(
 
     /** With what the shop's customers have found. */
     ChaosResult with(long bought, List<Violation> more) {
-        return new ChaosResult(plan, faults, relocated, interventions, bought, load.with(more));
+        return new ChaosResult(plan, faults, relocated, forgotten, interventions, bought, load.with(more));
     }
 
     /** To be written as JSON. */
@@ -37,6 +39,7 @@ record ChaosResult(
         run.put("minutes", plan.length().toMillis() / 60_000.0);
         run.put("faults", done);
         run.put("relocated", relocated);
+        run.put("forgotten", forgotten);
         run.put("policies", interventions.policyChanges());
         run.put("erasures", interventions.erasures());
         run.put("evacuated", interventions.evacuated());

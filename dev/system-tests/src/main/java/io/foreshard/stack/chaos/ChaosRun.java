@@ -116,6 +116,7 @@ record ChaosRun(ChaosPlan plan, LocalStack stack, Path historyFile, ProgressLog 
                     plan,
                     done,
                     residency.relocated(),
+                    load.countForgotten(seen),
                     counts,
                     0,
                     seen.with(misplaced).with(operator.violations()));

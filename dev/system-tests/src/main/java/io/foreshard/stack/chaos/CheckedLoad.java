@@ -2,6 +2,7 @@ package io.foreshard.stack.chaos;
 
 import io.foreshard.core.ItemId;
 import io.foreshard.core.Region;
+import io.foreshard.core.store.Fence;
 import io.foreshard.stack.DirectStores;
 import io.foreshard.stack.LocalStack;
 import io.foreshard.stack.Tasks;
@@ -13,8 +14,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -220,6 +223,23 @@ public final class CheckedLoad implements AutoCloseable {
             answered = request.get().isPresent();
         }
         return answered;
+    }
+
+    /** Returns how many registers have been written, and have no record in any store now. */
+    long countForgotten(LoadResult seen) {
+        Set<String> written = seen.history().stream()
+                .filter(operation -> operation.kind() == Operation.Kind.CREATE && operation.isAcknowledged())
+                .map(Operation::key)
+                .collect(Collectors.toSet());
+        try (DirectStores stores = DirectStores.open(stack.configuration())) {
+            return items.registers().stream()
+                    .filter(register -> written.contains(register.key()))
+                    .filter(register -> stores.byPartition().values().stream()
+                            .map(store -> store.inspect(register))
+                            .allMatch(held -> held.own().fence().equals(Fence.NONE)
+                                    && held.snapshot().isEmpty()))
+                    .count();
+        }
     }
 
     /** Requests one more migration, which a fault may prevent. Thread-safe. */

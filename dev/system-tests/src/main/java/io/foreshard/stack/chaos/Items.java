@@ -16,7 +16,7 @@ import java.util.stream.IntStream;
 /**
  * What is written. Forever: counters, whose value is the number of writes, and logs of tokens, whose value lists them. A log that
  * has become long makes way for a new one, in an item of its own. For a while: locks, and windows, which count for some seconds.
- * Registers are set under conditions and deleted, and make way for new ones after some seconds.
+ * Registers are set under conditions and deleted, and make way for new ones after some seconds. Some return after their store may have forgotten them.
  * New customers appear all the time, in all regions at once, and each gets further counters for some seconds. Thread-safe.
  */
 final class Items {
@@ -37,6 +37,9 @@ final class Items {
 
     /** A write without an answer can take effect at any time, so the check of a register gets harder with each one. */
     private static final Duration REGISTER_LIFE = Duration.ofSeconds(10);
+
+    /** A returning register is used at these ages, in lives of a register. Its first rest ends about when it is due to be forgotten, and its second one later. */
+    private static final List<Integer> RETURNING_AGES = List.of(0, 8, 22);
 
     private static final int COUNTERS = 24;
     private static final int LOGS = 16;
@@ -105,9 +108,26 @@ final class Items {
 
     ItemId pickRegister(Random random) {
         long generation = (System.nanoTime() - startNanos) / REGISTER_LIFE.toNanos();
+        if (random.nextBoolean()) {
+            return pickReturning(random, generation);
+        }
         ItemId item = new ItemId("register-" + (FIRST_EXPIRING + random.nextInt(REGISTERS)), Long.toString(generation));
         registers.add(item);
         latest.put(item.customerId(), item);
+        return item;
+    }
+
+    /** A store forgets only what no move has reached, so such a register is left to the migrations only in its last life. */
+    private ItemId pickReturning(Random random, long generation) {
+        List<Integer> ages =
+                RETURNING_AGES.stream().filter(age -> age <= generation).toList();
+        int life = random.nextInt(ages.size());
+        int slot = random.nextInt(REGISTERS);
+        ItemId item = new ItemId("register-" + (generation - ages.get(life)) + "-returning" + slot, "value");
+        registers.add(item);
+        if (life == RETURNING_AGES.size() - 1) {
+            latest.put("returning" + slot, item);
+        }
         return item;
     }
 

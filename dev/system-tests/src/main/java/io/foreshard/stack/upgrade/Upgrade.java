@@ -32,6 +32,7 @@ import picocli.CommandLine.Spec;
         description = {
             "Starts a deployment of an earlier release in two regions, with clients that write and read while items migrate; upgrades it to",
             "this build, goes back, and upgrades it again with sidecars before executors, as docs/operations/upgrade.md says.",
+            "At the end, and still under load, it lets the stores forget ended keys.",
             "Exit code 0 if nothing was lost, doubled or stuck, 3 if something was, 1 if the run itself failed."
         })
 public final class Upgrade implements Callable<Integer> {

@@ -6,6 +6,7 @@ import io.foreshard.core.ItemId;
 import io.foreshard.core.recovery.KnownStores;
 import io.foreshard.schemas.MobilityScore;
 import io.foreshard.schemas.codec.Topic;
+import io.foreshard.servers.Programs;
 import io.foreshard.stack.DirectStores;
 import io.foreshard.stack.LocalStack;
 import io.foreshard.stack.Release;
@@ -106,10 +107,21 @@ final class UpgradeRun {
         afterChange.run();
         pause(load, "this build again");
 
+        startForgetting();
+        pause(load, "this build, which forgets");
+
         requireStamps();
         violations.addAll(scores.violations());
         // The final audit waits for all moves to end, and a planner would go on requesting new ones.
         stopJobs();
+    }
+
+    private void startForgetting() {
+        progress.log("foreshard start-forgetting");
+        Programs.Result result = Release.CURRENT.foreshard(stack.configurationFile(), "start-forgetting", "--yes");
+        if (result.exitCode() != 0) {
+            violations.add(new Violation(Violation.Kind.STUCK, "start-forgetting", result.output()));
+        }
     }
 
     private void requireStamps() {
