@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.foreshard.core.Region;
+import java.util.Arrays;
 import java.util.function.IntFunction;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
@@ -70,6 +71,29 @@ class RelocationForecastTest {
             double upper =
                     trace(seed, "23", 9, day -> false).forecast(DUBLIN, 9).upper();
             assertTrue(upper < 3 * 2 * ACCESSES_PER_DAY, "seed " + seed + ": " + upper);
+        }
+    }
+
+    /** The second burst comes at the same time of the week. */
+    @ParameterizedTest(name = "bursts on days {0}")
+    @ValueSource(strings = {"0", "1", "1 36"})
+    void aBurstInTheFirstDaysIsNoWeeklyHabit(String days) {
+        int[] bursts =
+                Arrays.stream(days.split(" ", -1)).mapToInt(Integer::parseInt).toArray();
+        HabitTrace trace = trace(1, "01234", 42, day -> false);
+        Arrays.stream(bursts).forEach(day -> trace.steady(DUBLIN, day, 11, 12, 1500));
+
+        assertEquals(2 * ACCESSES_PER_DAY, trace.forecast(DUBLIN, 14).mean(), ACCESSES_PER_DAY);
+        assertEquals(2 * ACCESSES_PER_DAY, trace.forecast(DUBLIN, 42).mean(), ACCESSES_PER_DAY);
+    }
+
+    @Test
+    void theIntervalOfARegularTripEndsBelowThreeTimesItsUse() {
+        for (int seed = 0; seed < SEEDS; seed++) {
+            double upper = trace(seed, "01234", 37, day -> day % 7 == 2)
+                    .forecast(NEW_YORK, 37)
+                    .upper();
+            assertTrue(upper < 3 * ACCESSES_PER_DAY, "seed " + seed + ": " + upper);
         }
     }
 

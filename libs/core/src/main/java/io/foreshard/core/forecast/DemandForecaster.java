@@ -2,7 +2,6 @@ package io.foreshard.core.forecast;
 
 import io.foreshard.core.forecast.series.SeriesForecaster;
 import io.foreshard.core.window.LocalSlots;
-import io.foreshard.core.window.RegionHistory;
 import java.util.Arrays;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -36,9 +35,6 @@ public final class DemandForecaster {
     /** In which the difference between the chosen model and the profile of the week halves. */
     private static final double HALF_LIFE_HOURS = 2;
 
-    /** So many weeks show a weekly use, also after a long trip or a holiday. */
-    private static final int WEEKS_OF_PEAK = 5;
-
     private static final double CLIP_PROBABILITY = 0.999;
     private static final double MIN_MEAN = 1e-6;
 
@@ -46,6 +42,7 @@ public final class DemandForecaster {
     private final LocalSlots clock;
     private final FitUpkeep fits;
     private final SlotProfile days;
+    private final WeeklyPeaks peaks;
 
     /** Null where windows do not divide a day. */
     private final @Nullable WeekProfile weeks;
@@ -56,6 +53,7 @@ public final class DemandForecaster {
         this.clock = clock;
         this.fits = new FitUpkeep(options, clock);
         this.days = new SlotProfile(options.slotsPerDay(), clock);
+        this.peaks = new WeeklyPeaks(options.slotsPerDay());
         this.weeks = options.slotsPerDay() == 0
                 ? null
                 : new WeekProfile(options.slotsPerDay(), options.historyWindows(), clock);
@@ -84,6 +82,7 @@ public final class DemandForecaster {
         EmptyWindowStretches silence = new EmptyWindowStretches(series, clock, options.slotsPerDay());
         while (series.next < upTo) {
             series.advanceTo(series.next - 1);
+            long closedBefore = series.closedWindows;
             long empty = Math.min(upTo, nextActive) - series.next;
             if (empty == 0) {
                 lastActive = series.next;
@@ -97,6 +96,9 @@ public final class DemandForecaster {
                 closeEmpty(series, silence.stretch(age, Math.min(empty, SCORED_EMPTY_WINDOWS - age)), judge);
             } else {
                 closeOne(series, 0, judge);
+            }
+            if (!options.fit().alwaysForecasts()) {
+                peaks.reviewFirstDays(series, closedBefore);
             }
         }
         series.history.advanceTo(upTo - 1);
@@ -136,14 +138,19 @@ public final class DemandForecaster {
     /** Lets a model's means fade into the profile of the week, which knows more of all but the next hours. Returns the first window that it rests on. */
     long fadeIntoWeek(DemandSeries series, long knownSince, double[] means) {
         WeekProfile profile = weeks;
-        if (profile == null || series.closedWindows == 0) {
+        if (series.closedWindows == 0) {
+            return series.next;
+        }
+        // The models of a region that the item has left still remember it.
+        double share = series.history.nextActive(knownSince) == Long.MAX_VALUE ? MIN_MEAN : 1;
+        if (profile == null) {
+            Arrays.setAll(means, i -> share * means[i]);
             return series.next;
         }
         double[] usual = new double[means.length];
         long first = profile.means(series.history, series.next, knownSince, usual);
         double kept = Math.pow(0.5, 24 / (HALF_LIFE_HOURS * options.slotsPerDay()));
-        // The models of a region that the item has left still remember it.
-        double weight = series.history.nextActive(knownSince) == Long.MAX_VALUE ? MIN_MEAN : 1;
+        double weight = share;
         for (int i = 0; i < means.length; i++) {
             means[i] = usual[i] + weight * (means[i] - usual[i]);
             weight *= kept;
@@ -284,32 +291,17 @@ public final class DemandForecaster {
     }
 
     private double clipped(DemandSeries series, int observed, PredictiveDistribution predicted) {
-        boolean knowsLittle = series.closedWindows < 2L * Math.max(24, options.slotsPerDay());
+        boolean knowsLittle =
+                series.closedWindows < (long) WeeklyPeaks.UNCLIPPED_DAYS * Math.max(24, options.slotsPerDay());
         // A model that cannot be voted out would clip away the very counts that prove it wrong.
         if (knowsLittle || options.fit().alwaysForecasts() || series.outliersInRow >= MAX_OUTLIERS_IN_ROW) {
             return observed;
         }
         double most = predicted.quantile(CLIP_PROBABILITY);
         if (observed > most) {
-            series.history.clip(series.next, Math.max((int) Math.ceil(most), weeklyPeak(series)));
+            series.history.clip(series.next, Math.max((int) Math.ceil(most), peaks.usualPeak(series)));
         }
         return Math.min(most, Math.max(observed, predicted.quantile(1 - CLIP_PROBABILITY)));
-    }
-
-    /** The models forget within days, so the use of one weekday surprises them each week. The history keeps of it as much as earlier weeks had at that time. */
-    private int weeklyPeak(DemandSeries series) {
-        RegionHistory history = series.history;
-        long week = 7L * options.slotsPerDay();
-        if (series.closedWindows < week) {
-            return history.peak(history.firstWindow(), series.next); // No earlier week can show the use yet.
-        }
-        int halfDay = options.slotsPerDay() / 2;
-        int peak = 0;
-        for (int weeks = 1; weeks <= WEEKS_OF_PEAK; weeks++) {
-            long then = series.next - weeks * week;
-            peak = Math.max(peak, history.peak(then - halfDay, then + halfDay));
-        }
-        return peak;
     }
 
     private void score(DemandSeries series, double count, PredictiveDistribution chosen, int windows) {

@@ -19,6 +19,11 @@ final class OpenForecast {
     /** Windows between the last closed one and the time of the forecast that are looked at. */
     private static final int MAX_OPEN_WINDOWS = 48;
 
+    /** A model's errors include the weekly use that it cannot foresee. Once so many days show the spread of whole horizons, they count only up to the limit. */
+    private static final int DAYS_THAT_SHOW_SPREAD = 21;
+
+    private static final double MAX_OVERDISPERSION = 1;
+
     private final DemandSeries series;
     private final DemandForecaster forecaster;
     private final DemandModel model;
@@ -61,7 +66,7 @@ final class OpenForecast {
         long firstWindow = forecaster.fadeIntoWeek(series, knownSince, wholes);
         double[] means = means(wholes, passed);
         String label = series.closedWindows == 0 ? DemandModel.POPULATION : model.label();
-        HorizonSpread spread = spread(means, firstWindow).atLeast(sumVariance(means));
+        HorizonSpread spread = spread(means, firstWindow).atLeast(sumVariance(means, series.next - firstWindow));
         return new DemandForecast(fitted != null ? fitted.model() : label, means, means(wholes, 0), spread);
     }
 
@@ -143,8 +148,11 @@ final class OpenForecast {
     }
 
     /** Counts vary by chance, and the level of all of them may be another one. */
-    private double sumVariance(double[] means) {
+    private double sumVariance(double[] means, long knownWindows) {
         double phi = series.tracks[model.code()].overdispersion();
+        if (slotsPerDay > 0 && knownWindows >= (long) DAYS_THAT_SHOW_SPREAD * slotsPerDay) {
+            phi = Math.min(phi, MAX_OVERDISPERSION);
+        }
         double sum = 0;
         double independent = 0;
         for (double mean : means) {

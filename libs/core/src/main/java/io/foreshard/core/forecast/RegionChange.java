@@ -83,7 +83,7 @@ public final class RegionChange {
 
     /** Whether the last use before the silence, all on one day, was the only one of its week. */
     private static boolean isUsedOnceAWeek(RegionHistory region, long silence, long week, WindowSize windows) {
-        long day = MIN_USE_ELSEWHERE.toMillis() / windows.millis();
+        long day = Math.max(1, MIN_USE_ELSEWHERE.toMillis() / windows.millis());
         return usedWindows(region, silence - week + day, silence - day) == 0;
     }
 
