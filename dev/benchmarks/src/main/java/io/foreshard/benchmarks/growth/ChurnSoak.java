@@ -7,6 +7,7 @@ import io.foreshard.report.Report;
 import io.foreshard.servers.TemporaryFolder;
 import io.foreshard.stack.LocalStack;
 import io.foreshard.stack.Progress;
+import io.foreshard.stack.StackException;
 import io.foreshard.stack.StackOptions;
 import io.foreshard.stack.Tasks;
 import io.foreshard.stack.report.ProgressLog;
@@ -68,7 +69,7 @@ public final class ChurnSoak extends BenchmarkCommand {
                 .map(SizeTrend::name)
                 .toList();
         if (!grown.isEmpty()) {
-            throw new IllegalStateException("these keep growing: " + String.join(", ", grown));
+            throw new StackException("these keep growing: " + String.join(", ", grown));
         }
     }
 

@@ -110,7 +110,7 @@ final class ShortLivedKeysRun {
         long bytes = 0;
         for (PartitionConfiguration partition :
                 stack.configuration().partitions().values()) {
-            bytes += StackSizes.databaseBytes(partition);
+            bytes += StackSizes.tableBytes(partition);
         }
         return bytes;
     }

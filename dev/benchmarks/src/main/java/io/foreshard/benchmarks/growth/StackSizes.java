@@ -35,7 +35,7 @@ final class StackSizes implements AutoCloseable {
         Map<String, Long> bytes = new LinkedHashMap<>();
         for (PartitionConfiguration partition :
                 stack.configuration().partitions().values()) {
-            bytes.put("store " + partition.id(), databaseBytes(partition));
+            bytes.put("store " + partition.id(), tableBytes(partition));
         }
         String etcd = PrometheusText.read(stack.component("etcd").server().port());
         bytes.put("etcd", (long) PrometheusText.sum(etcd, "etcd_mvcc_db_total_size_in_use_in_bytes", ""));
@@ -51,10 +51,12 @@ final class StackSizes implements AutoCloseable {
         return bytes;
     }
 
-    static long databaseBytes(PartitionConfiguration partition) throws SQLException {
+    /** Leaves out the 8 MB of an empty database, behind which a growth could hide. */
+    static long tableBytes(PartitionConfiguration partition) throws SQLException {
         try (Connection connection = Shop.connect(partition);
                 Statement statement = connection.createStatement();
-                ResultSet size = statement.executeQuery("SELECT pg_database_size(current_database())")) {
+                ResultSet size =
+                        statement.executeQuery("SELECT sum(pg_total_relation_size(relid)) FROM pg_stat_user_tables")) {
             size.next();
             return size.getLong(1);
         }
