@@ -122,7 +122,7 @@ public final class WeeklyHabits {
     }
 
     private boolean isYoung(CountSum count, int weeks) {
-        return (count.from() - own.firstWindow()) * windows.millis() < weeks * DAYS_PER_WEEK * DAY_MILLIS;
+        return (count.from() - own.firstWindow()) * windows.millis() < DAY_MILLIS * DAYS_PER_WEEK * weeks;
     }
 
     /** Until two weekends can vote, a quiet one is taken for granted, unless the one before was busy or the item was first used during this one. */
