@@ -1,5 +1,6 @@
 package io.foreshard.analysis;
 
+import org.junit.jupiter.params.provider.CsvSource;
 import static io.foreshard.analysis.HabitTrace.DUBLIN;
 import static io.foreshard.analysis.HabitTrace.NEW_YORK;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -30,6 +31,17 @@ class RelocationForecastTest {
             double share = trace(weekdays, moved + 10, later -> later >= moved).forecastShare(DUBLIN, moved + 10);
             assertTrue(share <= 0.1, "moved on day " + moved + ": " + share);
         }
+    }
+
+    /** Four accesses per day of use are so few that chance can leave the new region with a single one. */
+    @ParameterizedTest(name = "used on weekdays {0}, seed {1}")
+    @CsvSource({"0, 233, 33", "6, 30, 30", "01, 130, 30", "56, 129, 29"})
+    void aRelocationOfAThinUseIsFollowedToo(String weekdays, int seed, int moved) {
+        HabitTrace trace = new HabitTrace(seed);
+        daysOfUse(weekdays, moved + 10).forEach(day -> trace.steady(day >= moved ? NEW_YORK : DUBLIN, day, 9, 17, 0.5));
+
+        double share = trace.forecastShare(DUBLIN, moved + 10);
+        assertTrue(share <= 0.1, "share " + share);
     }
 
     @ParameterizedTest(name = "used on weekdays {0}")
@@ -99,7 +111,9 @@ class RelocationForecastTest {
 
     @Test
     void theFirstDayAtHomeEndsALongTrip() {
-        double share = trace("03", 43, day -> day >= 28 && day < 42).forecastShare(DUBLIN, 45);
+        IntFunction<HabitTrace> traces = seed -> trace(seed, "03", 43, day -> day >= 28 && day < 42);
+        double home = meanOfSeeds(traces, DUBLIN, 45);
+        double share = home / (home + meanOfSeeds(traces, NEW_YORK, 45));
         assertTrue(share >= 0.4, "share " + share);
     }
 
@@ -123,9 +137,11 @@ class RelocationForecastTest {
 
     private static HabitTrace trace(int seed, String weekdays, int days, IntPredicate isAway) {
         HabitTrace trace = new HabitTrace(seed);
-        IntStream.range(0, days)
-                .filter(day -> weekdays.contains(Integer.toString(day % 7)))
-                .forEach(day -> trace.officeDay(isAway.test(day) ? NEW_YORK : DUBLIN, day));
+        daysOfUse(weekdays, days).forEach(day -> trace.officeDay(isAway.test(day) ? NEW_YORK : DUBLIN, day));
         return trace;
+    }
+
+    private static IntStream daysOfUse(String weekdays, int days) {
+        return IntStream.range(0, days).filter(day -> weekdays.contains(Integer.toString(day % 7)));
     }
 }

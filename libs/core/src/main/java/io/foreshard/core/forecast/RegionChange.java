@@ -28,6 +28,9 @@ public final class RegionChange {
     /** Their use must span this time, since one visit shows no habit. Only an item that is used once a week has no more to show. */
     private static final Duration MIN_USE_ELSEWHERE = Duration.ofHours(16);
 
+    /** With at most this many accesses per week, chance alone can leave a week with a single one. Any gain elsewhere then counts. */
+    private static final int MAX_THIN_WEEKLY_ACCESSES = 20;
+
     private RegionChange() {}
 
     /**
@@ -75,10 +78,16 @@ public final class RegionChange {
         double gained = othersSince - othersBefore * silent / before;
         long week = Math.max(1, WEEK.toMillis() / windows.millis());
         double lost = own * (silent - silent % week) / before; // Only whole weeks are sure to have had their use.
-        return own >= MIN_MAIN_SHARE * (own + othersBefore)
-                && gained > MIN_SHARE_GAINED * lost
+        boolean hasHabitElsewhere = gained > MIN_SHARE_GAINED * lost
                 && ((lastUse - firstUse) * windows.millis() >= MIN_USE_ELSEWHERE.toMillis()
                         || isUsedOnceAWeek(region, periods.silence, week, windows));
+        return own >= MIN_MAIN_SHARE * (own + othersBefore)
+                && (hasHabitElsewhere || (gained > 0 && isThin(region, periods.silence, before, week)));
+    }
+
+    private static boolean isThin(RegionHistory region, long silence, long before, long week) {
+        double accesses = region.sumsBefore(silence, (int) before, 1, 1)[0];
+        return accesses * week / before <= MAX_THIN_WEEKLY_ACCESSES;
     }
 
     /** Whether the last use before the silence, all on one day, was the only one of its week. */
