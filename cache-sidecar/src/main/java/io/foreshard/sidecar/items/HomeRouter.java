@@ -217,7 +217,7 @@ public final class HomeRouter implements AutoCloseable {
             map.noteRedirect(request.key().item(), next.home());
             dispatch(request, next.home());
         } else if (step instanceof Routing.Step.AskMap next) {
-            long minEpoch = request.home().epoch() + (next.pauseMillis() == 0 ? 1 : 0);
+            long minEpoch = request.home().epoch() + (next.isOutdated() ? 1 : 0);
             askMap(request, next.pauseMillis(), minEpoch);
         } else if (step instanceof Routing.Step.Repeat next) {
             later(request, next.pauseMillis(), () -> dispatch(request, request.home()));

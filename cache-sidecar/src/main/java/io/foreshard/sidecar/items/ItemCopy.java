@@ -146,9 +146,8 @@ public record ItemCopy(
         return stamp().equals(other.stamp()) && asOfMillis == other.asOfMillis;
     }
 
-    /** Whether it comes after the other one: a higher state, or the same read later. */
+    /** Whether it comes after the other one: a state that may be newer, or the same read later. The caller's floor shows that it is not older. */
     boolean isNewerThan(ItemCopy other) {
-        int order = stamp().compareTo(other.stamp());
-        return order > 0 || (order == 0 && asOfMillis > other.asOfMillis);
+        return other.stamp().mayPrecede(stamp()) || (stamp().equals(other.stamp()) && asOfMillis > other.asOfMillis);
     }
 }

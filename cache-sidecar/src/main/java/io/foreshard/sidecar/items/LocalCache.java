@@ -104,20 +104,20 @@ public final class LocalCache {
             if (kept[0] && (held == null || copy.isNewerThan(held) || isFromFuture(held, copy, nowMillis))) {
                 return copy;
             }
-            return held != null && held.stamp().isBelow(copy.stamp()) ? null : held;
+            return held != null && held.stamp().mayPrecede(copy.stamp()) ? null : held;
         });
         return kept[0];
     }
 
     /** Returns whether the cached copy was read while the clock was ahead, which makes it useless. */
     private static boolean isFromFuture(ItemCopy held, ItemCopy next, long nowMillis) {
-        return held.asOfMillis() > nowMillis && !next.stamp().isBelow(held.stamp());
+        return held.asOfMillis() > nowMillis && !next.stamp().mayPrecede(held.stamp());
     }
 
     /** Records the item's present state, so that no older one is served any more. */
     public void written(Key key, ItemVersion stamp, long nowMillis) {
         floors.raise(key.hash(), stamp, nowMillis);
-        dropIf(key, held -> held.stamp().isBelow(stamp));
+        dropIf(key, held -> held.stamp().mayPrecede(stamp));
     }
 
     /**
@@ -127,7 +127,7 @@ public final class LocalCache {
      */
     void wrote(Key key, ItemVersion stamp, long token, long nowMillis) {
         floors.confirm(key.hash(), stamp, nowMillis, token);
-        dropIf(key, held -> held.stamp().isBelow(stamp));
+        dropIf(key, held -> held.stamp().mayPrecede(stamp));
     }
 
     /** Records that the home of this epoch is about to change, so its change log no longer keeps copies up to date. */

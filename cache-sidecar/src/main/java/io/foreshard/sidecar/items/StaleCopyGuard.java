@@ -24,9 +24,10 @@ final class StaleCopyGuard {
     private final RegionalCache regional;
     private final HomeRouter homes;
 
-    /** Holds the epochs of local items that have no copy from a former home any more. */
+    /** Holds the epochs of local items that have no copy from a former home any more. An epoch can return once its key is retired. */
     private final Cache<Key, Long> cleared = Caffeine.newBuilder()
             .maximumSize(MAX_LOCAL_ITEMS)
+            .expireAfterWrite(ForgettingRules.MIN_KEPT)
             .executor(Runnable::run)
             .build();
 

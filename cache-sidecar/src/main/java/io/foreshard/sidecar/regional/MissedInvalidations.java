@@ -28,7 +28,7 @@ final class MissedInvalidations {
     private final Map<Subject, Invalidation> kept = new HashMap<>();
     private OptionalLong lostUntilMillis = OptionalLong.empty();
 
-    /** Of the invalidations with one subject, that of the highest state covers the others. */
+    /** Of the invalidations with one subject, one with their highest epoch and version covers all. */
     private record Subject(Key key, boolean closing) {
 
         Subject(Invalidation invalidation) {
@@ -43,7 +43,10 @@ final class MissedInvalidations {
     synchronized void add(Invalidation missed) {
         Subject subject = new Subject(missed);
         if (kept.size() < MAX_KEPT || kept.containsKey(subject)) {
-            kept.merge(subject, missed, (one, other) -> one.stamp().isBelow(other.stamp()) ? other : one);
+            kept.merge(
+                    subject,
+                    missed,
+                    (one, other) -> new Invalidation(one.key(), one.stamp().atLeast(other.stamp()), one.closing()));
         } else {
             lostUntilMillis = OptionalLong.of(clock.millis() + CLOCK_MARGIN_MILLIS);
         }

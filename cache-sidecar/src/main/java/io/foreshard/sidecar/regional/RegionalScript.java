@@ -16,7 +16,7 @@ import java.util.stream.Collectors;
 /** What the region's Redis does in one atomic step, for many keys together. */
 enum RegionalScript {
     READ("read.lua"),
-    FILL("fill.lua"),
+    FILL("entries.lua", "fill.lua"),
     INVALIDATE("entries.lua", "invalidate.lua"),
     STANDING("entries.lua", "standing.lua");
 

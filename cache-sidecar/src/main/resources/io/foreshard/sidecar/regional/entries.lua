@@ -1,15 +1,20 @@
 -- Functions on the entries of the cache, whose format CacheEntryCodec.java describes.
 
+-- See core.access.ItemVersion.mayPrecede. It holds both ways for two lives of a key, of which nobody knows here which is the later one.
+local function may_precede(stamp, other)
+  return string.sub(stamp, 1, 16) < string.sub(other, 1, 16) or string.sub(stamp, 17, 32) < string.sub(other, 17, 32)
+end
+
 -- Drops what is below a state; fills under way have to reach it. If the home is closing, that state itself goes as well.
 local function invalidate(key, stamp, closing, marker_millis)
   local old = redis.call('GETRANGE', key, 0, 65)
   if #old == 66 and string.sub(old, 1, 1) == '1' then
     if closing and string.sub(old, 19, 34) <= string.sub(stamp, 1, 16) then
       redis.call('DEL', key)
-    elseif not closing and string.sub(old, 19, 50) < stamp then
+    elseif not closing and may_precede(string.sub(old, 19, 50), stamp) then
       local marker = '1L' .. string.sub(old, 3, 18) .. stamp .. string.rep('0', 16)
-      if redis.pcall('SET', key, marker, 'PX', marker_millis).err then
-        redis.call('DEL', key) -- Redis is full
+      if may_precede(stamp, string.sub(old, 19, 50)) or redis.pcall('SET', key, marker, 'PX', marker_millis).err then
+        redis.call('DEL', key) -- the state is of another life, or Redis is full
       end
     end
   end

@@ -8,7 +8,9 @@ for i, key in ipairs(KEYS) do
     local before, after = string.sub(old, 19, 50), string.sub(new, 19, 50)
     local first = string.sub(old, 2, 2) == 'L'
     local later = first or string.sub(new, 51, 66) > string.sub(old, 51, 66)
-    if after > before or (after == before and later) then
+    if may_precede(before, after) and may_precede(after, before) then
+      redis.call('DEL', key)
+    elseif may_precede(before, after) or (after == before and later) then
       local done = redis.pcall('SET', key, new, 'PX', ARGV[2 * i])
       if not done.err then
         kept = kept + 1

@@ -252,10 +252,23 @@ class RedisRegionalCacheIT {
         Bytes second = read(other, key).token();
         fill(one, copy(key, 2, 6), first);
         fill(other, copy(key, 2, 5), second);
-        fill(other, copy(key, 1, 9), second);
+        fill(other, copy(key, 1, 6), second);
         ItemCopy found = read(one, key).copy();
         assertNotNull(found);
         assertEquals(new ItemVersion(2, 6), found.stamp());
+    }
+
+    @Test
+    void copies_of_two_lives_of_a_key_remove_each_other() {
+        Key key = key("c:x");
+        Bytes token = read(one, key).token();
+        fill(one, copy(key, 1, 1_000_000_001), token);
+        fill(other, copy(key, 70, 6), token);
+
+        var afterwards = read(one, key);
+        assertNull(afterwards.copy());
+        fill(one, copy(key, 1, 1_000_000_001), afterwards.token());
+        assertNotNull(read(one, key).copy());
     }
 
     /** Readers that are slow, writers whose invalidations come in any order: what is there afterwards is the latest, or nothing. */

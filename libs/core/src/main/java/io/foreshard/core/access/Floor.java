@@ -21,7 +21,7 @@ record Floor(
     boolean admitsFill(ItemVersion read, long token) {
         boolean nothingSince = change <= token;
         boolean allSinceIsKnown = knownSinceChange <= token;
-        return !read.isBelow(stamp) && (nothingSince || (allSinceIsKnown && !closesTo(read)));
+        return !read.mayPrecede(stamp) && (nothingSince || (allSinceIsKnown && !closesTo(read)));
     }
 
     boolean admitsCopy(ItemVersion copied, long readAtMillis) {
@@ -30,17 +30,28 @@ record Floor(
     }
 
     boolean supersedes(ItemVersion copied, long readAtMillis) {
-        return copied.isBelow(stamp) || (readAtMillis < atMillis && closesTo(copied));
+        return copied.mayPrecede(stamp) || (readAtMillis < atMillis && closesTo(copied));
     }
 
     private boolean closesTo(ItemVersion other) {
         return closed && other.epoch() <= stamp.epoch();
     }
 
+    /** Unless the home has just answered it, this state may be the older one. All that was read until now is then in doubt. */
+    private Floor ofOtherLife(ItemVersion to, long nowMillis, boolean closing, boolean fresh, long nextChange) {
+        long at = Math.max(atMillis, nowMillis);
+        return fresh
+                ? new Floor(item, to, at, closing, nextChange, knownSinceChange, Long.MIN_VALUE)
+                : new Floor(item, to, at, closing, nextChange, nextChange, at);
+    }
+
     /** An echo of what is known changes nothing: it spoils no fill under way, and reopens nothing. */
     Floor raised(ItemVersion to, long nowMillis, boolean closing, long token, long nextChange) {
         int order = to.compareTo(stamp);
         boolean fresh = change <= token;
+        if (to.mayPrecede(stamp) && stamp.mayPrecede(to)) {
+            return ofOtherLife(to, nowMillis, closing, fresh, nextChange);
+        }
         long forgotten = fresh && order >= 0 ? Long.MIN_VALUE : forgottenUntilMillis;
         if (order > 0 || (order == 0 && (closing || (closed && fresh)))) {
             long at = Math.max(atMillis, nowMillis);

@@ -45,7 +45,7 @@ public final class Floors {
     /** The item was written: from now on nothing below this state is served. */
     public void raise(long item, ItemVersion stamp, long nowMillis) {
         Floor floor = buckets.get(place(item)).find(item);
-        if (floor != null && stamp.compareTo(floor.stamp()) <= 0) {
+        if (floor != null && !floor.stamp().mayPrecede(stamp)) {
             return; // most are known: every cache hit reports its state
         }
         change(item, stamp, nowMillis, false, NO_TOKEN);

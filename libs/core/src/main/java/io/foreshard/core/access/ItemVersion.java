@@ -24,4 +24,17 @@ public record ItemVersion(long epoch, long version) implements Comparable<ItemVe
     public boolean isBelow(ItemVersion other) {
         return compareTo(other) < 0;
     }
+
+    /**
+     * Returns whether this state can be older than the other one. That holds both ways for two lives of a key: a store that forgets lets the version fall
+     * while the epoch rises, and a retirement lets the epoch fall while the version rises. A cache must therefore use this, and not the total order.
+     */
+    public boolean mayPrecede(ItemVersion other) {
+        return epoch < other.epoch || version < other.version;
+    }
+
+    /** Returns the lowest state that may precede neither of the two. */
+    public ItemVersion atLeast(ItemVersion other) {
+        return new ItemVersion(Math.max(epoch, other.epoch), Math.max(version, other.version));
+    }
 }

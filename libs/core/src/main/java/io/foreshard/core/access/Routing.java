@@ -29,8 +29,16 @@ public record Routing(Duration freezeWait, Duration deadline, Duration firstPaus
         /** Ask this home immediately. */
         record AskHome(Home home) implements Step {}
 
-        /** Read the map again after the pause, and ask the home it names. */
-        record AskMap(long pauseMillis) implements Step {}
+        /**
+         * Read the map again after the pause, and ask the home it names.
+         *
+         * @param isOutdated whether what the process knows of the map does not count
+         */
+        record AskMap(long pauseMillis, boolean isOutdated) implements Step {
+            public AskMap(long pauseMillis) {
+                this(pauseMillis, pauseMillis == 0);
+            }
+        }
 
         /** Repeat the same operation, with the same operation id, after the pause. */
         record Repeat(long pauseMillis) implements Step {}
@@ -67,7 +75,11 @@ public record Routing(Duration freezeWait, Duration deadline, Duration firstPaus
         }
         if (refusal instanceof Refusal.NotReady) {
             // The last copy is on its way there, and was sent before the map could name that home.
-            return new Step.Repeat(bounded(elapsedMillis / 4));
+            // If it takes this long, the item may have been retired, after which the map names a lower epoch.
+            long pause = bounded(elapsedMillis / 4);
+            return elapsedMillis < freezeWait.toMillis() / 2
+                    ? new Step.Repeat(pause)
+                    : new Step.AskMap(pause, /* isOutdated= */ true);
         }
         if (attempt == 1 && !(refusal instanceof Refusal.Frozen)) {
             return new Step.AskMap(0);

@@ -63,7 +63,8 @@ class AccessRulesTest {
         assertEquals(new Step.AskMap(80), ROUTING.afterRefusal(new Refusal.Frozen(), OLD, 9, 40));
         assertEquals(new Step.Repeat(2), ROUTING.afterRefusal(new Refusal.NotReady(), NEW, 1, 0));
         assertEquals(new Step.Repeat(10), ROUTING.afterRefusal(new Refusal.NotReady(), NEW, 2, 40));
-        assertEquals(new Step.Repeat(100), ROUTING.afterRefusal(new Refusal.NotReady(), NEW, 30, 1999));
+        assertEquals(new Step.Repeat(100), ROUTING.afterRefusal(new Refusal.NotReady(), NEW, 20, 999));
+        assertEquals(new Step.AskMap(100, true), ROUTING.afterRefusal(new Refusal.NotReady(), NEW, 30, 1999));
         assertEquals(new Step.GiveUp(Reason.MOVING), ROUTING.afterRefusal(new Refusal.Frozen(), OLD, 9, 2000));
     }
 

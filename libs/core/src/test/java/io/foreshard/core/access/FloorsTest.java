@@ -23,7 +23,28 @@ class FloorsTest {
         assertFalse(floors.admitsFill(ITEM, stamp(1, 5), token));
         assertTrue(floors.admitsFill(ITEM, stamp(1, 6), token));
         assertTrue(floors.admitsFill(ITEM, stamp(1, 7), token));
-        assertTrue(floors.admitsFill(ITEM, stamp(2, 1), token));
+        assertTrue(floors.admitsFill(ITEM, stamp(2, 6), token));
+    }
+
+    @Test
+    void the_next_life_of_a_key_is_cached_whether_its_epoch_or_its_version_has_fallen() {
+        floors.raise(ITEM, stamp(70, 6), 1000);
+        for (ItemVersion next : new ItemVersion[] {stamp(1, 1_000_000_001), stamp(90, 1)}) {
+            long token = floors.token(ITEM);
+            floors.confirm(ITEM, next, 2000, token);
+            assertTrue(floors.admitsFill(ITEM, next, token), next.toString());
+            assertFalse(floors.admitsCopy(ITEM, stamp(70, 6), 900));
+        }
+    }
+
+    @Test
+    void a_late_change_of_an_earlier_life_lets_in_nothing_that_was_read_before_it() {
+        long token = floors.token(ITEM);
+        floors.raise(ITEM, stamp(1, 1_000_000_001), 2000);
+        floors.raise(ITEM, stamp(70, 6), 3000);
+
+        assertFalse(floors.admitsFill(ITEM, stamp(70, 6), token));
+        assertFalse(floors.admitsCopy(ITEM, stamp(70, 6), 1000));
     }
 
     @Test
