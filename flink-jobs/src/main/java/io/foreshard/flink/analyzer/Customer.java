@@ -73,7 +73,7 @@ final class Customer {
 
         /**
          * The shard map's entries, of items and of the customer. Kept as long as the map keeps them, since they are the exceptions. A removed
-         * entry stays with its revision, so that an older change cannot bring it back.
+         * entry stays with its revision while its item is known, so that an older change cannot bring it back.
          */
         private final MapState<String, ShardMapChange> itemEntries;
 
@@ -198,6 +198,9 @@ final class Customer {
     void forget(String itemId) throws Exception {
         dues.remove(itemId);
         store.items.remove(itemId);
+        if (mapped) {
+            forgetEntryIfRemoved(itemId);
+        }
     }
 
     /** Forgets all items. The entries that the shard map still has are kept, since a customer of the same id would live there. */
@@ -213,16 +216,22 @@ final class Customer {
         }
     }
 
-    /** Drops the entry that a change is about if it has left the shard map. Such an entry is otherwise kept, and with it the customer's id. */
+    /** Drops the entry that a change is about if it has left the shard map. */
     void forgetIfRemoved(ShardMapChange change) throws Exception {
         if (change.getScope() == MapScope.ITEM) {
-            if (MapCheck.home(store.itemEntries.get(change.getItemId())).isEmpty()) {
-                store.itemEntries.remove(change.getItemId());
-            }
+            forgetEntryIfRemoved(change.getItemId());
         } else if (MapCheck.home(store.entry.value()).isEmpty()) {
             store.entry.clear();
+            mapped = !store.itemEntries.isEmpty();
         }
-        mapped = store.entry.value() != null || !store.itemEntries.isEmpty();
+    }
+
+    private void forgetEntryIfRemoved(@Nullable String itemId) throws Exception {
+        ShardMapChange known = store.itemEntries.get(itemId);
+        if (known != null && MapCheck.home(known).isEmpty()) {
+            store.itemEntries.remove(itemId);
+            mapped = store.entry.value() != null || !store.itemEntries.isEmpty();
+        }
     }
 
     /** Returns the ids of at most so many items, the most recently used one first. */

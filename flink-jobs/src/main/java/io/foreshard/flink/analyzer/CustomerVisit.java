@@ -98,11 +98,26 @@ record CustomerVisit(
         for (String itemId : concerned) {
             countPending(itemId); // with the home that it had
         }
-        if (customer.apply(change)) {
-            for (String itemId : concerned) {
+        if (!customer.apply(change)) {
+            return;
+        }
+        boolean isRetired = change.getScope() == MapScope.CUSTOMER && change.getPartition() == null;
+        for (String itemId : concerned) {
+            if (isRetired && !rule.isOfTables(new ItemId(customer.id, itemId))) {
+                end(itemId);
+            } else {
                 rescore(itemId);
             }
         }
+        if (change.getScope() != MapScope.ITEM || customer.dueOf(concerned.get(0)) == null) {
+            customer.forgetIfRemoved(change);
+        }
+    }
+
+    /** A customer loses its entry only when it has no key. The planner has to forget them too, since it would refuse the lower epoch of their next life. */
+    private void end(String itemId) throws Exception {
+        evaluation.onEnd(context(itemId, item(itemId), rule), evaluation.endOfOpenWindow(moment));
+        forget(itemId);
     }
 
     private void countPending(String itemId) throws Exception {

@@ -60,6 +60,33 @@ class ItemHomesHarnessTest {
     }
 
     @Test
+    void aRemovedEntryIsNotKeptForAnItemThatIsNotKnown() throws Exception {
+        try (AnalysisHarness analysis = AnalysisHarness.open(ON_TIME)) {
+            analysis.rule(3, "us-east-1");
+            analysis.map(MapScope.ITEM, "ben", "cart", "ap-south-1", 5);
+            analysis.map(MapScope.CUSTOMER, "ben", null, "eu-west-1", 6);
+            analysis.map(MapScope.ITEM, "ben", "cart", null, 8);
+            analysis.map(MapScope.CUSTOMER, "ben", null, null, 9);
+
+            assertEquals(0, analysis.stateEntries());
+        }
+    }
+
+    @Test
+    void theKeysOfARetiredCustomerEndForThePlannerToo() throws Exception {
+        try (AnalysisHarness analysis = AnalysisHarness.open(ON_TIME)) {
+            analysis.rule(3, "us-east-1");
+            analysis.map(MapScope.CUSTOMER, "ben", null, "eu-west-1", 4);
+            analysis.access("ben", "cart", ASIA, START);
+            analysis.map(MapScope.CUSTOMER, "ben", null, null, 9);
+
+            MobilityScore last = analysis.scores().get(analysis.scores().size() - 1);
+            assertEquals(List.of(0L, List.of()), List.of((long) last.getAccesses(), last.getForecasts()));
+            assertEquals(0, analysis.stateEntries());
+        }
+    }
+
+    @Test
     void rowsOfATableGroupAreWhereItWasAdoptedWhateverTheCustomersEntrySays() throws Exception {
         try (AnalysisHarness analysis = AnalysisHarness.open(ON_TIME)) {
             analysis.rule(Map.of("shop", "ap-south-1"), 3, "us-east-1");
