@@ -36,7 +36,7 @@ final class AnswerChecks {
 
     /** Real time never goes backwards: what was answered to anybody before an operation began is at most its answer. */
     private void strict(ItemId item, ItemVersion stamp, ItemVersion floor, boolean tookEffect) {
-        if (stamp.isBelow(floor) || (tookEffect && stamp.equals(floor))) {
+        if (cluster.truth(item).isBelow(stamp, floor) || (tookEffect && stamp.equals(floor))) {
             throw new Violation(
                     "the history is linearizable",
                     connection + " was answered " + stamp + " of " + item + ", but " + floor
@@ -65,7 +65,8 @@ final class AnswerChecks {
             throw new Violation("a repeated write gets its first answer", connection + " was kept " + accepted);
         }
         truth.answered.add(write.id());
-        strict(write.item(), made.map(Truth.Version::stamp).orElse(stamp), write.floor(), made.isPresent());
+        ItemVersion first = accepted.repeated() ? truth.judgedAt(write.id()).orElse(stamp) : stamp;
+        strict(write.item(), made.map(Truth.Version::stamp).orElse(first), write.floor(), made.isPresent());
     }
 
     /** Every reason but UNKNOWN promises that the write has not happened, and never will. */
@@ -87,7 +88,7 @@ final class AnswerChecks {
 
     /** At most as old as the bound, and never older than what this connection has seen. */
     void cached(ItemId item, SidecarCache.Copy copy) {
-        if (copy.stamp().isBelow(seen.getOrDefault(item, new ItemVersion(0, 0)))) {
+        if (cluster.truth(item).isBelow(copy.stamp(), seen.getOrDefault(item, new ItemVersion(0, 0)))) {
             throw new Violation(
                     "a connection never reads backwards and sees its own writes",
                     connection + " was served " + copy.stamp() + " of " + item + " after " + seen.get(item));
@@ -111,7 +112,7 @@ final class AnswerChecks {
     }
 
     private void see(ItemId item, ItemVersion stamp) {
-        seen.merge(item, stamp, (old, fresh) -> old.isBelow(fresh) ? fresh : old);
+        seen.merge(item, stamp, (old, fresh) -> cluster.truth(item).isBelow(old, fresh) ? fresh : old);
     }
 
     private boolean isOverwrittenBefore(ItemId item, ItemVersion stamp, long micros) {

@@ -168,6 +168,30 @@ enum Bug {
     HANDOVER_PINS_NOTHING,
     /** So does the refusal of an assignment. */
     REFUSED_ASSIGNMENT_PINS_NOTHING,
+    /** A store obeys a late freeze or shadow whose fence it has removed. */
+    LATE_COMMAND_PASSES_HORIZON,
+    /** A store obeys a late step of a change of a home, although it has forgotten what stopped that step. */
+    LATE_HOME_PASSES_HORIZON,
+    /** A fence is removed before the horizon has reached it. */
+    FENCE_REMOVED_ABOVE_HORIZON,
+    /** The horizon passes a reservation that is still open. */
+    HORIZON_PASSES_OPEN_RESERVATION,
+    /** A store obeys a late order to forget a key, which has a new life by then. */
+    LATE_FORGETTING_OBEYED,
+    /** A retirement goes by a look at the home instead of a freeze. */
+    RETIRED_WITHOUT_FREEZE,
+    /** A retirement overlooks that a frozen key has a value. */
+    LIVE_KEY_RETIRED,
+    /** A retirement leaves the version floors as they are. */
+    RETIREMENT_RAISES_NO_FLOOR,
+    /** Migrations and changes of homes begin although their customer is marked. */
+    MARKS_IGNORED,
+    /** The entry of a customer is removed although it names another home than the default rule. */
+    CUSTOMER_RETIRED_AWAY_FROM_RULE,
+    /** A process restores an entry that was removed on purpose. */
+    RETIRED_ENTRY_RESTORED,
+    /** The audit of a restored store leaves the records that were retired since its backup. */
+    AUDIT_IGNORES_RETIREMENTS,
     /** The commit compares the map and not the record. */
     COMMIT_WITHOUT_CLAIM;
 

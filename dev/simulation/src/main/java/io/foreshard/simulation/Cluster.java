@@ -35,6 +35,8 @@ final class Cluster {
     final Planner planner;
     final Residency residency;
     final Invariants invariants;
+    final ModelRetirementEffects retirements = new ModelRetirementEffects(this);
+    final List<Retirer> retirers = new ArrayList<>();
     final Map<ItemId, Truth> truths = new LinkedHashMap<>();
     final List<StoreServer> stores = new ArrayList<>();
     final List<ChangeFeed> feeds;
@@ -156,6 +158,10 @@ final class Cluster {
         if (world.forgets) {
             stores.forEach(store -> new Sweeper(this, store).start());
         }
+        if (world.retires) {
+            retirers.add(new Retirer(this));
+            retirers.forEach(Retirer::start);
+        }
         if (world.hasPolicies) {
             residency.start();
         }
@@ -175,6 +181,7 @@ final class Cluster {
         return records().isEmpty()
                 && parkedRecords().isEmpty()
                 && !ModelHomeEffects.isAnyReserved(etcd)
+                && !retirements.head().isOpen()
                 && requests.isWorkedOff()
                 && residency.misplaced().isEmpty()
                 && clients.stream().allMatch(Client::isFinished)
@@ -183,7 +190,7 @@ final class Cluster {
 
     /** What has not ended. */
     String unfinished() {
-        return "records "
+        return retirements.head() + ", records "
                 + records() + ", parked " + parkedRecords() + ", requests worked off: "
                 + requests.isWorkedOff() + ", misplaced: " + residency.misplaced() + ", clients unfinished: "
                 + clients.stream().filter(client -> !client.isFinished()).count();

@@ -57,7 +57,9 @@ final class EtcdRecords extends Actor {
     private Signal create(MigrationRecord record, View before) {
         long epoch = 1
                 + (world.has(Bug.EPOCH_REUSED_AFTER_ABORT) ? record.sourceHome().epoch() : etcd.revision());
-        return executor.visibleRecord(item).isEmpty() && etcd.transact(before.mapUnchanged(), put(record, epoch))
+        return executor.visibleRecord(item).isEmpty()
+                        && !cluster.retirements.excludes(item.customerId())
+                        && etcd.transact(before.mapUnchanged(), put(record, epoch))
                 ? persisted()
                 : refusal(viewWithParked(), 0);
     }

@@ -3,6 +3,7 @@ package io.foreshard.simulation;
 import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
+import io.foreshard.core.access.ItemVersion;
 import io.foreshard.core.migration.MigrationRecord;
 import io.foreshard.core.migration.MigrationState;
 import io.foreshard.core.migration.StoredRecord;
@@ -128,7 +129,10 @@ final class Invariants {
                                 + ", but there are " + truth.version());
             }
         }
-        homeHoldsAll(truth);
+        // A key that is retired keeps its tombstone until the stores have obeyed.
+        if (truth.version() > 0 || !cluster.retirements.isMarked(truth.item.customerId())) {
+            homeHoldsAll(truth);
+        }
     }
 
     /** Transactions on rows carry no epoch, so there may be only one owner at any time, whatever clients know. */
@@ -184,6 +188,9 @@ final class Invariants {
 
     private void epochsGrow(StoreServer store, ItemId item, OwnerRecord own) {
         if (own.role() == Role.INHERIT) {
+            if (world.retires) {
+                epochs.remove(new Place(store, item));
+            }
             return;
         }
         Long before = epochs.put(new Place(store, item), own.epoch());
@@ -207,6 +214,9 @@ final class Invariants {
             }
         } else if (accepted.version() > versionBefore) {
             append(truth, at, write, versionBefore, accepted);
+        }
+        if (!accepted.repeated()) {
+            truth.noteWrite(new ItemVersion(write.epoch(), accepted.version()), write.operation());
         }
     }
 
@@ -244,7 +254,7 @@ final class Invariants {
         Truth.Version made = new Truth.Version(
                 accepted.version(), write.operation(), now.content(), accepted.reply(), write.epoch(), at.nowMicros());
         boolean grows = truth.latestWrite()
-                .filter(last -> !last.stamp().isBelow(made.stamp()))
+                .filter(last -> !last.stamp().mayPrecede(made.stamp()))
                 .isEmpty();
         if (accepted.version() != present + 1 || !same || !grows) {
             throw new Violation(
@@ -262,6 +272,17 @@ final class Invariants {
         }
         truth.forget();
         world.tally.forgotten++;
+    }
+
+    /** Entries are retired only when they are so old that all earlier attempts of writes have missed their deadlines. */
+    void retired(ItemId item) {
+        Truth truth = cluster.truth(item);
+        if (truth.content().value().isPresent() && !world.hasRolledBack) {
+            throw new Violation("only keys that have ended are forgotten", item + " was retired");
+        }
+        truth.forget();
+        truth.pastDeadline.addAll(truth.answered);
+        world.tally.retiredKeys++;
     }
 
     /** A write has reached a store that its sidecar knew to be forbidden. It may change an item that is there, but not be its first one. */
@@ -285,6 +306,9 @@ final class Invariants {
                     at.id() + " answered version " + answered.version() + " of " + item + " at epoch " + epoch
                             + ", but there are " + truth.version());
         }
+        if (outcome instanceof ReadOutcome.Answered answered) {
+            truth.noteRead(new ItemVersion(epoch, answered.version()));
+        }
     }
 
     void obeyed(StoreServer at, ItemId item, StoreCommand command, CommandOutcome outcome) {
@@ -293,7 +317,8 @@ final class Invariants {
         }
         Place place = new Place(at, item);
         Fence highest = obeyed.getOrDefault(place, Fence.NONE);
-        if (!outcome.done()) {
+        // A late thaw or drop does no harm, so the horizon does not stop it.
+        if (!outcome.done() || (world.retires && command.kind().closes())) {
             return;
         }
         if (command.fence().compareTo(highest) < 0) {

@@ -78,6 +78,9 @@ final class ModelHomeEffects {
                 etcd.unchanged(entryKey).modified(),
                 !entries().isEmpty(),
                 NEVER_RESTORED,
+                world.has(Bug.RETIRED_ENTRY_RESTORED)
+                        ? 0
+                        : cluster.retirements.head().forgottenUpTo(),
                 reservation().map(this::asRead));
     }
 
@@ -101,8 +104,9 @@ final class ModelHomeEffects {
 
     private HomeSignal reserve(HomeEffect.Reserve reserve) {
         Reservation made = reserve.madeAt(etcd.revision() + 1);
-        boolean isMade =
-                reservation().isEmpty() && etcd.transact(List.of(sameEntry(made)), Write.put(reservationKey, made));
+        boolean isMade = reservation().isEmpty()
+                && !cluster.retirements.excludes(item.customerId())
+                && etcd.transact(List.of(sameEntry(made)), Write.put(reservationKey, made));
         return isMade ? new HomeSignal.Reserved(made) : Answered.REFUSED;
     }
 

@@ -222,6 +222,7 @@ final class ModelItem {
         rows = rows.map(deleted -> ModelRows.NONE);
         version = 0;
         operations.clear();
+        endedAtMillis = OptionalLong.empty();
         shadowAsOfMillis = 0;
     }
 }

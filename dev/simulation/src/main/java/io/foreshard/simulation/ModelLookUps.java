@@ -97,7 +97,9 @@ final class ModelLookUps extends Actor {
         boolean isAheadOfMap = cluster.map.entry(item).isEmpty()
                 && claimed.epoch() > mapped.epoch()
                 && ModelHomeEffects.isAnyReserved(cluster.etcd);
-        if (!claimed.equals(mapped) && !isAheadOfMap) {
+        boolean losesEntry =
+                claimed.partition().equals(mapped.partition()) && cluster.retirements.isMarked(item.customerId());
+        if (!claimed.equals(mapped) && !isAheadOfMap && !losesEntry) {
             throw new Violation(
                     "a claim names the home", item + " is claimed at " + claimed + ", and the map names " + mapped);
         }

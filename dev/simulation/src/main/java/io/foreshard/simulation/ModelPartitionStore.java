@@ -9,6 +9,7 @@ import io.foreshard.core.store.ChangeLogPage;
 import io.foreshard.core.store.CommandOutcome;
 import io.foreshard.core.store.CommandRules;
 import io.foreshard.core.store.ForgettingRules;
+import io.foreshard.core.store.Horizon;
 import io.foreshard.core.store.ItemSnapshot;
 import io.foreshard.core.store.ItemValue;
 import io.foreshard.core.store.OwnerRecord;
@@ -16,6 +17,7 @@ import io.foreshard.core.store.OwnerRules;
 import io.foreshard.core.store.PartitionStore;
 import io.foreshard.core.store.PartitionStore.Held;
 import io.foreshard.core.store.ReadOutcome;
+import io.foreshard.core.store.RecordRemoval;
 import io.foreshard.core.store.Refusal;
 import io.foreshard.core.store.Role;
 import io.foreshard.core.store.StoreCommand;
@@ -54,7 +56,7 @@ public final class ModelPartitionStore implements PartitionStore {
     private final Map<String, Home> customers = new HashMap<>();
     private final ModelChangeLog log = new ModelChangeLog();
     private @Nullable DefaultRule rule;
-    private long versionFloor;
+    private Horizon horizon = Horizon.NONE;
 
     /**
      * @param clock what expiry and the retry window are measured by
@@ -143,7 +145,7 @@ public final class ModelPartitionStore implements PartitionStore {
                 rules.toApply(write.mutation()),
                 write.mustBeRemembered(),
                 clock.millis(),
-                versionFloor);
+                horizon.versionFloor());
         if (held.version() > before) {
             log.append(ChangeLogPage.Kind.WRITE, write.item(), write.epoch(), held.version());
         }
@@ -157,7 +159,7 @@ public final class ModelPartitionStore implements PartitionStore {
 
     /** Returns the version that a client is answered. */
     synchronized long versionOf(ItemId item) {
-        return item(item).versionOr(versionFloor);
+        return item(item).versionOr(horizon.versionFloor());
     }
 
     /** The process starts again over what it kept durably. */
@@ -177,9 +179,9 @@ public final class ModelPartitionStore implements PartitionStore {
     synchronized Runnable backUp() {
         List<ModelItem> keptItems = items.values().stream().map(ModelItem::copy).toList();
         Map<String, Home> keptCustomers = Map.copyOf(customers);
-        long keptFloor = versionFloor;
+        Horizon keptHorizon = horizon;
         return () -> {
-            versionFloor = keptFloor;
+            horizon = keptHorizon;
             items.clear();
             keptItems.stream().map(ModelItem::copy).forEach(this::restore);
             customers.clear();
@@ -218,6 +220,9 @@ public final class ModelPartitionStore implements PartitionStore {
     @Override
     public synchronized CommandOutcome execute(ItemId item, StoreCommand command) {
         ModelItem held = item(item);
+        if (horizon.refuses(held.own(), command) && !rules.has(Bug.LATE_COMMAND_PASSES_HORIZON)) {
+            return new CommandOutcome(false, held.own(), held.version());
+        }
         CommandRules.Decision decision = rules.decide(held.own(), held.effective(), held.version(), command);
         if (decision.done()) {
             held.obey(decision, command);
@@ -240,7 +245,7 @@ public final class ModelPartitionStore implements PartitionStore {
         if (known.filter(home::equals).isPresent()) {
             return true;
         }
-        if (!OwnerRules.mayAssign(home, known, rule())) {
+        if (!OwnerRules.mayAssign(home, known, rule()) || isTooLate(home)) {
             return false;
         }
         List<ItemId> obstacle = listKnown(customerId, Optional.empty(), 1);
@@ -256,7 +261,7 @@ public final class ModelPartitionStore implements PartitionStore {
     @Override
     public synchronized boolean handOverCustomer(String customerId, Home next) {
         Optional<Home> known = Optional.ofNullable(customers.get(customerId));
-        if (OwnerRules.mayHandOver(id, customerId, next, known, rule())) {
+        if (OwnerRules.mayHandOver(id, customerId, next, known, rule()) && !isTooLate(next)) {
             customers.put(customerId, next);
         }
         return next.equals(customers.get(customerId));
@@ -273,11 +278,16 @@ public final class ModelPartitionStore implements PartitionStore {
     @Override
     public synchronized void disownItems(List<ItemId> disowned, Home next) {
         disowned.stream()
+                .filter(item -> !isTooLate(next))
                 .filter(item -> rules.has(Bug.LATE_DISOWN_OBEYED)
                         || !customers.containsKey(item.customerId())
                         || customers.get(item.customerId()).epoch() < next.epoch())
                 .map(this::item)
                 .forEach(held -> held.becomeOwnedBy(OwnerRules.disowned(held.own(), held.version())));
+    }
+
+    private boolean isTooLate(Home next) {
+        return horizon.refusesChange(next.epoch()) && !rules.has(Bug.LATE_HOME_PASSES_HORIZON);
     }
 
     @Override
@@ -365,7 +375,7 @@ public final class ModelPartitionStore implements PartitionStore {
         }
         items.remove(item);
         if (!rules.has(Bug.NO_VERSION_FLOOR)) {
-            versionFloor = ForgettingRules.floorAfter(versionFloor, held.version());
+            horizon = horizon.atLeast(new Horizon(0, 0, ForgettingRules.floorAfter(0, held.version())));
         }
         if (!rules.has(Bug.FORGETTING_LOGS_NOTHING)) {
             log.append(ChangeLogPage.Kind.FREEZE, item, inherited.epoch(), held.version());
@@ -376,6 +386,16 @@ public final class ModelPartitionStore implements PartitionStore {
     @Override
     public void allowForgetting() {
         // No earlier release can open a store in memory.
+    }
+
+    @Override
+    public RecordRemoval removal() {
+        return new ModelRemoval(this, items, customers, log, clock, rules);
+    }
+
+    synchronized Horizon raiseHorizon(Horizon atLeast) {
+        horizon = horizon.atLeast(atLeast);
+        return horizon;
     }
 
     @Override
@@ -397,7 +417,7 @@ public final class ModelPartitionStore implements PartitionStore {
         ModelItem held = item(located.item());
         return rules.refusalOfRead(id, held.effective(), located.epoch())
                 .<ReadOutcome>map(ReadOutcome.Refused::new)
-                .orElseGet(() -> held.read(clock.millis(), OptionalLong.empty(), versionFloor));
+                .orElseGet(() -> held.read(clock.millis(), OptionalLong.empty(), horizon.versionFloor()));
     }
 
     private static Listed listed(ModelItem held) {

@@ -85,6 +85,8 @@ final class ModelRecords {
         boolean isReserved = cluster.etcd
                 .get(ModelHomeEffects.RESERVATIONS + any.customerId(), Reservation.class)
                 .isPresent();
+        MapRecords.Change unlessReserved =
+                cluster.retirements.isMarked(any.customerId()) ? MapRecords.Change.RETIREMENT : MapRecords.Change.NONE;
         return new MapRecords(
                 any.customerId(),
                 Optional.of(any).filter(ModelRows::isOf).map(ItemId::itemId),
@@ -92,7 +94,7 @@ final class ModelRecords {
                 entries,
                 migrations,
                 0,
-                isReserved ? MapRecords.Change.HANDOVER : MapRecords.Change.NONE);
+                isReserved ? MapRecords.Change.HANDOVER : unlessReserved);
     }
 
     private MapRecords.Entry entry(Home home) {
@@ -131,6 +133,9 @@ final class ModelRecords {
     }
 
     void loseEtcd() {
+        if (cluster.world.retires) {
+            cluster.retirements.lose();
+        }
         for (ItemId item : cluster.items()) {
             write(ShardMapView.itemKey(item), Optional.empty());
             write(ShardMapView.customerKey(item), Optional.empty());

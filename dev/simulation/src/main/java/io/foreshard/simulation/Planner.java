@@ -29,7 +29,7 @@ final class Planner extends Actor {
 
     void start() {
         // A move keeps its key from being forgotten.
-        afterBetween(50_000, world.forgets ? 4 * MAX_GAP_MICROS : MAX_GAP_MICROS / 4, this::plan);
+        afterBetween(50_000, world.forgets && !world.retires ? 4 * MAX_GAP_MICROS : MAX_GAP_MICROS / 4, this::plan);
     }
 
     void finish() {
@@ -49,7 +49,7 @@ final class Planner extends Actor {
                 .filter(id -> !id.equals(source.partition()))
                 .toList();
         request(item, source, dice.pick(others), Optional.empty());
-        afterBetween(1_000, MAX_GAP_MICROS, this::plan);
+        afterBetween(1_000, world.retires ? 3 * MAX_GAP_MICROS : MAX_GAP_MICROS, this::plan);
     }
 
     /** Perhaps it was a mistake. */

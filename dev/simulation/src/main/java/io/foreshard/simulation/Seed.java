@@ -53,8 +53,11 @@ final class Seed {
         setback.backUp();
         runUntil(world, cluster, TURMOIL_MICROS);
         cluster.calm();
+        // Otherwise nothing would be left for a retirement that meets a restore.
+        cluster.retirers.forEach(retirer -> retirer.beginNewOnes(world.dice.chance(0.5)));
         // What is still under way may come late, but must not do harm.
         runUntil(world, cluster, TURMOIL_MICROS + SILENCE_MICROS);
+        cluster.retirers.forEach(retirer -> retirer.beginNewOnes(false));
         long limit = TURMOIL_MICROS + SETTLING_MICROS;
         while (!cluster.isQuiet() && world.scheduler.step(limit)) {
             cluster.invariants.check();

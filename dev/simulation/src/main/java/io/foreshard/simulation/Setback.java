@@ -11,6 +11,7 @@ import io.foreshard.core.recovery.ItemRecord;
 import io.foreshard.core.recovery.RepairEvidence;
 import io.foreshard.core.recovery.RepairPlanner;
 import io.foreshard.core.recovery.StoreAudit;
+import io.foreshard.core.retirement.RetirementHead;
 import io.foreshard.core.store.Holding;
 import io.foreshard.core.store.OwnerRecord;
 import io.foreshard.core.store.Role;
@@ -37,6 +38,7 @@ final class Setback {
             Bug.AUDIT_IGNORES_ITEMS,
             Bug.AUDIT_IGNORES_CUSTOMERS,
             Bug.AUDIT_IGNORES_MIGRATIONS,
+            Bug.AUDIT_IGNORES_RETIREMENTS,
             Bug.AUDIT_SERVES_OLDER_STAMP,
             Bug.AUDIT_SERVES_OTHER_SERVER,
             Bug.AUDIT_SERVES_AFTER_FINDING,
@@ -49,6 +51,7 @@ final class Setback {
             Bug.REPAIR_IGNORES_OLD_COPIES);
 
     private static final long WATCHED_MICROS = 4_000_000;
+    private static final long IN_TRANSIT_MICROS = 10_000;
     private static final int MAX_PASSES = 100;
 
     private final Cluster cluster;
@@ -87,10 +90,15 @@ final class Setback {
         if (world.dice.chance(0.3)) {
             backUp();
         }
-        beginMove();
+        if (world.retires && world.dice.chance(0.6)) {
+            beginRetirement();
+        } else {
+            beginMove();
+        }
         world.hasRolledBack = true;
         if (world.dice.chance(0.2)) {
             world.log(() -> "etcd is lost");
+            stopRetirers();
             records.loseEtcd();
         } else {
             StoreServer store = world.dice.pick(cluster.stores);
@@ -100,6 +108,7 @@ final class Setback {
                 return false;
             });
         }
+        runUntil(() -> !cluster.retirements.head().isOpen());
         Map<ItemId, Long> newest =
                 cluster.items().stream().collect(Collectors.toMap(item -> item, this::newestVersion));
         long lastEpochBefore = cluster.etcd.revision();
@@ -114,6 +123,27 @@ final class Setback {
                                 .filter(home -> home.epoch() > lastEpochBefore)
                                 .map(home -> newest.get(item))
                                 .orElse(Math.min(1, newest.getOrDefault(item, 0L)))));
+    }
+
+    /** Some stores return to a state within this retirement. */
+    private void beginRetirement() {
+        cluster.retirers.forEach(retirer -> retirer.beginNewOnes(true));
+        runUntil(() -> cluster.retirements.head().stage() == RetirementHead.Stage.FREEZING);
+        cluster.retirers.forEach(retirer -> retirer.beginNewOnes(false));
+        runUntil(() -> world.dice.chance(0.1));
+        if (world.dice.chance(0.3)) {
+            backUp();
+        }
+        runUntil(() -> world.dice.chance(0.05));
+    }
+
+    /** A repair follows the loss of etcd by far more than a message takes. */
+    private void stopRetirers() {
+        cluster.retirers.forEach(retirer -> {
+            retirer.node.crash();
+            long untilMicros = world.scheduler.nowMicros() + IN_TRANSIT_MICROS;
+            runUntil(() -> world.scheduler.nowMicros() > untilMicros);
+        });
     }
 
     private void beginMove() {
@@ -153,6 +183,9 @@ final class Setback {
                                         store.store.item(stored.record().item()))))
                         .forEach(records::abort);
             }
+            if (world.retires && !world.has(Bug.AUDIT_IGNORES_RETIREMENTS)) {
+                new ModelCatchUp(cluster, store).run();
+            }
         }
 
         @Override
@@ -169,7 +202,7 @@ final class Setback {
                     .filter(item -> {
                         ModelItem held = store.store.item(item);
                         return HomeClaim.of(store.id(), new Holding(held.own(), held.effective(), held.version()))
-                                .filter(claim -> !claim.home().equals(cluster.map.home(item)))
+                                .filter(claim -> !isHome(item, claim.home()))
                                 .isPresent();
                     })
                     .toList();
@@ -235,7 +268,7 @@ final class Setback {
         Stream.concat(cluster.items().stream(), unwritten).forEach(item -> {
             for (StoreServer store : cluster.stores) {
                 OwnerRecord held = store.store.item(item).effective();
-                if (held.role() == Role.OWNER && !cluster.map.home(item).equals(new Home(store.id(), held.epoch()))) {
+                if (held.role() == Role.OWNER && !isHome(item, new Home(store.id(), held.epoch()))) {
                     throw new Violation(
                             "no second home accepts writes",
                             store.id() + " has " + item + " as " + held + ", and the map names "
@@ -243,6 +276,14 @@ final class Setback {
                 }
             }
         });
+    }
+
+    /** A customer's entry goes before the stores' records, which changes only the epoch. */
+    private boolean isHome(ItemId item, Home claimed) {
+        Home mapped = cluster.map.home(item);
+        return cluster.retirements.isMarked(item.customerId())
+                ? mapped.partition().equals(claimed.partition())
+                : mapped.equals(claimed);
     }
 
     /** The repair leaves alone a migration that an executor can still complete. */

@@ -44,7 +44,7 @@ final class Sidecar extends Actor {
     private static final Mutation TRACE =
             new Mutation.Put(new StringValue(Bytes.utf8("0")), new Expiry.After(1), Condition.IF_ABSENT, false);
 
-    final SidecarCache cache = new SidecarCache(world);
+    final SidecarCache cache = new SidecarCache(cluster);
     final ModelRefresher refresher = new ModelRefresher(
             cluster, node, item -> fetch(item, (stamp, read) -> {}, () -> {}, Bug.REFRESH_WITHOUT_TOKEN));
     private final ChangeFollower changes = new ChangeFollower(cluster, node, cache, refresher);
@@ -263,7 +263,7 @@ final class Sidecar extends Actor {
     }
 
     private Network.Call<Home> refresh(ItemId item, Consumer<Home> then) {
-        BinaryOperator<Home> later = (old, fresh) -> old.epoch() > fresh.epoch() ? old : fresh;
+        BinaryOperator<Home> later = (old, fresh) -> old.epoch() > fresh.epoch() && !world.retires ? old : fresh;
         return askEtcd(
                 "read map", () -> cluster.map.home(item), home -> then.accept(believed.merge(item, home, later)));
     }

@@ -24,6 +24,7 @@ final class SidecarCache {
     private static final int[] SLOTS = {1, 2, 16};
 
     final long clockSkewMillis;
+    private final Cluster cluster;
     private final World world;
     private final Floors floors;
     private final Staleness staleness;
@@ -33,13 +34,13 @@ final class SidecarCache {
     /** @param asOfMillis clock time before the home was asked */
     record Copy(Optional<ItemValue> value, ItemVersion stamp, long asOfMillis, Watermark watermark) {
         boolean isNewerThan(Copy other) {
-            int order = stamp.compareTo(other.stamp);
-            return order > 0 || (order == 0 && asOfMillis > other.asOfMillis);
+            return other.stamp.mayPrecede(stamp) || (stamp.equals(other.stamp) && asOfMillis > other.asOfMillis);
         }
     }
 
-    SidecarCache(World world) {
-        this.world = world;
+    SidecarCache(Cluster cluster) {
+        this.cluster = cluster;
+        this.world = cluster.world;
         this.clockSkewMillis = 2 * world.profile().skewMillis() + 1;
         this.floors = new Floors(SLOTS[world.dice.below(SLOTS.length)], clockSkewMillis);
         this.staleness = new Staleness(BOUND, Duration.ofMillis(clockSkewMillis));
@@ -75,7 +76,7 @@ final class SidecarCache {
 
     private void neverBack(ItemId item, ItemVersion stamp) {
         ItemVersion before = highest.getOrDefault(item, stamp);
-        if (stamp.isBelow(before)) {
+        if (cluster.truth(item).isBelow(stamp, before)) {
             throw new Violation(
                     "a cache entry never goes back",
                     "a fill of " + item + " with " + stamp + " after one with " + before);
@@ -99,7 +100,7 @@ final class SidecarCache {
         ItemVersion stamp = new ItemVersion(change.epoch(), change.version());
         if (change.kind() == ChangeLogPage.Kind.FREEZE) {
             floors.close(hash(item), stamp, nowMillis);
-            dropBelow(item, new ItemVersion(stamp.epoch() + 1, 0));
+            copies.computeIfPresent(item, (key, held) -> held.stamp().epoch() <= stamp.epoch() ? null : held);
         } else {
             floors.raise(hash(item), stamp, nowMillis);
             dropBelow(item, stamp);
@@ -107,7 +108,7 @@ final class SidecarCache {
     }
 
     private void dropBelow(ItemId item, ItemVersion stamp) {
-        copies.computeIfPresent(item, (key, held) -> held.stamp().isBelow(stamp) ? null : held);
+        copies.computeIfPresent(item, (key, held) -> held.stamp().mayPrecede(stamp) ? null : held);
     }
 
     private static long hash(ItemId item) {

@@ -151,6 +151,17 @@ final class StoreServer extends Actor {
         });
     }
 
+    /** Runs a step that concerns all customers, after the writes in flight. */
+    void whenDrained(Runnable step) {
+        gates.values().stream()
+                .filter(gate -> gate.inFlight > 0)
+                .findFirst()
+                .ifPresentOrElse(gate -> gate.pass(true, () -> whenDrained(step)), () -> {
+                    invariants.storeChanged();
+                    step.run();
+                });
+    }
+
     /** Ends immediately; what was not applied never is. */
     void crash() {
         node.crash();

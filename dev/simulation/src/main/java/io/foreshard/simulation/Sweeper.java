@@ -50,7 +50,7 @@ final class Sweeper extends Actor {
     }
 
     private boolean forget(ItemId item) {
-        endRetryWindows(item);
+        endRetryWindows(cluster, server, item);
         boolean wasRecord = server.store.item(item).version() > 0;
         boolean isGone = !world.hasRolledBack && server.store.forgetIfDue(item, Duration.ZERO);
         if (isGone && wasRecord) {
@@ -60,7 +60,7 @@ final class Sweeper extends Actor {
     }
 
     /** No client repeats a write after its definite answer. An attempt that is still on its way misses its deadline. */
-    private void endRetryWindows(ItemId item) {
+    static void endRetryWindows(Cluster cluster, StoreServer server, ItemId item) {
         Truth truth = cluster.truth(item);
         Set<OperationId> remembered = server.store.item(item).operationIds();
         List<OperationId> over =

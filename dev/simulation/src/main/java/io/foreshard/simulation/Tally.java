@@ -22,6 +22,8 @@ final class Tally {
     long parked;
     long rolledBack;
     long forgotten;
+    long retiredKeys;
+    long retiredCustomers;
 
     /** How often each fault met a migration in each state. */
     private final Map<Fault, Map<MigrationState, Long>> met = new EnumMap<>(Fault.class);
@@ -42,6 +44,8 @@ final class Tally {
         parked += other.parked;
         rolledBack += other.rolledBack;
         forgotten += other.forgotten;
+        retiredKeys += other.retiredKeys;
+        retiredCustomers += other.retiredCustomers;
         other.met.forEach((fault, row) -> row.forEach((state, times) -> met(state, fault, times)));
     }
 
@@ -57,6 +61,12 @@ final class Tally {
                 committed,
                 aborted,
                 (double) (committed + aborted) / seeds);
+        out.printf(
+                Locale.ROOT,
+                "%d keys forgotten by their stores, %d keys and %d customers retired%n",
+                forgotten,
+                retiredKeys,
+                retiredCustomers);
         out.printf("%-17s", "faults met");
         STATES.forEach(state -> out.printf("%13s", state));
         out.println();

@@ -8,6 +8,7 @@ import io.foreshard.core.store.ItemContent;
 import io.foreshard.core.store.Mutation;
 import io.foreshard.core.store.OperationId;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -44,6 +45,13 @@ final class Truth {
     private final List<Version> versions = new ArrayList<>();
     private final Map<OperationId, Version> byOperation = new HashMap<>();
     private final TreeMap<Long, Home> homes = new TreeMap<>();
+    /** How many writes had been made when a store first answered a state. */
+    private final Map<ItemVersion, Integer> positions = new HashMap<>();
+
+    private final Map<OperationId, ItemVersion> judged = new HashMap<>();
+    /** The epochs that a retirement has taken away. States are not ordered by their epochs after that. */
+    private final List<Home> retiredHomes = new ArrayList<>();
+
     private ItemVersion acknowledged = new ItemVersion(0, 0);
 
     /** How many of the versions precede the item's present record. The others were forgotten. */
@@ -61,6 +69,7 @@ final class Truth {
     Truth(ItemId item, Home first) {
         this.item = item;
         commit(first);
+        noteRead(acknowledged);
     }
 
     /** The version that the home has to hold; 0 if the item was never written, or is forgotten. */
@@ -89,6 +98,9 @@ final class Truth {
 
     /** A move raises the epoch and keeps the version. An item without a record is newer than all writes at earlier homes, whatever their versions. */
     private int writesUpTo(ItemVersion stamp) {
+        if (!retiredHomes.isEmpty() && positions.containsKey(stamp)) {
+            return positions.get(stamp);
+        }
         boolean hasRecord = ForgettingRules.hasRecord(stamp.version());
         int writes = versions.size();
         while (writes > 0) {
@@ -102,6 +114,24 @@ final class Truth {
             writes--;
         }
         return writes;
+    }
+
+    boolean isBelow(ItemVersion one, ItemVersion other) {
+        return retiredHomes.isEmpty() ? one.isBelow(other) : writesUpTo(one) < writesUpTo(other);
+    }
+
+    void noteRead(ItemVersion stamp) {
+        positions.putIfAbsent(stamp, versions.size());
+    }
+
+    void noteWrite(ItemVersion stamp, OperationId operation) {
+        judged.put(operation, stamp);
+        noteRead(stamp);
+    }
+
+    /** Returns the state that a store has answered when it last judged the operation, with or without an effect. */
+    Optional<ItemVersion> judgedAt(OperationId operation) {
+        return Optional.ofNullable(judged.get(operation));
     }
 
     /** Returns the write of this operation, if it has taken effect. */
@@ -120,7 +150,8 @@ final class Truth {
 
     /** Whether any client may carry this epoch: it was committed. */
     boolean isKnown(long epoch) {
-        return homes.containsKey(epoch) || ofCustomer.stream().anyMatch(home -> home.epoch() == epoch);
+        return homes.containsKey(epoch)
+                || Stream.concat(ofCustomer.stream(), retiredHomes.stream()).anyMatch(home -> home.epoch() == epoch);
     }
 
     Home latest() {
@@ -133,11 +164,21 @@ final class Truth {
     }
 
     List<Home> homesToTry() {
-        return Stream.concat(homes.values().stream(), ofCustomer.stream()).toList();
+        return Stream.of(homes.values(), ofCustomer, retiredHomes)
+                .flatMap(Collection::stream)
+                .toList();
     }
 
     void commit(Home home) {
         homes.put(home.epoch(), home);
+    }
+
+    /** An entry of the map is gone, so an earlier home counts again. */
+    void fallBackTo(Home inherited) {
+        Map<Long, Home> later = homes.tailMap(inherited.epoch(), false);
+        retiredHomes.addAll(later.values());
+        later.clear();
+        commit(inherited);
     }
 
     /** The highest state that any strict operation has answered to its client. */
@@ -146,6 +187,6 @@ final class Truth {
     }
 
     void acknowledge(ItemVersion stamp) {
-        acknowledged = acknowledged.isBelow(stamp) ? stamp : acknowledged;
+        acknowledged = isBelow(acknowledged, stamp) ? stamp : acknowledged;
     }
 }

@@ -43,6 +43,9 @@ final class World {
     /** In a third of the seeds, the stores forget keys that have ended. Clients then delete more often, and moves begin later. */
     final boolean forgets;
 
+    /** In most of those, executors also retire keys and customers. */
+    final boolean retires;
+
     /** Once a store has gone back in time, it may refuse commands that it would otherwise have to obey. */
     boolean hasRolledBack;
 
@@ -64,7 +67,8 @@ final class World {
         this.handsOverDuringFreeze = seed % 7 == 1;
         this.refreshes = bug.map(Bug.REFRESH_WITHOUT_TOKEN::equals).orElse(true);
         this.looksUp = bug.map(ModelLookUps.BUGS::contains).orElse(true);
-        this.forgets = bug.map(Sweeper.BUGS::contains).orElse(seed % 11 < 4);
+        this.retires = bug.map(Retirer.BUGS::contains).orElse(seed % 11 < 3);
+        this.forgets = retires || bug.map(Sweeper.BUGS::contains).orElse(seed % 11 < 4);
         this.dice = new Dice(seed);
         this.keepsStory = keepsStory;
         this.rules = new StoreRules(bug);

@@ -1,12 +1,12 @@
 package io.foreshard.simulation;
 
 import io.foreshard.core.PartitionId;
-import io.foreshard.core.store.ForgettingContractTest;
 import io.foreshard.core.store.PartitionStore;
+import io.foreshard.core.store.RemovalContractTest;
 import java.time.InstantSource;
 
 /** The model forgets as the real stores do. */
-class ModelForgettingTest extends ForgettingContractTest {
+class ModelForgettingTest extends RemovalContractTest {
 
     private final PartitionStore here = open(HERE);
     private final PartitionStore there = open(THERE);

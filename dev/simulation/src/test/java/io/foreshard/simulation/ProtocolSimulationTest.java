@@ -34,6 +34,10 @@ class ProtocolSimulationTest {
         assertTrue(report.tally().parked >= FIXED_SEEDS / 2, () -> report.tally().parked + " parked");
         assertTrue(report.tally().rolledBack >= FIXED_SEEDS / 10, () -> report.tally().rolledBack + " rollbacks");
         assertTrue(report.tally().forgotten >= FIXED_SEEDS / 10, () -> report.tally().forgotten + " forgotten");
+        assertTrue(report.tally().retiredKeys >= FIXED_SEEDS / 10, () -> report.tally().retiredKeys + " keys");
+        assertTrue(
+                report.tally().retiredCustomers >= FIXED_SEEDS / 10,
+                () -> report.tally().retiredCustomers + " customers");
         for (Fault fault : Fault.values()) {
             assertTrue(report.tally().count(MigrationState.FROZEN, fault) > 0, () -> fault + " while frozen");
         }

@@ -101,10 +101,11 @@ public interface AsyncPartitionStore extends PartitionStore {
      * name no home that changes which store owns a customer.
      *
      * @param ruleEpoch of the rule that the store must hold, so that a late call has no effect
+     * @param since an epoch from before the caller has read the homes. A later retirement may have removed them, and is not undone
      * @return the homes that the store has for these customers now
-     * @throws StoreException OVERLOADED if it holds another rule
+     * @throws StoreException OVERLOADED if it holds another rule, or has obeyed such a retirement
      */
-    Map<String, Home> noteHomes(Map<String, Home> homes, long ruleEpoch);
+    Map<String, Home> noteHomes(Map<String, Home> homes, long ruleEpoch, long since);
 
     /** Empty if this kind of store cannot hold tables. */
     default Optional<TableCustomers> tables() {

@@ -36,7 +36,12 @@ public interface ItemErasure {
      *
      * @return whether it is so now
      */
-    boolean setHome(String customerId, Home home);
+    default boolean setHome(String customerId, Home home) {
+        return setHome(customerId, home, Long.MAX_VALUE);
+    }
+
+    /** Does the same, unless the store's horizon of homes has passed this one. A retirement may have removed the record that would stop a late call. */
+    boolean setHome(String customerId, Home home, long knownHorizon);
 
     /**
      * Deletes the customer's items in every role, and logs a freeze of each, so that caches drop it. An item that has a fence keeps a record without a role,

@@ -39,12 +39,25 @@ public interface OwnerRecords {
      */
     Map<String, StoreRecords> read(Map<String, Set<ItemId>> customers);
 
+    /** Does the same as {@link #read}, but may leave out the items that are not named. */
+    default Map<String, StoreRecords> readNamed(Map<String, Set<ItemId>> customers) {
+        return read(customers);
+    }
+
     /**
      * Waits for the item's writes in flight, and replaces its record if that is still as it was seen. An attempt that arrives late has no effect.
      *
      * @return whether it was; false also if an attempt without an answer has replaced it, so the caller has to read it again
      */
     boolean replace(ItemId item, ItemRecord seen, OwnerRecord next, Data data);
+
+    /**
+     * Does the same, unless the store's horizon of homes has passed this one. A retirement may have removed the record that would stop a late attempt. Table
+     * groups have no retirements.
+     */
+    default boolean replace(ItemId item, ItemRecord seen, OwnerRecord next, Data data, long knownHorizon) {
+        return replace(item, seen, next, data);
+    }
 
     /** Returns the epoch for the entry in the change log by which caches drop their copies from before a replacement. */
     static long lastOutdatedEpoch(OwnerRecord next) {

@@ -160,6 +160,25 @@ public record EtcdKeys(String prefix) {
         return prefix + "/forgetting";
     }
 
+    /** The elected executor writes this key with each step of a retirement. Audits, erasures and repairs may end one. */
+    public String retirement() {
+        return prefix + "/retirement";
+    }
+
+    /** Is written together with {@link #retirement}, and names the keys and customers. */
+    public String retirementPlan() {
+        return prefix + "/retirement-plan";
+    }
+
+    /** Each customer that the open retirement concerns has an empty key here. */
+    public String retirementMarks() {
+        return prefix + "/retiring/";
+    }
+
+    public String retirementMark(String customerId) {
+        return retirementMarks() + customerId;
+    }
+
     /** Sidecars record here under which key rules the data was written. */
     public String keyRules() {
         return prefix + "/key-rules";

@@ -27,6 +27,11 @@ public record PagedRange(ByteSequence from, ByteSequence end, long revision) {
         return new PagedRange(EtcdKeys.bytes(prefix), OptionsUtil.prefixEndOf(EtcdKeys.bytes(prefix)), revision);
     }
 
+    /** Returns the range that holds one key. */
+    public static PagedRange only(String key, long revision) {
+        return new PagedRange(EtcdKeys.bytes(key), EtcdKeys.bytes(key + '\0'), revision);
+    }
+
     public static CompletableFuture<Content> read(EtcdClient client, String prefix) {
         return of(prefix, 0).readInto(client, new ArrayList<>());
     }

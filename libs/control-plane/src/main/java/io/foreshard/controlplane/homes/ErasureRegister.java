@@ -141,7 +141,7 @@ public final class ErasureRegister {
         List<Op> first = closedEntries(scope);
         first.addAll(List.of(intent, Ops.delete(keys.customerMove(customerId))));
         scope.items().ifPresent(home -> first.add(Ops.delete(keys.assignment(customerId))));
-        long begun = change(customerId, List.of(), first);
+        long begun = change(customerId, List.of(Ops.unchanged(keys.retirementMark(customerId), 0)), first);
 
         List<String> entries = scope.items().isEmpty()
                 ? List.of()
@@ -248,7 +248,7 @@ public final class ErasureRegister {
         if (!answer.isSucceeded()) {
             throw new ControlPlaneException(
                     ControlPlaneException.Code.OVERLOADED,
-                    "another erasure of this customer, or an evacuation of its home, has begun meanwhile");
+                    "another erasure of this customer, a retirement of its ended keys, or an evacuation of its home has begun meanwhile");
         }
         return answer.getHeader().getRevision();
     }

@@ -15,6 +15,7 @@ import io.foreshard.controlplane.shardmap.ShardMap;
 import io.foreshard.core.DefaultRule;
 import io.foreshard.core.Home;
 import io.foreshard.core.PartitionId;
+import io.foreshard.core.retirement.RetirementHead;
 import io.foreshard.runtime.CurrentTask;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -102,13 +103,14 @@ public final class EvacuationRegister {
         client.change("end the handover of " + partition, List.of(), Ops.delete(keys.ruleHandovers() + partition));
     }
 
-    /** Adds entries for those customers that have none. */
-    public void addCustomers(Map<String, Home> homes) {
+    /** Adds entries for those customers that have none, unless a retirement has begun since that head. */
+    public void addCustomers(Map<String, Home> homes, RetirementHead since) {
         for (List<Map.Entry<String, Home>> page : Iterables.partition(homes.entrySet(), ENTRIES_PER_TRANSACTION)) {
             Op[] additions = page.stream()
                     .map(entry -> addition(keys.mapCustomer(entry.getKey()), entry.getValue()))
                     .toArray(Op[]::new);
-            client.change("add customers to the shard map", List.of(), additions);
+            client.change(
+                    "add customers to the shard map", List.of(RetirementRegister.unchanged(keys, since)), additions);
         }
     }
 
@@ -120,16 +122,19 @@ public final class EvacuationRegister {
      * Replaces the default rule, and in the same transaction raises the epochs of that rule and of all that follows.
      *
      * @param next with the epoch of the rule that it replaces
-     * @return false if the rule or the epochs were changed by others
+     * @return false if the rule or the epochs were changed by others, or a retirement has begun since that head
      */
-    public boolean changeRule(DefaultRule next, long raiseEpochsBy) {
+    public boolean changeRule(DefaultRule next, long raiseEpochsBy, RetirementHead since) {
         EpochBase base = EpochBase.read(client);
         long raised = base.value() + raiseEpochsBy;
         return client.find(keys.rule())
                 .filter(stored -> MapCodec.rule(stored).epoch() == next.epoch())
                 .map(stored -> client.change(
                                 "change the default rule",
-                                List.of(Ops.unchanged(keys.rule(), stored.getModRevision()), base.unchanged()),
+                                List.of(
+                                        Ops.unchanged(keys.rule(), stored.getModRevision()),
+                                        base.unchanged(),
+                                        RetirementRegister.unchanged(keys, since)),
                                 Ops.put(keys.rule(), MapCodec.encodeRule(next, raised)),
                                 Ops.put(base.key(), Json.of("base", raised)))
                         .isSucceeded())

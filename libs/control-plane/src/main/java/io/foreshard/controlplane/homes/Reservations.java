@@ -58,7 +58,8 @@ public record Reservations(EtcdClient client) {
 
     private CompletableFuture<List<HomeSignal>> read(List<String> customerIds) {
         EtcdKeys keys = client.keys();
-        List<Op> reads = new ArrayList<>(List.of(Ops.get(keys.rule()), Ops.get(keys.epochFloor())));
+        List<Op> reads =
+                new ArrayList<>(List.of(Ops.get(keys.rule()), Ops.get(keys.epochFloor()), Ops.get(keys.retirement())));
         int first = reads.size();
         for (String customerId : customerIds) {
             reads.add(Ops.get(keys.mapCustomer(customerId)));
@@ -68,15 +69,17 @@ public record Reservations(EtcdClient client) {
         return client.readAll("the homes of customers", reads).thenApply(answer -> {
             DefaultRule rule = Ops.found(answer, 0).map(MapCodec::rule).orElseThrow(new ShardMap(client)::noRule);
             EpochBase base = EpochBase.of(keys.epochFloor(), Ops.found(answer, 1));
+            long forgottenUpTo = RetirementCodec.head(Ops.found(answer, 2)).forgottenUpTo();
             List<GetResponse> all = answer.getGetResponses();
             List<List<GetResponse>> byCustomer = Lists.partition(all.subList(first, all.size()), READS_PER_CUSTOMER);
             return IntStream.range(0, customerIds.size())
-                    .mapToObj(i -> seen(customerIds.get(i), byCustomer.get(i), rule, base))
+                    .mapToObj(i -> seen(customerIds.get(i), byCustomer.get(i), rule, base, forgottenUpTo))
                     .toList();
         });
     }
 
-    private HomeSignal seen(String customerId, List<GetResponse> reads, DefaultRule rule, EpochBase base) {
+    private HomeSignal seen(
+            String customerId, List<GetResponse> reads, DefaultRule rule, EpochBase base, long forgottenUpTo) {
         Optional<MapEntry> own = Ops.first(reads.get(0)).map(MapCodec::entry);
         Home present = own.map(MapEntry::home).orElseGet(() -> rule.homeOf(customerId));
         long revision = own.map(MapEntry::modRevision).orElse(0L);
@@ -88,7 +91,8 @@ public record Reservations(EtcdClient client) {
         Optional<Reservation> reservation =
                 Ops.first(reads.get(2)).map(stored -> ReservationCodec.decode(customerId, present, revision, stored));
         var offset = new CustomerView.EpochOffset(base.value(), base.modRevision());
-        return new HomeSignal.Seen(new CustomerView(customerId, present, revision, hasItems, offset, reservation));
+        return new HomeSignal.Seen(
+                new CustomerView(customerId, present, revision, hasItems, offset, forgottenUpTo, reservation));
     }
 
     public List<HomeSignal> reserve(List<HomeEffect.Reserve> wanted) {
@@ -117,6 +121,7 @@ public record Reservations(EtcdClient client) {
                 List.of(
                         Ops.unchanged(key, 0),
                         Ops.unchanged(keys.mapCustomer(view.customerId()), view.presentRevision()),
+                        Ops.unchanged(keys.retirementMark(view.customerId()), 0),
                         // A sidecar may not know yet, and the partition may have been found empty already.
                         Ops.unchanged(keys.evacuate(wanted.next()), 0),
                         Ops.unchanged(keys.epochFloor(), view.offset().revision())),

@@ -104,12 +104,15 @@ public final class MigrationRecordStore {
         ItemId item = record.item();
         List<Op> reads = new ArrayList<>(lookups(item));
         reads.add(claims.read(item));
+        reads.add(Ops.get(keys.retirementMark(item.customerId())));
         return client.readAll("what a migration starts from", reads).thenCompose(before -> {
             Optional<Creation> obstacle = obstacle(record, before);
             if (obstacle.isPresent()) {
                 return CompletableFuture.completedFuture(obstacle.get());
             }
-            Cmp free = claims.isStillFree(item, Ops.found(before, 6)).orElseThrow(() -> notNow(item));
+            Cmp free = claims.isStillFree(item, Ops.found(before, 6))
+                    .filter(unused -> Ops.found(before, 7).isEmpty())
+                    .orElseThrow(() -> notNow(item));
             return replacedBy(record, before)
                     .map(beforeReplacing)
                     .orElseGet(() -> CompletableFuture.completedFuture(null))
@@ -128,6 +131,7 @@ public final class MigrationRecordStore {
                 Ops.unchanged(
                         keys.parkedRecord(item),
                         replaced.map(StoredRecord::revision).orElse(0L)),
+                Ops.unchanged(keys.retirementMark(item.customerId()), 0),
                 base.unchanged(),
                 free));
         List<Op> changes = new ArrayList<>(
@@ -166,7 +170,8 @@ public final class MigrationRecordStore {
 
     private static ControlPlaneException notNow(ItemId item) {
         return new ControlPlaneException(
-                ControlPlaneException.Code.OVERLOADED, "another executor holds the lock of " + item + "; try again");
+                ControlPlaneException.Code.OVERLOADED,
+                "another executor holds the lock of " + item + ", or retires keys of its customer; try again");
     }
 
     /**

@@ -38,26 +38,48 @@ import java.util.stream.Stream;
  */
 public record MapSurvey(EtcdClient client, DefaultRule rule, Optional<String> group) {
 
-    /** By default etcd takes 128 operations in a transaction, and a customer needs seven. */
-    private static final int CUSTOMERS_PER_TRANSACTION = 18;
+    /** By default etcd takes 128 operations in a transaction, and a customer needs eight. */
+    private static final int CUSTOMERS_PER_TRANSACTION = 16;
 
     private static final int CUSTOMERS_PER_PAGE = 200;
 
     /** Returns everything of each customer, read at one revision. */
     public List<MapRecords> read(Collection<String> customers) {
-        return read(customers, this::allReads, this::allRecords);
+        return read(whole(customers), this::allReads, this::allRecords);
+    }
+
+    /** Returns for each item, in their order, everything of its customer but the other items. The cost is the same for customers of every size. */
+    public List<MapRecords> readEach(List<ItemId> items) {
+        List<Subject> subjects = items.stream()
+                .map(item -> new Subject(item.customerId(), Optional.of(item.itemId())))
+                .toList();
+        return read(subjects, this::allReads, this::allRecords);
+    }
+
+    /** @param item is empty for all items of the customer */
+    private record Subject(String customer, Optional<String> item) {
+        PagedRange within(String prefix, long revision) {
+            return item.map(id -> PagedRange.only(prefix + id, revision))
+                    .orElseGet(() -> PagedRange.of(prefix, revision));
+        }
+    }
+
+    private static List<Subject> whole(Collection<String> customers) {
+        return customers.stream()
+                .map(customer -> new Subject(customer, Optional.empty()))
+                .toList();
     }
 
     /** Returns only the entries of the map, which is enough to see that a customer at rest has no fault. */
     public List<MapRecords> readEntries(Collection<String> customers) {
-        return read(customers, this::entryReads, this::entries);
+        return read(whole(customers), this::entryReads, this::entries);
     }
 
     private List<MapRecords> read(
-            Collection<String> customers,
-            Function<String, List<Op>> reads,
-            BiFunction<String, Answers, MapRecords> decoder) {
-        List<List<String>> batches = Lists.partition(List.copyOf(customers), CUSTOMERS_PER_TRANSACTION);
+            List<Subject> subjects,
+            Function<Subject, List<Op>> reads,
+            BiFunction<Subject, Answers, MapRecords> decoder) {
+        List<List<Subject>> batches = Lists.partition(subjects, CUSTOMERS_PER_TRANSACTION);
         Iterator<CompletableFuture<TxnResponse>> asked = batches.stream()
                 .map(batch -> client.readAll(
                         "the shard map of customers",
@@ -65,13 +87,13 @@ public record MapSurvey(EtcdClient client, DefaultRule rule, Optional<String> gr
                 .toList()
                 .iterator();
         List<MapRecords> all = new ArrayList<>();
-        for (List<String> batch : batches) {
+        for (List<Subject> batch : batches) {
             TxnResponse answer = client.await(asked.next());
             Answers answers = new Answers(
                     client,
                     answer.getGetResponses().iterator(),
                     answer.getHeader().getRevision());
-            batch.forEach(customer -> all.add(decoder.apply(customer, answers)));
+            batch.forEach(subject -> all.add(decoder.apply(subject, answers)));
         }
         return all;
     }
@@ -82,24 +104,26 @@ public record MapSurvey(EtcdClient client, DefaultRule rule, Optional<String> gr
             return Ops.first(rest.next());
         }
 
-        List<KeyValue> range(String prefix) {
-            return client.await(PagedRange.of(prefix, revision).readOn(client, rest.next(), new ArrayList<>()))
+        List<KeyValue> range(Subject subject, String prefix) {
+            return client.await(subject.within(prefix, revision).readOn(client, rest.next(), new ArrayList<>()))
                     .entries();
         }
     }
 
-    private List<Op> entryReads(String customer) {
+    private List<Op> entryReads(Subject subject) {
+        String customer = subject.customer();
         return List.of(
                 Ops.get(keys().mapCustomer(customer)),
-                PagedRange.of(keys().itemsOf(customer), 0).firstPage());
+                subject.within(keys().itemsOf(customer), 0).firstPage());
     }
 
-    private MapRecords entries(String customer, Answers answers) {
+    private MapRecords entries(Subject subject, Answers answers) {
+        String customer = subject.customer();
         Optional<MapRecords.Entry> own =
                 answers.key().filter(stored -> group.isEmpty()).map(MapSurvey::entry);
         String prefix = keys().itemsOf(customer);
         Map<ItemId, MapRecords.Entry> items = new HashMap<>();
-        answers.range(prefix)
+        answers.range(subject, prefix)
                 .forEach(stored -> items.put(
                         new ItemId(customer, EtcdKeys.text(stored.getKey()).substring(prefix.length())),
                         entry(stored)));
@@ -107,29 +131,37 @@ public record MapSurvey(EtcdClient client, DefaultRule rule, Optional<String> gr
         return new MapRecords(customer, group, own, items, Map.of(), 0, MapRecords.Change.NONE);
     }
 
-    private List<Op> allReads(String customer) {
-        List<Op> reads = new ArrayList<>(entryReads(customer));
+    private List<Op> allReads(Subject subject) {
+        String customer = subject.customer();
+        List<Op> reads = new ArrayList<>(entryReads(subject));
         migrationPrefixes(customer)
-                .forEach(prefix -> reads.add(PagedRange.of(prefix, 0).firstPage()));
-        Stream.of(keys().erased(customer, group), keys().erasure(customer), keys().assignment(customer))
+                .forEach(prefix -> reads.add(subject.within(prefix, 0).firstPage()));
+        Stream.of(
+                        keys().erased(customer, group),
+                        keys().erasure(customer),
+                        keys().assignment(customer),
+                        keys().retirementMark(customer))
                 .map(Ops::get)
                 .forEach(reads::add);
         return reads;
     }
 
-    private MapRecords allRecords(String customer, Answers answers) {
-        MapRecords entries = entries(customer, answers);
+    private MapRecords allRecords(Subject subject, Answers answers) {
+        String customer = subject.customer();
+        MapRecords entries = entries(subject, answers);
         Map<ItemId, StoredRecord> migrations = new HashMap<>();
         for (String prefix : migrationPrefixes(customer)) {
-            answers.range(prefix).stream()
+            answers.range(subject, prefix).stream()
                     .map(MigrationCodec::decode)
                     .forEach(stored -> migrations.put(stored.record().item(), stored));
         }
         migrations.keySet().removeIf(item -> !covers(item));
         long erasedAt = answers.key().map(mark -> Json.number(mark, "epoch")).orElse(0L);
         boolean isBeingErased = answers.key().isPresent();
-        MapRecords.Change ofHome =
-                answers.key().isPresent() && group.isEmpty() ? MapRecords.Change.HANDOVER : MapRecords.Change.NONE;
+        boolean isReserved = answers.key().isPresent() && group.isEmpty();
+        boolean isMarked = answers.key().isPresent() && group.isEmpty();
+        MapRecords.Change unlessReserved = isMarked ? MapRecords.Change.RETIREMENT : MapRecords.Change.NONE;
+        MapRecords.Change ofHome = isReserved ? MapRecords.Change.HANDOVER : unlessReserved;
         return new MapRecords(
                 customer,
                 group,

@@ -27,8 +27,8 @@ class ReservationCodecTest {
 
     private static String encoded(Optional<String> handover) {
         Home present = new Home(new PartitionId("us-1"), 2);
-        var view =
-                new CustomerView("anna", present, 0, false, new CustomerView.EpochOffset(1_000, 1), Optional.empty());
+        var view = new CustomerView(
+                "anna", present, 0, false, new CustomerView.EpochOffset(1_000, 1), 0, Optional.empty());
         return EtcdKeys.text(ReservationCodec.encode(new HomeEffect.Reserve(view, new PartitionId("eu-1"), handover)));
     }
 }

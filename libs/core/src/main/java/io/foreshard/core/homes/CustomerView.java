@@ -9,6 +9,7 @@ import java.util.Optional;
  * @param present the home by the customer's entry, or else by the default rule
  * @param presentRevision mod-revision of the customer's entry, 0 if there is none
  * @param hasItems whether an item has an entry of its own; the rows of table groups do not count
+ * @param forgottenUpTo an entry up to this epoch may have been removed on purpose
  */
 public record CustomerView(
         String customerId,
@@ -16,6 +17,7 @@ public record CustomerView(
         long presentRevision,
         boolean hasItems,
         EpochOffset offset,
+        long forgottenUpTo,
         Optional<Reservation> reservation) {
 
     /**

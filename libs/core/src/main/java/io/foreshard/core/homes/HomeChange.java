@@ -88,6 +88,7 @@ public final class HomeChange {
     Optional<Home> lostHome() {
         return goal instanceof HomeGoal.AllowedHome allowed
                         && facts().view().present().epoch() < allowed.known().epoch()
+                        && facts().view().forgottenUpTo() < allowed.known().epoch()
                 ? Optional.of(allowed.known())
                 : Optional.empty();
     }

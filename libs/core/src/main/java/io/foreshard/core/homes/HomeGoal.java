@@ -57,6 +57,20 @@ public sealed interface HomeGoal {
         }
     }
 
+    /**
+     * A customer without data is to return to the home of the default rule, after which its entry can be removed. If its home has changed meanwhile, it stays.
+     *
+     * @param seenRevision of the customer's entry
+     */
+    record RuleHome(PartitionId byRule, long seenRevision) implements HomeGoal {
+        @Override
+        public Optional<HomeEffect.Reserve> needs(CustomerView view) {
+            return view.presentRevision() == seenRevision && !view.hasItems()
+                    ? Optional.of(new HomeEffect.Reserve(view, byRule, Optional.empty()))
+                    : Optional.empty();
+        }
+    }
+
     /** What another process has begun is to be completed. */
     record Completion() implements HomeGoal {
 

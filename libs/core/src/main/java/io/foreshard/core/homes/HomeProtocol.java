@@ -66,7 +66,7 @@ public record HomeProtocol(int maxItemsWhileClosed) {
             case ANY_ITEM -> !facts.items().atPresent().isEmpty();
             case MANY_ITEMS -> facts.items().atPresent().size() > maxItemsWhileClosed;
             case LIST_FINAL -> facts.items().isFinal();
-            case ANY_HOME_SUFFICES -> goal instanceof HomeGoal.FirstHome || goal instanceof HomeGoal.Completion;
+            case ANY_HOME_SUFFICES -> !(goal instanceof HomeGoal.AllowedHome || goal instanceof HomeGoal.Handover);
             case TARGET_REACHED ->
                 goal instanceof HomeGoal.Handover wanted
                         && wanted.target().equals(facts.home().partition());

@@ -84,7 +84,7 @@ record ItemRepairPlanner(RepairEvidence evidence, ItemId item, Home inherited, l
             case OWNER -> record.own().epoch() == home.epoch();
             case FROZEN, PREPARED -> record.own().epoch() >= home.epoch() && isMoving(record);
             case SHADOW ->
-                isMoving(record) && migration().orElseThrow().record().finalVersion() <= newestVersion();
+                isMoving(record) && migration().orElseThrow().record().finalVersion() <= evidence.newestVersion(item);
             case INHERIT ->
                 record.hasCopy()
                         && inherited.partition().equals(home.partition())
@@ -98,7 +98,7 @@ record ItemRepairPlanner(RepairEvidence evidence, ItemId item, Home inherited, l
     private boolean holdsInherited() {
         ItemRecord record = at(inherited.partition());
         return record.role() == Role.INHERIT
-                ? record.hasCopy() || newestVersion() == 0
+                ? record.hasCopy() || evidence.newestVersion(item) == 0
                 : record.role() == Role.FROZEN && isMoving(record);
     }
 
@@ -268,13 +268,6 @@ record ItemRepairPlanner(RepairEvidence evidence, ItemId item, Home inherited, l
     private boolean needsLostPartition(StoredRecord migration) {
         return evidence.lost().contains(migration.record().target())
                 || evidence.lost().contains(migration.record().sourceHome().partition());
-    }
-
-    private long newestVersion() {
-        return evidence.stores().values().stream()
-                .mapToLong(store -> store.of(item).version())
-                .max()
-                .orElse(0);
     }
 
     private Correction replacing(PartitionId partition, OwnerRecord next) {

@@ -43,8 +43,21 @@ public record MapRecords(
     /** A change that takes the stores through states which would otherwise be faults. */
     public enum Change {
         NONE,
+        RETIREMENT,
         HANDOVER,
         ERASURE
+    }
+
+    /** Returns these records as the retirement that has marked the customer has to judge them. */
+    public MapRecords withoutRetirement() {
+        return new MapRecords(
+                customerId,
+                group,
+                customer,
+                items,
+                migrations,
+                erasedAt,
+                change == Change.RETIREMENT ? Change.NONE : change);
     }
 
     /** Returns where the map puts an item. */

@@ -31,6 +31,14 @@ public record RepairEvidence(
         });
     }
 
+    /** Returns the highest version of the item's copies, or 0 if no store has one. */
+    public long newestVersion(ItemId item) {
+        return stores.values().stream()
+                .mapToLong(store -> store.of(item).version())
+                .max()
+                .orElse(0);
+    }
+
     StoreRecords of(PartitionId partition) {
         return stores.getOrDefault(partition, StoreRecords.NONE);
     }

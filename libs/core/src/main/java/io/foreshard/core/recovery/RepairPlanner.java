@@ -26,7 +26,7 @@ public record RepairPlanner(RepairEvidence evidence, long freshEpoch) {
         if (map.change() == MapRecords.Change.ERASURE) {
             return List.of(RepairEvidence.unfinishedErasure(subject()));
         }
-        if (map.change() == MapRecords.Change.HANDOVER) {
+        if (map.change() != MapRecords.Change.NONE) {
             return List.of(changing(subject(), evidence.rule()));
         }
         // An erased copy must be gone before anything could make it a home.
@@ -44,7 +44,7 @@ public record RepairPlanner(RepairEvidence evidence, long freshEpoch) {
                 subject,
                 rule.homeOf(subject).partition(),
                 "its home is being changed",
-                "try again while a sidecar runs, which completes such a change",
+                "try again while a sidecar and an executor run, which complete such a change",
                 List.of());
     }
 

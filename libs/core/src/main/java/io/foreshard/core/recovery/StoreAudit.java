@@ -115,7 +115,7 @@ public record StoreAudit(PartitionId partition, DefaultRule rule, MapRecords map
         }
         boolean lacksLastStep = record.role() == Role.PREPARED
                 ? !map.explains(item, record)
-                : record.role() == Role.INHERIT && !inherits() && map.change() == MapRecords.Change.NONE;
+                : record.role() == Role.INHERIT && !inherits() && map.change() != MapRecords.Change.HANDOVER;
         return lacksLastStep ? Optional.of(record.ownedAt(epoch)) : Optional.empty();
     }
 

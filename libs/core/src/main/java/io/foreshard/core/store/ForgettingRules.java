@@ -1,6 +1,7 @@
 package io.foreshard.core.store;
 
 import java.time.Duration;
+import java.util.Optional;
 
 /**
  * Decides when a store may remove the record of a key that has ended, and how its versions go on without one. Pure.
@@ -10,10 +11,12 @@ import java.time.Duration;
  *
  * <p>A key without a record has its store's <em>version floor</em> as its version, which is above every version that the store has forgotten. Versions thus
  * keep growing for caches and conditional writes. Floors are multiples of a large step, so a version also shows whether the key has a record.
+ *
+ * <p>All other records go by a retirement, see {@link io.foreshard.core.retirement.Retirement}.
  */
 public final class ForgettingRules {
 
-    /** The stores' scripts have the same number. A floor rises at most once in the time for which ended keys are kept. */
+    /** The stores' scripts have the same number. A floor can rise nine billion times. */
     public static final long FLOOR_STEP = 1_000_000_000;
 
     /** No configuration forgets a key sooner, because the retry window is longer. */
@@ -40,6 +43,30 @@ public final class ForgettingRules {
     /** Returns whether a record that {@link #hasEnded} goes now. With an operation id, it is all that keeps a repetition from being applied at another home. */
     public static boolean isDue(Duration sinceEnd, Duration forgetAfter, boolean remembersOperations) {
         return sinceEnd.compareTo(forgetAfter) >= 0 && !remembersOperations;
+    }
+
+    /** Returns whether a key has ended at this store, and cannot be forgotten by the store alone. */
+    public static boolean needsRetirement(OwnerRecord own, long heldVersion, ItemContent held) {
+        boolean isBound = own.role() == Role.OWNER
+                || (own.role() == Role.INHERIT && !own.fence().equals(Fence.NONE));
+        return isBound && heldVersion > 0 && held.value().isEmpty();
+    }
+
+    /** Returns the fence of all commands of a retirement. */
+    public static Fence fenceOf(long retirement) {
+        return new Fence(retirement, 1);
+    }
+
+    /**
+     * Returns what a retirement leaves of a record, or empty if it leaves the record alone. The fence shows a repetition that a copy belongs to the key's
+     * next life.
+     */
+    public static Optional<OwnerRecord> retired(OwnerRecord own, long heldVersion, long retirement) {
+        long fence = own.fence().epoch();
+        boolean exists = heldVersion > 0 || !own.equals(OwnerRecord.NONE);
+        return exists && (fence < retirement || (fence == retirement && !own.closed()))
+                ? Optional.of(new OwnerRecord(Role.INHERIT, 0, fenceOf(retirement), true, false, Optional.empty()))
+                : Optional.empty();
     }
 
     public static long floorAfter(long floor, long forgottenVersion) {

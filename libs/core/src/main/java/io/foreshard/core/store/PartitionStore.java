@@ -311,6 +311,8 @@ public interface PartitionStore extends AutoCloseable {
      */
     void allowForgetting();
 
+    RecordRemoval removal();
+
     Size size();
 
     /** What its operator should know: settings that may lose data, or what holds back its change log; empty if all is well. */

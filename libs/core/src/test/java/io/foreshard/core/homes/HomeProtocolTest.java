@@ -167,7 +167,7 @@ class HomeProtocolTest {
 
     private static CustomerView view(long entryRevision, boolean hasItems, Optional<Reservation> reservation) {
         return new CustomerView(
-                ANNA, PRESENT, entryRevision, hasItems, new CustomerView.EpochOffset(1_000, 1), reservation);
+                ANNA, PRESENT, entryRevision, hasItems, new CustomerView.EpochOffset(1_000, 1), 0, reservation);
     }
 
     private static CustomerView with(Reservation reservation) {

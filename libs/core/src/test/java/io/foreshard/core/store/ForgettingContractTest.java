@@ -124,18 +124,7 @@ public abstract class ForgettingContractTest implements StoreFixture {
         long start = here().endOfChangeLog();
         forget();
 
-        List<ChangeLogPage.Entry> entries = new ArrayList<>();
-        for (int tries = 0; entries.isEmpty() && tries < 1_000; tries++) {
-            Thread.sleep(10); // PostgreSQL shows an entry only when all older transactions have ended.
-            here().changesSince(start, 1_000).entries().stream()
-                    .filter(entry -> entry.item().equals(item) && entry.kind() == ChangeLogPage.Kind.FREEZE)
-                    .forEach(entries::add);
-        }
-        assertEquals(
-                List.of(List.of(1L, version)),
-                entries.stream()
-                        .map(entry -> List.of(entry.epoch(), entry.version()))
-                        .toList());
+        assertEquals(List.of(List.of(1L, version)), freezesOf(item, start));
         assertTrue(here().assignCustomer(item.customerId(), new Home(THERE, attempt())));
     }
 
@@ -183,6 +172,18 @@ public abstract class ForgettingContractTest implements StoreFixture {
             sweep(Optional.of(Duration.ZERO));
         }
         writer.get();
+    }
+
+    /** Returns epoch and version of the item's FREEZE entries in the change log. */
+    protected final List<List<Long>> freezesOf(ItemId item, long start) throws InterruptedException {
+        List<List<Long>> entries = new ArrayList<>();
+        for (int tries = 0; entries.isEmpty() && tries < 1_000; tries++) {
+            Thread.sleep(10); // PostgreSQL shows an entry only when all older transactions have ended.
+            here().changesSince(start, 1_000).entries().stream()
+                    .filter(entry -> entry.item().equals(item) && entry.kind() == ChangeLogPage.Kind.FREEZE)
+                    .forEach(entry -> entries.add(List.of(entry.epoch(), entry.version())));
+        }
+        return entries;
     }
 
     private ItemId ended() {

@@ -34,11 +34,12 @@ final class PostgresCustomerHomes {
         return new CustomerPage(customers, customers.size() < limit ? ItemPage.END : customers.get(limit - 1));
     }
 
-    /** Empty if the store holds another rule. Must run in a transaction. */
-    static Optional<Map<String, Home>> note(Connection connection, Map<String, Home> homes, long ruleEpoch)
+    /** Empty if the store holds another rule, or has obeyed a later retirement. Must run in a transaction. */
+    static Optional<Map<String, Home>> note(Connection connection, Map<String, Home> homes, long ruleEpoch, long since)
             throws SQLException {
         Statements.call(connection, "SELECT pg_advisory_xact_lock_shared(?)", PostgresSchema.RULE_LOCK);
-        if (PostgresSchema.rule(connection).epoch() != ruleEpoch) {
+        if (PostgresSchema.rule(connection).epoch() != ruleEpoch
+                || PostgresRemoval.lockedHorizon(connection).refusesChange(since)) {
             return Optional.empty();
         }
         Map<String, Home> ordered = new TreeMap<>(homes);

@@ -44,12 +44,12 @@ final class PostgresCustomers {
             FROM (VALUES (?::bytea, ?::text, ?::bigint, ?::text)) AS a(customer, home, epoch, rule_home)
             CROSS JOIN foreshard.partition p LEFT JOIN foreshard.customer_owner c ON c.customer = a.customer
             WHERE (c.home = a.home AND c.epoch = a.epoch)
-                OR CASE WHEN a.home = p.partition_id THEN a.epoch > coalesce(c.epoch, 0)
+                OR a.epoch > %s AND CASE WHEN a.home = p.partition_id THEN a.epoch > coalesce(c.epoch, 0)
                     ELSE coalesce(c.home, a.rule_home) = p.partition_id AND a.epoch > coalesce(c.epoch, p.rule_epoch) END
-            ON CONFLICT (customer) DO UPDATE SET home = excluded.home, epoch = excluded.epoch""";
+            ON CONFLICT (customer) DO UPDATE SET home = excluded.home, epoch = excluded.epoch""".formatted(PostgresRemoval.HOMES);
 
     /** Commands read an item's record and write it back under its lock, so they would undo a change that is made without it. */
-    private static final String LOCK_ITEMS = "SELECT pg_advisory_xact_lock(l) FROM unnest(?::bigint[]) AS l;";
+    static final String LOCK_ITEMS = "SELECT pg_advisory_xact_lock(l) FROM unnest(?::bigint[]) AS l;";
 
     /** The locks keep the rows where they are. A join that was planned for an empty table would read all of it. */
     private static final String KEEP = LOCK_ITEMS + """
@@ -68,7 +68,8 @@ final class PostgresCustomers {
             INSERT INTO foreshard.item AS i (customer, item, role)
             SELECT k.customer, k.item, 'RELEASED' FROM unnest(?::bytea[], ?::bytea[]) AS k(customer, item)
             WHERE NOT EXISTS (SELECT FROM foreshard.customer_owner c WHERE c.customer = k.customer AND c.epoch >= ? OFFSET 0)
-            ON CONFLICT (customer, item) DO UPDATE SET role = 'RELEASED' WHERE i.role = 'INHERIT' AND i.version = 0""";
+                AND ? > %s
+            ON CONFLICT (customer, item) DO UPDATE SET role = 'RELEASED' WHERE i.role = 'INHERIT' AND i.version = 0""".formatted(PostgresRemoval.HOMES);
 
     private static final String LIST_KNOWN = """
             SELECT item FROM foreshard.item
@@ -130,7 +131,7 @@ final class PostgresCustomers {
             Parameters set = locking(statement, items);
             set.numbers(items.stream().map(ItemId::customerId).distinct().toList(), ItemKeys::customerLock);
             set.items(items, item -> item);
-            set.add(next.epoch());
+            set.add(next.epoch(), next.epoch());
             return changedRows(statement);
         }
     }
@@ -147,7 +148,7 @@ final class PostgresCustomers {
     }
 
     /** Everything takes the locks of items in ascending order, so that two transactions never wait for each other. */
-    private static Parameters locking(PreparedStatement statement, List<ItemId> items) throws SQLException {
+    static Parameters locking(PreparedStatement statement, List<ItemId> items) throws SQLException {
         Parameters set = new Parameters(statement);
         set.numbers(
                 items.stream()

@@ -60,11 +60,12 @@ record PostgresErasure(PartitionOptions options, PostgresPool pool) implements I
             FROM held""";
 
     @Override
-    public boolean setHome(String customerId, Home home) {
+    public boolean setHome(String customerId, Home home, long knownHorizon) {
         return pool.write(connection -> PostgresPool.transaction(connection, unused -> {
             Statements.call(connection, "SELECT pg_advisory_xact_lock(?)", ItemKeys.customerLock(customerId));
             String partition = home.partition().name();
-            return Statements.call(connection, SET_HOME, ItemKeys.bytes(customerId), partition, home.epoch()) == 1;
+            return !PostgresRemoval.hasPassed(connection, knownHorizon)
+                    && Statements.call(connection, SET_HOME, ItemKeys.bytes(customerId), partition, home.epoch()) == 1;
         }));
     }
 

@@ -11,9 +11,11 @@ import io.foreshard.partitions.OwnerRecords;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** The owner records of the keys. The statements need no stored function of their own, so they work in the stores of all releases. Thread-safe. */
 record PostgresOwnerRecords(PostgresPool pool) implements OwnerRecords {
@@ -21,6 +23,8 @@ record PostgresOwnerRecords(PostgresPool pool) implements OwnerRecords {
     private static final String COLUMNS =
             "SELECT customer, item, version, role, epoch, fence_epoch, fence_claim, closed, inherited, successor FROM foreshard.item";
 
+    private static final String NAMED = "SELECT i.* FROM unnest(?::bytea[], ?::bytea[]) AS k(customer, item), LATERAL ("
+            + COLUMNS + " WHERE customer = k.customer AND item = k.item OFFSET 0) i";
     private static final String REPLACE = """
             INSERT INTO foreshard.item AS i (customer, item, version, role, epoch, fence_epoch, fence_claim, closed, successor) VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?)
             ON CONFLICT (customer, item) DO UPDATE SET version = greatest(i.version, excluded.version), role = excluded.role, epoch = excluded.epoch,
@@ -40,17 +44,32 @@ record PostgresOwnerRecords(PostgresPool pool) implements OwnerRecords {
 
     @Override
     public Map<String, StoreRecords> read(Map<String, Set<ItemId>> customers) {
-        Object ids = customers.keySet().stream().map(ItemKeys::bytes).toArray(byte[][]::new);
+        Object ids = bytes(customers.keySet().stream());
+        return read(ids, COLUMNS + " WHERE customer = ANY (?::bytea[])", ids);
+    }
+
+    @Override
+    public Map<String, StoreRecords> readNamed(Map<String, Set<ItemId>> customers) {
+        List<ItemId> items = customers.values().stream().flatMap(Set::stream).toList();
+        return read(
+                bytes(customers.keySet().stream()),
+                NAMED,
+                bytes(items.stream().map(ItemId::customerId)),
+                bytes(items.stream().map(ItemId::itemId)));
+    }
+
+    private static Object bytes(Stream<String> names) {
+        return names.map(ItemKeys::bytes).toArray(byte[][]::new);
+    }
+
+    private Map<String, StoreRecords> read(Object ids, String items, Object... arguments) {
         return pool.read(connection -> {
             Map<String, StoreRecords> found = new HashMap<>();
             PostgresCustomerHomes.homes(connection, ids)
                     .forEach((customer, home) ->
                             found.put(customer, new StoreRecords(Optional.of(home), new HashMap<>())));
             for (var one : Statements.list(
-                    connection,
-                    COLUMNS + " WHERE customer = ANY (?::bytea[])",
-                    row -> Map.entry(PostgresRows.item(row), record(row)),
-                    ids)) {
+                    connection, items, row -> Map.entry(PostgresRows.item(row), record(row)), arguments)) {
                 found.computeIfAbsent(
                                 one.getKey().customerId(),
                                 customer -> new StoreRecords(Optional.empty(), new HashMap<>()))
@@ -67,6 +86,11 @@ record PostgresOwnerRecords(PostgresPool pool) implements OwnerRecords {
 
     @Override
     public boolean replace(ItemId item, ItemRecord seen, OwnerRecord next, Data data) {
+        return replace(item, seen, next, data, Long.MAX_VALUE);
+    }
+
+    @Override
+    public boolean replace(ItemId item, ItemRecord seen, OwnerRecord next, Data data, long knownHorizon) {
         byte[] customer = ItemKeys.bytes(item.customerId());
         byte[] name = ItemKeys.bytes(item.itemId());
         return pool.write(connection -> PostgresPool.transaction(connection, unused -> {
@@ -83,7 +107,7 @@ record PostgresOwnerRecords(PostgresPool pool) implements OwnerRecords {
                     .stream()
                     .findAny()
                     .orElse(ItemRecord.NONE);
-            if (!held.own().equals(seen.own())) {
+            if (!held.own().equals(seen.own()) || PostgresRemoval.hasPassed(connection, knownHorizon)) {
                 return false;
             }
             if (data != Data.KEEP) {

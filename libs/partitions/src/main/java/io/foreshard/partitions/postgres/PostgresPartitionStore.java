@@ -11,6 +11,7 @@ import io.foreshard.core.store.PartitionStore;
 import io.foreshard.core.store.PartitionStore.ItemPage;
 import io.foreshard.core.store.PartitionStore.Listed;
 import io.foreshard.core.store.ReadOutcome;
+import io.foreshard.core.store.RecordRemoval;
 import io.foreshard.core.store.StoreClock;
 import io.foreshard.core.store.StoreCommand;
 import io.foreshard.core.store.StoreException;
@@ -284,9 +285,9 @@ public final class PostgresPartitionStore implements AsyncPartitionStore {
     }
 
     @Override
-    public Map<String, Home> noteHomes(Map<String, Home> homes, long ruleEpoch) {
+    public Map<String, Home> noteHomes(Map<String, Home> homes, long ruleEpoch, long since) {
         return pool.write(connection -> PostgresPool.transaction(
-                        connection, unused -> PostgresCustomerHomes.note(connection, homes, ruleEpoch)))
+                        connection, unused -> PostgresCustomerHomes.note(connection, homes, ruleEpoch, since)))
                 .orElseThrow(rule::changing);
     }
 
@@ -327,6 +328,11 @@ public final class PostgresPartitionStore implements AsyncPartitionStore {
                             + " cannot forget keys without the SQL of this release; run foreshard init as the role that owns the schema foreshard",
                     null);
         }
+    }
+
+    @Override
+    public RecordRemoval removal() {
+        return new PostgresRemoval(options, pool);
     }
 
     @Override

@@ -15,7 +15,7 @@ import java.util.Optional;
 /**
  * Keeps the stamp in a row of {@code foreshard.item} whose customer and item are empty, as no real ones are. A table or column of its own would need a new grant
  * and would stop logical subscribers. The listings of all releases begin after that row. Its {@code fence_claim} counts the renewals, for {@link PostgresChangeMark},
- * and its {@code fence_epoch} is the version floor of {@link PostgresForgetting}.
+ * its {@code fence_epoch} is the version floor of {@link PostgresForgetting}, and {@code size} and {@code expires_at} are the horizon of {@link PostgresRemoval}.
  * Thread-safe.
  */
 record PostgresStamps(PostgresPool pool) implements Stamps {

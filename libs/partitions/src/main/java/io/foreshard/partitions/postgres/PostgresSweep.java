@@ -30,7 +30,7 @@ record PostgresSweep(Optional<Duration> forgetAfter) {
             FROM foreshard.item i WHERE (i.customer, i.item) > (?, ?) ORDER BY i.customer, i.item LIMIT ?""".formatted(EXPIRED, PostgresForgetting.HAS_ENDED);
 
     /** It never waits: an item that is being written or moved is left for the next pass. Locking a row checks it again in its latest state. */
-    private static final String CHOSEN = """
+    static final String CHOSEN = """
              WHERE e.ctid = ANY (ARRAY(SELECT (SELECT i.ctid FROM foreshard.item i WHERE i.customer = k.customer AND i.item = k.item
                 AND %s AND pg_try_advisory_xact_lock(k.item_lock) FOR UPDATE SKIP LOCKED)
             FROM unnest(?::bytea[], ?::bytea[], ?::bigint[]) AS k(customer, item, item_lock)))""";
@@ -39,7 +39,7 @@ record PostgresSweep(Optional<Duration> forgetAfter) {
             + " SET kind = NULL, value = NULL, fields = NULL, size = 0, expires_at = %s, version = e.version + 1"
             + CHOSEN.formatted(EXPIRED);
 
-    private static final String NOTE_END = "UPDATE foreshard.item e SET expires_at = foreshard.now_millis()"
+    static final String NOTE_END = "UPDATE foreshard.item e SET expires_at = foreshard.now_millis()"
             + CHOSEN.formatted("i.kind IS NULL AND i.expires_at IS NULL");
 
     /** @param millisLeft until its expiry, and negative for the time since its end */
@@ -114,13 +114,18 @@ record PostgresSweep(Optional<Duration> forgetAfter) {
     }
 
     private static int update(Connection connection, String sql, List<Seen> chosen) throws SQLException {
+        return change(connection, sql, chosen.stream().map(Seen::item).toList());
+    }
+
+    /** Runs a statement that ends with {@link #CHOSEN}, and returns the number of its rows. */
+    static int change(Connection connection, String sql, List<ItemId> chosen) throws SQLException {
         if (chosen.isEmpty()) {
             return 0;
         }
         try (PreparedStatement update = connection.prepareStatement(sql)) {
             Parameters set = new Parameters(update);
-            set.items(chosen, Seen::item);
-            set.numbers(chosen, seen -> ItemKeys.of(seen.item()).itemLock());
+            set.items(chosen, item -> item);
+            set.numbers(chosen, item -> ItemKeys.of(item).itemLock());
             return update.executeUpdate();
         }
     }

@@ -25,8 +25,10 @@ record RedisErasure(PartitionOptions options, RedisConnections connections) impl
     private static final String ANY_OPERATION = "?".repeat(32);
 
     @Override
-    public boolean setHome(String customerId, Home home) {
-        return (Long) connections.write(RedisScripts.SET_HOME, arguments(customerId, home)) == 1;
+    public boolean setHome(String customerId, Home home, long knownHorizon) {
+        return (Long) connections.write(
+                        RedisScripts.SET_HOME, arguments(customerId, home).number(knownHorizon))
+                == 1;
     }
 
     @Override

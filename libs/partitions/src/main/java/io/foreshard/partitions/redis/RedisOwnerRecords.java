@@ -44,8 +44,17 @@ record RedisOwnerRecords(RedisConnections connections) implements OwnerRecords {
 
     @Override
     public Map<String, StoreRecords> read(Map<String, Set<ItemId>> customers) {
+        return read(customers, /* withUnnamed= */ true);
+    }
+
+    @Override
+    public Map<String, StoreRecords> readNamed(Map<String, Set<ItemId>> customers) {
+        return read(customers, /* withUnnamed= */ false);
+    }
+
+    private Map<String, StoreRecords> read(Map<String, Set<ItemId>> customers, boolean withUnnamed) {
         Map<String, Reading> readings = new LinkedHashMap<>();
-        customers.forEach((customer, named) -> readings.put(customer, new Reading(customer, named)));
+        customers.forEach((customer, named) -> readings.put(customer, new Reading(customer, named, withUnnamed)));
         List<Reading> open = new ArrayList<>(readings.values());
         while (!open.isEmpty()) {
             Iterator<Object> answers = connections
@@ -71,7 +80,8 @@ record RedisOwnerRecords(RedisConnections connections) implements OwnerRecords {
         private String after = "";
         private boolean isListed;
 
-        Reading(String customer, Set<ItemId> named) {
+        Reading(String customer, Set<ItemId> named, boolean withUnnamed) {
+            this.isListed = !withUnnamed;
             this.customer = customer;
             this.unread = new LinkedHashSet<>(named);
         }
@@ -111,6 +121,11 @@ record RedisOwnerRecords(RedisConnections connections) implements OwnerRecords {
 
     @Override
     public boolean replace(ItemId item, ItemRecord seen, OwnerRecord next, Data data) {
+        return replace(item, seen, next, data, Long.MAX_VALUE);
+    }
+
+    @Override
+    public boolean replace(ItemId item, ItemRecord seen, OwnerRecord next, Data data, long knownHorizon) {
         ScriptArguments arguments =
                 new ScriptArguments().item(item).flag(data != Data.KEEP).number(OwnerRecords.lastOutdatedEpoch(next));
         for (OwnerRecord record : List.of(seen.own(), next)) {
@@ -125,7 +140,7 @@ record RedisOwnerRecords(RedisConnections connections) implements OwnerRecords {
         }
         // Without a role, an item has the same record when this store has become its customer's home.
         boolean staysWithoutRole = data != Data.KEEP && next.role() == Role.INHERIT && next.equals(seen.own());
-        arguments.text(staysWithoutRole ? inheritedEpoch(item.customerId()) : "");
+        arguments.number(knownHorizon).text(staysWithoutRole ? inheritedEpoch(item.customerId()) : "");
         return (Long) connections.write(RedisScripts.REPLACE_RECORD, arguments) == 1;
     }
 

@@ -12,6 +12,7 @@ import io.foreshard.core.store.PartitionStore;
 import io.foreshard.core.store.PartitionStore.ItemPage;
 import io.foreshard.core.store.PartitionStore.Listed;
 import io.foreshard.core.store.ReadOutcome;
+import io.foreshard.core.store.RecordRemoval;
 import io.foreshard.core.store.StoreClock;
 import io.foreshard.core.store.StoreCommand;
 import io.foreshard.core.store.WriteOutcome;
@@ -327,8 +328,8 @@ public final class RedisPartitionStore implements AsyncPartitionStore {
     }
 
     @Override
-    public Map<String, Home> noteHomes(Map<String, Home> homes, long ruleEpoch) {
-        ScriptArguments arguments = new ScriptArguments().number(ruleEpoch);
+    public Map<String, Home> noteHomes(Map<String, Home> homes, long ruleEpoch, long since) {
+        ScriptArguments arguments = new ScriptArguments().number(ruleEpoch).number(since);
         homes.forEach((customer, home) ->
                 arguments.text(customer).text(home.partition().name()).number(home.epoch()));
         RedisRows rows = RedisRows.of(connections.write(RedisScripts.NOTE_HOMES, arguments));
@@ -391,6 +392,11 @@ public final class RedisPartitionStore implements AsyncPartitionStore {
         if (!held.equals(FORGETTING_SCHEMA)) {
             throw answers.broken("was not initialized by this release; run foreshard init");
         }
+    }
+
+    @Override
+    public RecordRemoval removal() {
+        return new RedisRemoval(connections);
     }
 
     /** Items past their expiry count until they are erased. */

@@ -63,6 +63,11 @@ BEGIN
         OR (v_same AND (p_claim < fence_claim OR (closed AND p_command NOT IN ('THAW', 'DROP')))) THEN
         RETURN;
     END IF;
+    -- See core.store.Horizon. It is read after the record, whose fence it may have replaced.
+    IF NOT v_same AND p_command IN ('FREEZE', 'INSTALL_SHADOW')
+        AND p_epoch <= (SELECT h.size FROM foreshard.item h WHERE h.customer = '' AND h.item = '') THEN
+        RETURN;
+    END IF;
     v_frozen := role = 'FROZEN';
     v_released := role = 'RELEASED' AND epoch = p_epoch;
     CASE p_command
@@ -212,6 +217,10 @@ BEGIN
         -- The reason for the refusal must not be forgotten, so it gets core.store.ForgettingRules.PIN.
         UPDATE foreshard.item i SET fence_epoch = 1, closed = true
         WHERE i.customer = p_customer AND i.item = v_item AND i.role = 'INHERIT' AND i.fence_epoch = 0;
+        RETURN false;
+    END IF;
+    -- See core.store.Horizon. It is read after the records, which it may have replaced.
+    IF p_epoch <= (SELECT h.expires_at FROM foreshard.item h WHERE h.customer = '' AND h.item = '') THEN
         RETURN false;
     END IF;
     INSERT INTO foreshard.customer_owner VALUES (p_customer, p_home, p_epoch)

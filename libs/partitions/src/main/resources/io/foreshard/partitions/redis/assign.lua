@@ -15,7 +15,7 @@ for i = 1, #ARGV, 3 do
     local known = redis.call('HMGET', customer_key(customer), 'home', 'epoch')
     if known[1] == home and known[2] == epoch then
         assigned[#assigned + 1] = customer
-    elseif compare(epoch, known[2] or rule_epoch) > 0 then
+    elseif compare(epoch, known[2] or rule_epoch) > 0 and not is_past('homes', epoch) then
         local item = redis.call('ZRANGEBYLEX', list_key(customer), '-', '+', 'LIMIT', 0, 1)[1]
         if item then
             pin(customer, item)

@@ -1,5 +1,6 @@
 -- Applies core.store.OwnerRules.disowned to items, each given as customer and item, unless their customer has reached this epoch here.
 local next_epoch = ARGV[1]
+if is_past('homes', next_epoch) then return 1 end
 for i = 2, #ARGV, 2 do
     local customer, item = ARGV[i], ARGV[i + 1]
     if compare(redis.call('HGET', customer_key(customer), 'epoch') or '0', next_epoch) < 0 then

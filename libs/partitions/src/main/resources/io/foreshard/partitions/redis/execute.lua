@@ -23,6 +23,7 @@ local closes = command == 'THAW' or command == 'DROP'
 local order = compare(epoch, held.fence_epoch)
 local same = order == 0
 if order < 0 or epoch == '0' or (command ~= 'FREEZE' and compare(after, held.version) > 0)
+    or (order > 0 and (command == 'FREEZE' or command == 'INSTALL_SHADOW') and is_past('moves', epoch))
     or (same and (compare(claim, held.fence_claim) < 0 or (held.closed == '1' and not closes))) then
     return answer('REFUSED', held.version)
 end

@@ -8,7 +8,7 @@ if home == self then
 else
     allowed = (known[1] or rule_home) == self and compare(epoch, known[2] or redis.call('HGET', META, 'rule_epoch')) > 0
 end
-if not allowed then return 0 end
+if not allowed or is_past('homes', epoch) then return 0 end
 if home ~= self then continue_when_full() end -- so that a full partition can be evacuated
 redis.call('HSET', customer_key(customer), 'home', home, 'epoch', epoch)
 return 1

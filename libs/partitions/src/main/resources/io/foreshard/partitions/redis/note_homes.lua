@@ -1,9 +1,9 @@
 -- Gives customers a home unless they have one; each comes as id, partition and epoch. Returns the same three for the homes that they have now, or
--- nothing if the store holds a rule of another epoch.
+-- nothing if the store holds a rule of another epoch, or has obeyed a retirement since the epoch of the second argument.
 local rows = {}
-if redis.call('HGET', META, 'rule_epoch') ~= ARGV[1] then return rows end
+if redis.call('HGET', META, 'rule_epoch') ~= ARGV[1] or is_past('homes', ARGV[2]) then return rows end
 continue_when_full() -- so that a full partition can leave the default rule
-for i = 2, #ARGV, 3 do
+for i = 3, #ARGV, 3 do
     local known = redis.call('HMGET', customer_key(ARGV[i]), 'home', 'epoch')
     if not known[1] then
         known = {ARGV[i + 1], ARGV[i + 2]}

@@ -77,6 +77,10 @@ end
 -- The version of a key without a record; see core.store.ForgettingRules.
 local function version_floor() return redis.call('HGET', META, 'version_floor') or '0' end
 
+-- A number of core.store.Horizon, and whether that refuses an epoch. The kind is moves or homes.
+local function horizon(kind) return redis.call('HGET', META, kind .. '_horizon') or '0' end
+local function is_past(kind, epoch) return compare(epoch, horizon(kind)) <= 0 end
+
 -- Names and values in turn, from this place on.
 local function set_fields(key, pairs_list, first)
     for from = first, #pairs_list, 1000 do

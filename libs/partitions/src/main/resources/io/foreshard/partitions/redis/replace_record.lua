@@ -1,5 +1,5 @@
 -- Replaces an item's owner record if it is as the caller has seen it; see OwnerRecords. The seen record and the next one follow the first four arguments.
--- The last argument is empty, or the epoch that the item must still inherit. That stops a late deletion where the record itself does not change.
+-- Then comes the horizon that the caller knows. The last argument is empty, or the epoch that the item must still inherit. That stops a late deletion where the record itself does not change.
 local customer, item, deletes, outdated_epoch = ARGV[1], ARGV[2], ARGV[3] == '1', ARGV[4]
 local FIELDS = {'role', 'epoch', 'fence_epoch', 'fence_claim', 'closed', 'inherited', 'successor'}
 local key, held, record = item_key(customer, item), load(customer, item), {}
@@ -7,6 +7,7 @@ for i, field in ipairs(FIELDS) do
     if held[field] ~= ARGV[4 + i] then return 0 end
     record[field] = ARGV[4 + #FIELDS + i]
 end
+if compare(horizon('homes'), ARGV[#ARGV - 1]) > 0 then return 0 end
 local inherited_epoch = redis.call('HGET', customer_key(customer), 'epoch') or redis.call('HGET', META, 'rule_epoch')
 if ARGV[#ARGV] ~= '' and ARGV[#ARGV] ~= inherited_epoch then return 0 end
 

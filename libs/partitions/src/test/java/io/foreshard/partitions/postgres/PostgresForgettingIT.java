@@ -7,11 +7,11 @@ import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.recovery.StoreProof;
-import io.foreshard.core.store.ForgettingContractTest;
 import io.foreshard.core.store.Mutation;
 import io.foreshard.core.store.OwnerRules;
 import io.foreshard.core.store.PartitionStore;
 import io.foreshard.core.store.ReadOutcome;
+import io.foreshard.core.store.RemovalContractTest;
 import io.foreshard.core.store.StoreFixture;
 import io.foreshard.partitions.AsyncPartitionStore;
 import io.foreshard.partitions.ItemErasure;
@@ -29,7 +29,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 
 /** The contract of forgetting, on two real servers. */
-class PostgresForgettingIT extends ForgettingContractTest {
+class PostgresForgettingIT extends RemovalContractTest {
 
     private final TemporaryFolder folder = TemporaryFolder.create("foreshard-forgetting");
     private final PostgresServer hereServer = PostgresServer.start(folder.resolve("here"), PostgresOptions.relaxed());

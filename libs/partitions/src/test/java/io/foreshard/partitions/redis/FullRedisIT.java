@@ -131,7 +131,7 @@ class FullRedisIT {
         Home next = new Home(THERE, 3);
 
         store.completeKnown();
-        assertEquals(homes, store.noteHomes(homes, 1));
+        assertEquals(homes, store.noteHomes(homes, 1, 1));
         store.initialize(without);
         assertTrue(store.handOverCustomer("ada", next));
         store.keepItems(List.of(ITEM), 1, next);

@@ -4,9 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
-import io.foreshard.core.store.ForgettingContractTest;
 import io.foreshard.core.store.Mutation;
 import io.foreshard.core.store.PartitionStore;
+import io.foreshard.core.store.RemovalContractTest;
 import io.foreshard.core.store.StoreFixture;
 import io.foreshard.partitions.PartitionOptions;
 import io.foreshard.partitions.PartitionStores;
@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import redis.clients.jedis.Jedis;
 
 /** The contract of forgetting, on two real servers. */
-class RedisForgettingIT extends ForgettingContractTest {
+class RedisForgettingIT extends RemovalContractTest {
 
     private final TemporaryFolder folder = TemporaryFolder.create("foreshard-forgetting");
     private final RedisServer hereServer = RedisServer.start(folder.resolve("here"), RedisOptions.relaxedStore());

@@ -5,6 +5,7 @@ import io.foreshard.controlplane.controls.ControlKeys;
 import io.foreshard.controlplane.homes.ErasureRegister;
 import io.foreshard.controlplane.homes.ErasureRegister.Closure;
 import io.foreshard.controlplane.homes.ErasureRegister.Scope;
+import io.foreshard.controlplane.homes.RetirementRegister;
 import io.foreshard.controlplane.migrations.MigrationRecordStore;
 import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
@@ -20,6 +21,7 @@ import io.foreshard.partitions.BusyRetry;
 import io.foreshard.partitions.ItemErasure.Erased;
 import io.foreshard.partitions.RowErasure;
 import io.foreshard.runtime.Backoff;
+import io.foreshard.workflows.recovery.RetirementDriver;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -83,6 +85,9 @@ public final class CustomerErasure {
      */
     public static CustomerErasure begin(
             ErasurePlan plan, EtcdClient etcd, Map<PartitionId, ? extends AsyncPartitionStore> stores, Instant now) {
+        if (new RetirementRegister(etcd).isMarked(plan.scope().customerId())) {
+            new RetirementDriver(etcd, stores).finish();
+        }
         return new CustomerErasure(plan, etcd, stores, now);
     }
 

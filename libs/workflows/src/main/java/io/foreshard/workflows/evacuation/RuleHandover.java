@@ -3,6 +3,7 @@ package io.foreshard.workflows.evacuation;
 import com.google.common.collect.Maps;
 import io.foreshard.controlplane.client.EtcdClient;
 import io.foreshard.controlplane.homes.EvacuationRegister;
+import io.foreshard.controlplane.homes.RetirementRegister;
 import io.foreshard.controlplane.migrations.MigrationRecordStore;
 import io.foreshard.controlplane.shardmap.ShardMap;
 import io.foreshard.core.DefaultRule;
@@ -12,6 +13,7 @@ import io.foreshard.core.PartitionId;
 import io.foreshard.core.homes.RuleChange;
 import io.foreshard.core.migration.MigrationRecord;
 import io.foreshard.core.migration.StoredRecord;
+import io.foreshard.core.retirement.RetirementHead;
 import io.foreshard.core.store.PartitionStore.ItemPage;
 import io.foreshard.core.store.StoreException;
 import io.foreshard.partitions.AsyncPartitionStore;
@@ -19,6 +21,7 @@ import io.foreshard.partitions.AsyncPartitionStore.CustomerPage;
 import io.foreshard.partitions.TableCustomers;
 import io.foreshard.runtime.CurrentTask;
 import io.foreshard.workflows.homes.CustomerAssignments;
+import io.foreshard.workflows.recovery.RetirementDriver;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -109,10 +112,11 @@ public final class RuleHandover {
         requireInstalled(heirs);
         Stream.concat(Stream.of(leaving), next.partitions().stream())
                 .forEach(partition -> store(partition).initialize(rule));
+        Beginning since = beginning();
         if (!evacuations.handovers().contains(leaving)) {
             // A closed store takes no records, so two partitions that are closed at once would wait for each other.
             require(evacuations.handovers().isEmpty(), "another partition is leaving it");
-            copyRecords(change);
+            copyRecords(change, since);
             evacuations.beginHandover(leaving);
         }
         long closedAt = map.currentEpoch() + EPOCH_MARGIN;
@@ -121,11 +125,24 @@ public final class RuleHandover {
         if (change.affectsItems()) {
             store(leaving).initialize(new DefaultRule(List.of(NOWHERE), closedAt).withTableGroups(rule.tableGroups()));
         }
-        copyRecords(change);
+        copyRecords(change, since);
         // An assignment that the partition has obeyed must reach its next home before the rule can name that home.
         new CustomerAssignments(etcd, stores).completeAll();
         require(map.currentEpoch() < closedAt - EPOCH_MARGIN / 2, "it has taken too long");
-        require(evacuations.changeRule(next, 2 * EPOCH_MARGIN), "the default rule was changed meanwhile");
+        require(
+                evacuations.changeRule(next, 2 * EPOCH_MARGIN, since.head()),
+                "the default rule was changed meanwhile, or customers were retired");
+    }
+
+    /** A retirement removes the very records that are copied here, so the copying counts only if none has begun since. */
+    private record Beginning(RetirementHead head, long epoch) {}
+
+    private Beginning beginning() {
+        new RetirementDriver(etcd, stores).finish();
+        long epoch = map.currentEpoch();
+        RetirementHead head = new RetirementRegister(etcd).head();
+        require(!head.isOpen(), "keys are being retired");
+        return new Beginning(head, Math.max(epoch, head.epoch() + 1));
     }
 
     private void requireInstalled(Map<String, PartitionId> heirs) {
@@ -135,7 +152,7 @@ public final class RuleHandover {
                 "run foreshard tables install " + group + " for " + heir));
     }
 
-    private void copyRecords(RuleChange change) {
+    private void copyRecords(RuleChange change, Beginning since) {
         DefaultRule rule = change.present();
         change.heirsOfGroups().forEach((group, heir) -> {
             tables(leaving).addRecords(group, migratingCustomers(group));
@@ -153,7 +170,7 @@ public final class RuleHandover {
             Map<String, Home> byRule = page.customers().stream()
                     .filter(change::affects)
                     .collect(Collectors.toMap(customer -> customer, customer -> here));
-            copyHomes(store(leaving).noteHomes(byRule, here.epoch()), change);
+            copyHomes(store(leaving).noteHomes(byRule, here.epoch(), since.epoch()), change, since);
             cursor = page.next();
             CurrentTask.reportProgress();
         } while (!cursor.equals(ItemPage.END));
@@ -175,11 +192,11 @@ public final class RuleHandover {
                 .toList();
     }
 
-    private void copyHomes(Map<String, Home> homes, RuleChange change) {
+    private void copyHomes(Map<String, Home> homes, RuleChange change, Beginning since) {
         change.redirections(homes)
                 .forEach((heir, redirections) ->
-                        store(heir).noteHomes(redirections, change.present().epoch()));
-        evacuations.addCustomers(Maps.filterValues(homes, home -> leaving.equals(home.partition())));
+                        store(heir).noteHomes(redirections, change.present().epoch(), since.epoch()));
+        evacuations.addCustomers(Maps.filterValues(homes, home -> leaving.equals(home.partition())), since.head());
     }
 
     private void copyRows(DefaultRule rule, String group, PartitionId heir, Map<String, OptionalLong> customers) {

@@ -112,6 +112,15 @@ public final class CustomerAssignments {
     }
 
     /**
+     * Returns customers without data to their homes by the default rule. Those that have data by now, or cannot return at present, stay.
+     *
+     * @throws StoreException if a store did not answer, after all others were tried
+     */
+    public void returnToRule(Map<String, HomeGoal.RuleHome> wanted) {
+        var unused = run(begin(wanted, goal -> goal), (customerId, home) -> {});
+    }
+
+    /**
      * Completes what other processes have begun and not ended. It leaves out customers that are closed for an erasure, which may itself be waiting for
      * the caller.
      *

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import com.google.common.collect.Lists;
 import io.foreshard.controlplane.client.EtcdClient;
+import io.foreshard.controlplane.homes.RetirementRegister;
 import io.foreshard.controlplane.migrations.MigrationRecordStore;
 import io.foreshard.controlplane.recovery.ChangedCustomers;
 import io.foreshard.controlplane.recovery.MapSurvey;
@@ -20,6 +21,7 @@ import io.foreshard.core.recovery.MapRecords;
 import io.foreshard.core.recovery.StoreAudit;
 import io.foreshard.core.recovery.StoreRecords;
 import io.foreshard.core.recovery.StoreVerdict;
+import io.foreshard.core.store.Horizon;
 import io.foreshard.core.store.StoreException;
 import io.foreshard.partitions.AsyncPartitionStore;
 import io.foreshard.partitions.OwnerRecords;
@@ -37,7 +39,7 @@ import java.util.stream.Collectors;
  * thread; calls block.
  *
  * <p>The last steps of a move follow its entry in the map, so the audit also covers the 1,000 revisions before the stamp. After an import, those hold
- * thousands of customers. The changes since the stamp therefore come first, which takes about eight calls of etcd in a small map, and a sidecar may serve the
+ * thousands of customers. The changes since the stamp therefore come first, which takes about nine calls of etcd in a small map, and a sidecar may serve the
  * store during the rest.
  */
 public final class Auditor {
@@ -79,9 +81,10 @@ public final class Auditor {
         this.control = control;
     }
 
-    /** Returns whether the store has missed a change of a home. It changes nothing. */
+    /** Returns whether the store has missed a change of a home, or a retirement. It changes nothing. */
     public static boolean hasLostMoves(EtcdClient etcd, AsyncPartitionStore store, Examination examination) {
-        return new Auditor(etcd, store, examination, false, TO_THE_END).run() > 0;
+        return !new RetirementRegister(etcd).head().isKnownTo(store.removal().raiseHorizon(Horizon.NONE))
+                || new Auditor(etcd, store, examination, false, TO_THE_END).run() > 0;
     }
 
     /** Fences what the store has missed, notes the setback in etcd, and returns the number of corrections. */
@@ -107,6 +110,7 @@ public final class Auditor {
             List<StoredRecord> migrations =
                     new MigrationRecordStore(etcd).list().records();
             surveys.forEach((survey, records) -> abortUndecided(migrations, survey, records));
+            new RetirementCatchUp(etcd, store).runDuringAudit();
         }
         if (!lacksRule && control.mayOpenEarly()) {
             // Asking the control costs a round trip to the store, for which clients would wait.
@@ -170,6 +174,7 @@ public final class Auditor {
 
     /** Returns the customers that have to be looked at again. */
     private Set<String> pass(MapSurvey survey, OwnerRecords records, Set<String> customers) {
+        Corrector corrector = Corrector.of(etcd, Map.of(store.id(), store), Map.of(store.id(), records));
         List<MapRecords> before = survey.read(customers);
         Map<String, StoreRecords> held = records.read(Corrector.named(before));
         Map<MapRecords, List<Correction>> wanted = new HashMap<>();
@@ -191,19 +196,19 @@ public final class Auditor {
                 .flatMap(after -> wanted.getOrDefault(after, List.of()).stream())
                 .toList();
         if (corrects && !confirmed.isEmpty()) {
-            correct(records, confirmed);
+            correct(corrector, confirmed);
         }
         findings += confirmed.size();
         return corrects || findings == 0 ? suspects : Set.of();
     }
 
     /** The note comes first: after a crash of this process, the next audit would find nothing to report. */
-    private void correct(OwnerRecords records, List<Correction> corrections) {
+    private void correct(Corrector corrector, List<Correction> corrections) {
         if (findings == 0) {
             control.onSetback();
             new StoreRollbacks(etcd).note(store.id(), examination.setback(Instant.now(), true));
         }
-        corrections.forEach(new Corrector(etcd, Map.of(store.id(), store), Map.of(store.id(), records))::apply);
+        corrections.forEach(corrector::apply);
     }
 
     private StoreException interrupted() {

@@ -2,6 +2,7 @@ package io.foreshard.workflows.recovery;
 
 import static java.util.Objects.requireNonNull;
 
+import com.google.common.collect.Maps;
 import io.foreshard.controlplane.client.EtcdClient;
 import io.foreshard.controlplane.recovery.MapRepairs;
 import io.foreshard.core.ItemId;
@@ -12,6 +13,7 @@ import io.foreshard.core.migration.Signal;
 import io.foreshard.core.recovery.Correction;
 import io.foreshard.core.recovery.MapRecords;
 import io.foreshard.core.store.Holding;
+import io.foreshard.core.store.Horizon;
 import io.foreshard.core.store.OwnerRecord;
 import io.foreshard.core.store.StoreCommand;
 import io.foreshard.core.store.StoreException;
@@ -25,23 +27,39 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** Performs corrections on the keys, or on one table group. It decides nothing. Thread-safe; calls block. */
+/**
+ * Performs corrections on the keys, or on one table group. It decides nothing. Thread-safe; calls block.
+ *
+ * @param horizons of the stores, from before the evidence was read. A correction that is later than a retirement must not bring its records back
+ */
 record Corrector(
-        EtcdClient etcd, Map<PartitionId, AsyncPartitionStore> stores, Map<PartitionId, OwnerRecords> records) {
+        EtcdClient etcd,
+        Map<PartitionId, AsyncPartitionStore> stores,
+        Map<PartitionId, OwnerRecords> records,
+        Map<PartitionId, Long> horizons) {
+    /** Reads the horizons, so the caller reads its evidence afterwards. */
+    static Corrector of(
+            EtcdClient etcd, Map<PartitionId, AsyncPartitionStore> stores, Map<PartitionId, OwnerRecords> records) {
+        Map<PartitionId, Long> horizons = Map.copyOf(Maps.transformValues(
+                stores, store -> store.removal().raiseHorizon(Horizon.NONE).homes()));
+        return new Corrector(etcd, stores, records, horizons);
+    }
 
     /** Returns whether the step has taken effect. If not, something has changed since it was decided. */
     boolean apply(Correction correction) {
         if (correction instanceof Correction.Replace step) {
-            return recordsOf(step.store()).replace(step.item(), step.seen(), step.next(), OwnerRecords.Data.KEEP);
+            return recordsOf(step.store())
+                    .replace(step.item(), step.seen(), step.next(), OwnerRecords.Data.KEEP, horizonOf(step.store()));
         }
         if (correction instanceof Correction.Erase step) {
-            return recordsOf(step.store()).replace(step.item(), step.seen(), step.next(), OwnerRecords.Data.DISCARD);
+            return recordsOf(step.store())
+                    .replace(step.item(), step.seen(), step.next(), OwnerRecords.Data.DISCARD, horizonOf(step.store()));
         }
         if (correction instanceof Correction.Delete step) {
             return delete(step);
         }
         if (correction instanceof Correction.SetHome step) {
-            return store(step.store()).itemErasure().setHome(step.customerId(), step.home());
+            return store(step.store()).itemErasure().setHome(step.customerId(), step.home(), horizonOf(step.store()));
         }
         if (correction instanceof Correction.EnterItem step) {
             return new MapRepairs(etcd).enter(step);
@@ -74,6 +92,10 @@ record Corrector(
                         step.seen(),
                         own,
                         step.isStale() ? OwnerRecords.Data.DISCARD : OwnerRecords.Data.DELETE);
+    }
+
+    private long horizonOf(PartitionId partition) {
+        return requireNonNull(horizons.get(partition));
     }
 
     private OwnerRecords recordsOf(PartitionId partition) {

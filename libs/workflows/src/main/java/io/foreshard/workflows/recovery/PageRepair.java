@@ -20,6 +20,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /**
  * Compares one page of customers and repairs them, until nothing is left that it may repair. For one thread; calls block.
@@ -30,7 +31,7 @@ import java.util.function.Predicate;
  */
 record PageRepair(
         RepairEvidenceReader comparison,
-        Corrector corrector,
+        Supplier<Corrector> correctors,
         Set<Discrepancy.Kind> repairs,
         Predicate<Correction.Delete> isPaused,
         ExecutorService threads) {
@@ -51,9 +52,10 @@ record PageRepair(
     Set<String> run(Set<String> customers, RepairListener listener) {
         Set<String> open = customers;
         for (int pass = 1; pass <= MAX_PASSES && !open.isEmpty(); pass++) {
+            Corrector corrector = correctors.get();
             RepairEvidenceReader.Result result = comparison.compare(open);
             open = new TreeSet<>(result.changing());
-            for (Outcome outcome : repair(result.faulty())) {
+            for (Outcome outcome : repair(result.faulty(), corrector)) {
                 outcome.repaired().forEach(listener::repaired);
                 if (outcome.hasChanged()) {
                     open.add(outcome.customerId());
@@ -68,17 +70,17 @@ record PageRepair(
         return open;
     }
 
-    private List<Outcome> repair(List<RepairEvidence> faulty) {
+    private List<Outcome> repair(List<RepairEvidence> faulty, Corrector corrector) {
         long epoch =
                 faulty.isEmpty() || repairs.isEmpty() ? Long.MAX_VALUE : new MapRepairs(corrector.etcd()).freshEpoch();
         List<CompletableFuture<Outcome>> running = faulty.stream()
-                .map(evidence -> CompletableFuture.supplyAsync(() -> repair(evidence, epoch), threads))
+                .map(evidence -> CompletableFuture.supplyAsync(() -> repair(evidence, epoch, corrector), threads))
                 .toList();
         return running.stream().map(AsyncPartitionStore::join).toList();
     }
 
     /** Each step may rely on those before it, except on deletions. */
-    private Outcome repair(RepairEvidence evidence, long epoch) {
+    private Outcome repair(RepairEvidence evidence, long epoch, Corrector corrector) {
         String customerId = evidence.map().customerId();
         List<Discrepancy> repaired = new ArrayList<>();
         Map<Discrepancy, Optional<String>> obstacles = new LinkedHashMap<>();

@@ -3,17 +3,24 @@ package io.foreshard.workflows.recovery;
 import static java.util.Objects.requireNonNull;
 
 import com.google.common.collect.Maps;
+import io.foreshard.controlplane.client.EtcdClient;
 import io.foreshard.controlplane.recovery.MapSurvey;
+import io.foreshard.controlplane.shardmap.ShardMap;
+import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.recovery.Discrepancy;
 import io.foreshard.core.recovery.MapRecords;
 import io.foreshard.core.recovery.RepairEvidence;
 import io.foreshard.core.recovery.RepairPlanner;
 import io.foreshard.core.recovery.StoreRecords;
+import io.foreshard.partitions.AsyncPartitionStore;
 import io.foreshard.partitions.OwnerRecords;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -29,6 +36,16 @@ final class RepairEvidenceReader {
     private final Map<PartitionId, OwnerRecords> records;
     private final Set<PartitionId> lost;
     private long highestEpoch;
+
+    /** Returns a reader for the keys of all stores, under the present default rule. */
+    static RepairEvidenceReader ofKeys(EtcdClient etcd, Map<PartitionId, ? extends AsyncPartitionStore> stores) {
+        ShardMap map = new ShardMap(etcd);
+        return new RepairEvidenceReader(
+                new MapSurvey(etcd, map.rule().orElseThrow(map::noRule), Optional.empty()),
+                Maps.transformValues(
+                        stores, store -> store.records(Optional.empty()).orElseThrow()),
+                Set.of());
+    }
 
     /**
      * @param faulty the evidence of the customers that have a discrepancy
@@ -58,6 +75,7 @@ final class RepairEvidenceReader {
             RepairEvidence before = requireNonNull(suspects.get(evidence.map().customerId()));
             List<Discrepancy> found = discrepancies(evidence);
             if (evidence.map().change() == MapRecords.Change.HANDOVER
+                    || evidence.map().change() == MapRecords.Change.RETIREMENT
                     || !found.stream().allMatch(one -> evidence.agreesWith(before, one.subject()))) {
                 result.changing().add(evidence.map().customerId());
             } else if (!found.isEmpty()) {
@@ -65,6 +83,29 @@ final class RepairEvidenceReader {
             }
         }
         return result;
+    }
+
+    /** Reads etcd and then the stores, once. That is enough for customers of whom nothing new can begin. */
+    List<RepairEvidence> read(Collection<String> customers) {
+        return withStores(survey.read(customers));
+    }
+
+    /** Does the same for single keys, whose evidence leaves out the other keys of their customers. */
+    Map<ItemId, RepairEvidence> readEach(List<ItemId> keys) {
+        Iterator<MapRecords> ofEtcd = survey.readEach(keys).iterator();
+        Map<String, Set<ItemId>> named =
+                keys.stream().collect(Collectors.groupingBy(ItemId::customerId, Collectors.toSet()));
+        Map<PartitionId, Map<String, StoreRecords>> held =
+                new TreeMap<>(Maps.transformValues(records, store -> store.readNamed(named)));
+        Map<ItemId, RepairEvidence> evidence = new TreeMap<>();
+        for (ItemId key : keys) {
+            Map<PartitionId, StoreRecords> ofKey = new TreeMap<>(Maps.transformValues(held, store -> {
+                StoreRecords all = store.getOrDefault(key.customerId(), StoreRecords.NONE);
+                return new StoreRecords(all.customer(), Map.of(key, all.of(key)));
+            }));
+            evidence.put(key, new RepairEvidence(survey.rule(), ofEtcd.next(), ofKey, lost));
+        }
+        return evidence;
     }
 
     private List<RepairEvidence> withStores(List<MapRecords> customers) {

@@ -3,6 +3,7 @@ package io.foreshard.workflows.recovery;
 import static java.util.Objects.requireNonNull;
 
 import com.google.common.collect.Maps;
+import com.google.common.primitives.Longs;
 import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.configuration.PartitionConfiguration;
 import io.foreshard.controlplane.client.EtcdClient;
@@ -24,6 +25,7 @@ import io.foreshard.core.recovery.RepairPlanner;
 import io.foreshard.core.recovery.StoreProof;
 import io.foreshard.core.recovery.StoreStamp;
 import io.foreshard.core.recovery.StoreVerdict;
+import io.foreshard.core.store.Horizon;
 import io.foreshard.core.store.StoreException;
 import io.foreshard.partitions.AsyncPartitionStore;
 import io.foreshard.partitions.OwnerRecords;
@@ -106,7 +108,8 @@ public final class RepairRun {
             throw refused("partition " + partition.id() + " is not initialized; run foreshard init");
         }
         examinations.put(partition.id(), examination);
-        highestEpoch = Math.max(highestEpoch, examination.proof().epoch());
+        Horizon horizon = store.removal().raiseHorizon(Horizon.NONE);
+        highestEpoch = Longs.max(highestEpoch, examination.proof().epoch(), horizon.moves(), horizon.homes());
     }
 
     /** The rule's hash moves only the customers of the partitions that leave it. */
@@ -171,6 +174,9 @@ public final class RepairRun {
             var unusedRegister = new StoreRegister(etcd).update(known -> known.givingUp(partition));
             new EvacuationRegister(etcd).abandon(partition);
         }
+        new RetirementDriver(etcd, stores, lost).finish();
+        // The comparison would take a record that was retired for one whose entry the map has lost.
+        stores.values().forEach(store -> new RetirementCatchUp(etcd, store).run());
         walk(kinds, listener);
     }
 
@@ -187,7 +193,7 @@ public final class RepairRun {
                 Map<PartitionId, OwnerRecords> records = records(survey.group());
                 RepairEvidenceReader evidenceReader = new RepairEvidenceReader(survey, records, lost);
                 PageRepair pages = new PageRepair(
-                        evidenceReader, new Corrector(etcd, stores, records), repairs, this::isPaused, threads);
+                        evidenceReader, () -> Corrector.of(etcd, stores, records), repairs, this::isPaused, threads);
                 walk(new CustomerWalk(survey, records), pages, listener);
                 highestEpoch = Math.max(highestEpoch, evidenceReader.highestEpoch());
             }
