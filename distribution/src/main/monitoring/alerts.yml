@@ -132,6 +132,14 @@ groups:
 
   - name: foreshard-executors
     rules:
+      - alert: ForeshardRetirementOverdue
+        expr: max(foreshard_executor_retirement_overdue_seconds) > 3 * 3600
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: 'Keys that have moved and ended should have been removed {{ $value | humanizeDuration }} ago, so etcd and the stores grow.'
+          runbook_url: docs/runbook.md#ended-keys-stay-in-the-map
+
       # A busy executor has some item frozen at every scrape, so the rule also requires that none is committed.
       - alert: ForeshardWritesFrozen
         expr: |

@@ -368,6 +368,21 @@ tests:
               summary: The database of etcd has 1.5GiB. Nothing can move once it has reached its quota.
               runbook_url: 'docs/runbook.md#etcd-was-restored-or-is-full'
 
+  - name: a retirement is overdue at the elected executor, and the other one reports 0
+    interval: 1m
+    input_series:
+      - {series: 'foreshard_executor_retirement_overdue_seconds{instance="a"}', values: '0+60x240'}
+      - {series: 'foreshard_executor_retirement_overdue_seconds{instance="b"}', values: '0x240'}
+    alert_rule_test:
+      - {eval_time: 3h, alertname: ForeshardRetirementOverdue, exp_alerts: []}
+      - eval_time: 4h
+        alertname: ForeshardRetirementOverdue
+        exp_alerts:
+          - exp_labels: {severity: warning}
+            exp_annotations:
+              summary: Keys that have moved and ended should have been removed 4h 0m 0s ago, so etcd and the stores grow.
+              runbook_url: 'docs/runbook.md#ended-keys-stay-in-the-map'
+
   - name: a region's alarm is reported from its beginning, through a restart of the job, and not at its end
     interval: 1m
     input_series:

@@ -26,6 +26,7 @@ import io.foreshard.executor.residency.ExecutorPolicies;
 import io.foreshard.executor.residency.FencePolicies;
 import io.foreshard.executor.residency.PartitionRebalancer;
 import io.foreshard.executor.residency.PolicyEnforcer;
+import io.foreshard.executor.residency.RetirementRounds;
 import io.foreshard.executor.run.SetAsideRounds;
 import io.foreshard.runtime.Resources;
 import io.foreshard.runtime.RunningTask;
@@ -107,7 +108,9 @@ final class StartUp {
         supervisor.start(status.task());
         supervisor.start(engine.stores().stamping(session.client(), election));
         supervisor.start(new ObstaclePublisher(session.plane(), engine.runner()).task());
-        supervisor.start(new ShardMapPublisher(session.client(), election, outbox, supervisor.ticker()).task());
+        supervisor.start(new ShardMapPublisher(
+                        session.client(), election, outbox, configuration.kafka(), self.region(), supervisor.ticker())
+                .task());
     }
 
     boolean knowsPolicies() {
@@ -190,12 +193,12 @@ final class StartUp {
                 enforcing,
                 supervisor.ticker());
         supervisor.start(enforcer.task());
+        Election keeping = session.election(PartitionRebalancer.ELECTION);
+        var retirements = new RetirementRounds(destinations, session.client(), keeping, supervisor.ticker());
+        engine.metrics().watch(retirements);
+        supervisor.start(retirements.task());
         var rebalancer = new PartitionRebalancer(
-                destinations,
-                session.client(),
-                demands,
-                session.election(PartitionRebalancer.ELECTION),
-                supervisor.ticker());
+                destinations, retirements, session.client(), demands, keeping, supervisor.ticker());
         supervisor.start(rebalancer.task());
     }
 

@@ -9,11 +9,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.apache.avro.specific.SpecificRecord;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 
-/** All records of a topic from its beginning, as they come. */
+/** All records of a topic but its tombstones, from its beginning, as they come. */
 final class TopicLog<T extends SpecificRecord> {
 
     private final List<T> records = new CopyOnWriteArrayList<>();
@@ -43,7 +44,11 @@ final class TopicLog<T extends SpecificRecord> {
 
     private void read() {
         while (!closed) {
-            consumer.poll(Duration.ofMillis(50)).forEach(record -> records.add(codec.decode(record.value())));
+            for (ConsumerRecord<byte[], byte[]> record : consumer.poll(Duration.ofMillis(50))) {
+                if (record.value() != null) {
+                    records.add(codec.decode(record.value()));
+                }
+            }
         }
         consumer.close();
     }

@@ -8,6 +8,7 @@ import io.foreshard.core.migration.Migration;
 import io.foreshard.core.migration.MigrationState;
 import io.foreshard.core.migration.Probation;
 import io.foreshard.core.migration.Transition;
+import io.foreshard.executor.residency.RetirementRounds;
 import io.foreshard.executor.run.Limit;
 import io.foreshard.executor.run.MigrationRunner;
 import io.foreshard.executor.run.MigrationTakeover;
@@ -96,6 +97,19 @@ public final class ExecutorMetrics {
         Gauge.builder("foreshard.etcd.database.bytes", size::bytes)
                 .description("The size of the largest database among the members of etcd, which its quota limits")
                 .register(registry);
+    }
+
+    public void watch(RetirementRounds retirements) {
+        FunctionCounter.builder(PREFIX + "retired.keys", retirements, RetirementRounds::retiredKeys)
+                .description("Keys that had ended after a move, and whose entries and records were removed")
+                .register(registry);
+        FunctionCounter.builder(PREFIX + "retired.customers", retirements, RetirementRounds::retiredCustomers)
+                .description("Customers without keys whose entries and records were removed")
+                .register(registry);
+        gauge(
+                "retirement.overdue.seconds",
+                "For how long the search for keys to retire has been due without getting through",
+                () -> retirements.overdue().toSeconds());
     }
 
     /** Shows what a runner has in work. The elected executor adds the parked migrations, so that the sum over all executors counts each migration once. */

@@ -1,8 +1,12 @@
 package io.foreshard.executor.publish;
 
+import io.foreshard.configuration.KafkaConfiguration;
 import io.foreshard.controlplane.client.EtcdClient;
 import io.foreshard.controlplane.members.Election;
+import io.foreshard.controlplane.members.ForgettingSwitch;
+import io.foreshard.controlplane.shardmap.ShardMap;
 import io.foreshard.controlplane.shardmap.ShardMapFeed;
+import io.foreshard.core.Region;
 import io.foreshard.runtime.CurrentTask;
 import io.foreshard.runtime.Task;
 import io.foreshard.runtime.Ticker;
@@ -11,6 +15,7 @@ import io.foreshard.schemas.ShardMapChange;
 import io.foreshard.schemas.codec.RecordCodec;
 import io.foreshard.schemas.codec.RecordKeys;
 import io.foreshard.schemas.codec.Topic;
+import io.foreshard.schemas.topics.TopicFollower;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -41,9 +46,21 @@ public final class ShardMapPublisher {
     private final Election election;
     private final Outbox outbox;
     private final Ticker ticker;
+    private final TopicFollower.Subject<ShardMapChange> topic;
     private final RecordCodec<ShardMapChange> codec = RecordCodec.of(ShardMapChange.class);
 
-    public ShardMapPublisher(EtcdClient client, Election election, Outbox outbox, Ticker ticker) {
+    public ShardMapPublisher(
+            EtcdClient client,
+            Election election,
+            Outbox outbox,
+            KafkaConfiguration kafka,
+            Region region,
+            Ticker ticker) {
+        this.topic = new TopicFollower.Subject<>(
+                kafka.clientProperties(region),
+                kafka.name(Topic.SHARD_MAP),
+                ShardMapChange.class,
+                TopicFollower.FROM_THE_BEGINNING);
         this.client = client;
         this.election = election;
         this.outbox = outbox;
@@ -57,18 +74,23 @@ public final class ShardMapPublisher {
                 .failureMeans("the shard map is currently not published");
     }
 
-    private void publish() throws InterruptedException {
+    private void publish() {
         long from = ShardMapFeed.published(client);
         LOG.info("publishing the shard map from etcd revision {}", from);
         try (ShardMapFeed feed = new ShardMapFeed(client, from)) {
             long published = from;
+            boolean mayLackRemovals = false;
             long storedAt = ticker.nanos();
             while (election.term().isPresent()) {
                 ShardMapFeed.Batch batch = feed.poll(POLL);
                 send(batch.changes());
+                mayLackRemovals |= feed.takeLostRemovals();
                 CurrentTask.reportProgress();
                 boolean due = ticker.nanos() - storedAt > STORE_EVERY.toNanos();
-                if (due && batch.completeTo() > published) {
+                if (due && mayLackRemovals) {
+                    mayLackRemovals = !publishLostRemovals();
+                    storedAt = ticker.nanos();
+                } else if (due && batch.completeTo() > published) {
                     if (!ShardMapFeed.published(client, election, batch.completeTo())) {
                         return;
                     }
@@ -79,7 +101,12 @@ public final class ShardMapPublisher {
         }
     }
 
-    /** The jobs act on the record of a removal. The tombstone after it lets Kafka forget the key, which names an erased customer's item. */
+    /** Returns whether that is done. Until then no revision is stored, so a successor lists the map again. Only retirements leave the removals to this class. */
+    private boolean publishLostRemovals() {
+        return !new ForgettingSwitch(client).isOn() || new LostRemovals(new ShardMap(client), topic, this::send).run();
+    }
+
+    /** The jobs act on the record of a removal. The tombstone after it lets Kafka forget the key, which names an item that was retired or erased. */
     private CompletableFuture<?> send(ShardMapChange change) {
         byte[] key = RecordKeys.of(change);
         CompletableFuture<?> sent = outbox.send(Topic.SHARD_MAP, key, codec.encode(change));
@@ -87,11 +114,14 @@ public final class ShardMapPublisher {
         return isRemoval ? CompletableFuture.allOf(sent, outbox.send(Topic.SHARD_MAP, key, null)) : sent;
     }
 
-    private void send(List<io.foreshard.controlplane.shardmap.ShardMapChange> changes) throws InterruptedException {
+    private void send(List<io.foreshard.controlplane.shardmap.ShardMapChange> changes) {
         CompletableFuture<?>[] sent =
                 changes.stream().map(ShardMapRecords::of).map(this::send).toArray(CompletableFuture[]::new);
         try {
             Object unused = CompletableFuture.allOf(sent).get(SEND_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new CompletionException("interrupted while waiting for Kafka", e);
         } catch (TimeoutException e) {
             throw new CompletionException("Kafka did not take it within " + SEND_TIMEOUT.toSeconds() + " s", e);
         } catch (ExecutionException e) {

@@ -45,6 +45,7 @@ final class Evacuation {
     private static final Backoff PAUSES_WHEN_EMPTY = Backoff.doubling(MIN_PAUSE, Duration.ofHours(1));
 
     private final Destinations destinations;
+    private final RetirementRounds retirements;
     private final EtcdClient etcd;
     private final Supplier<DemandedMigrations> migrations;
     private final BooleanSupplier elected;
@@ -54,6 +55,7 @@ final class Evacuation {
     private final DeferredFailure failure = new DeferredFailure();
     private long futileRounds;
     private long dueAtNanos;
+    private boolean hasBegun;
     private boolean isEmpty;
     private long startedNanos;
     private long leftAtStart;
@@ -61,12 +63,14 @@ final class Evacuation {
 
     Evacuation(
             Destinations destinations,
+            RetirementRounds retirements,
             EtcdClient etcd,
             Supplier<DemandedMigrations> migrations,
             BooleanSupplier elected,
             Ticker ticker,
             PartitionId partition) {
         this.destinations = destinations;
+        this.retirements = retirements;
         this.etcd = etcd;
         this.migrations = migrations;
         this.elected = elected;
@@ -91,6 +95,7 @@ final class Evacuation {
         isEmpty = false;
         try {
             if (Membership.allSupport(etcd, ProtocolLevel.CUSTOMER_MOVES)) {
+                forgetEndedKeysOnce();
                 new RuleHandover(etcd, destinations.stores().byPartition(), partition, elected)
                         .perform(this::ruleWithout);
                 moved = isWanted() && moveResidents();
@@ -105,6 +110,19 @@ final class Evacuation {
         Duration pause = (isEmpty ? PAUSES_WHEN_EMPTY : PAUSES).after(futileRounds + 1);
         // New customers may be waiting for a handover that has stopped halfway.
         dueAtNanos = ticker.nanos() + (evacuations.handovers().contains(partition) ? MIN_PAUSE : pause).toNanos();
+    }
+
+    /** It needs all stores, and the evacuation must not wait for one that is down. */
+    private void forgetEndedKeysOnce() throws InterruptedException {
+        if (hasBegun) {
+            return;
+        }
+        hasBegun = true;
+        try {
+            retirements.forgetEndedKeysOf(partition);
+        } catch (StoreException e) {
+            LOG.warn("the evacuation of {} also moves keys that have ended: {}", partition, e.getMessage());
+        }
     }
 
     private boolean isWanted() {

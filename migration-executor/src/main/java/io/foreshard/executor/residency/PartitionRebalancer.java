@@ -28,6 +28,7 @@ public final class PartitionRebalancer {
     private static final Duration INTERVAL = Duration.ofSeconds(1);
 
     private final Destinations destinations;
+    private final RetirementRounds retirements;
     private final EtcdClient etcd;
     private final Supplier<DemandedMigrations> migrations;
     private final Leadership election;
@@ -38,11 +39,13 @@ public final class PartitionRebalancer {
     /** @param migrations opens the migrations of one round */
     public PartitionRebalancer(
             Destinations destinations,
+            RetirementRounds retirements,
             EtcdClient etcd,
             Supplier<DemandedMigrations> migrations,
             Leadership election,
             Ticker ticker) {
         this.destinations = destinations;
+        this.retirements = retirements;
         this.etcd = etcd;
         this.migrations = migrations;
         this.election = election;
@@ -67,7 +70,8 @@ public final class PartitionRebalancer {
         DeferredFailure failure = new DeferredFailure();
         for (PartitionId partition : leaving) {
             Evacuation evacuation = evacuations.computeIfAbsent(
-                    partition, id -> new Evacuation(destinations, etcd, migrations, this::isElected, ticker, id));
+                    partition,
+                    id -> new Evacuation(destinations, retirements, etcd, migrations, this::isElected, ticker, id));
             attempt(evacuation::advance, failure);
         }
         for (PartitionConfiguration partition :

@@ -24,6 +24,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /** The shard map as it is now: linearizable reads, and the changes of the default rule. Thread-safe; calls block. */
 public final class ShardMap {
@@ -99,6 +100,26 @@ public final class ShardMap {
     /** Returns the item's own entry. */
     public Optional<MapEntry> entryOf(ItemId item) {
         return client.await(entry(item));
+    }
+
+    /** Returns the removal of each of these entries that the map does not have, at the present revision. At most 128. */
+    public List<ShardMapChange> removalsAmong(List<ShardMapChange> entries) {
+        List<Op> reads = entries.stream()
+                .map(entry -> Ops.get(
+                        entry instanceof ShardMapChange.OfItem one
+                                ? keys.mapItem(one.item())
+                                : keys.mapCustomer(((ShardMapChange.OfCustomer) entry).customerId())))
+                .toList();
+        TxnResponse found = client.await(client.readAll("entries of the shard map", reads));
+        long revision = found.getHeader().getRevision();
+        return IntStream.range(0, entries.size())
+                .filter(i -> Ops.found(found, i).isEmpty())
+                .mapToObj(entries::get)
+                .<ShardMapChange>map(entry -> entry instanceof ShardMapChange.OfItem one
+                        ? new ShardMapChange.OfItem(one.item(), Optional.empty(), revision)
+                        : new ShardMapChange.OfCustomer(
+                                ((ShardMapChange.OfCustomer) entry).customerId(), Optional.empty(), revision))
+                .toList();
     }
 
     /** The item's own entry. Does not block. */

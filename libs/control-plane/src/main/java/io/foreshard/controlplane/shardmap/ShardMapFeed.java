@@ -26,8 +26,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Every change of the whole shard map from a revision on, for its elected publisher. After a compaction, or from revision 0,
- * all entries are delivered as they are, then the changes since. Only an erasure removes entries from the map, and it clears the topic
- * itself, so such a listing leaves nothing stale behind. A reader that is slow makes the feed go back to etcd, not its queue grow. For one thread;
+ * all entries are delivered as they are, then the changes since. Such a listing does not show which entries were removed, see
+ * {@link #takeLostRemovals}. A reader that is slow makes the feed go back to etcd, not its queue grow. For one thread;
  * {@link #poll} blocks.
  */
 public final class ShardMapFeed implements AutoCloseable {
@@ -42,6 +42,7 @@ public final class ShardMapFeed implements AutoCloseable {
     private final BlockingQueue<Batch> queue = new ArrayBlockingQueue<>(QUEUED_BATCHES);
 
     private long deliveredTo;
+    private boolean hasLostRemovals;
     /** What is left of a listing, at its one revision. */
     private @Nullable PagedRange listing;
 
@@ -105,6 +106,13 @@ public final class ShardMapFeed implements AutoCloseable {
         return new Batch(List.of(), deliveredTo);
     }
 
+    /** Returns true once after each listing that has taken the place of compacted changes. The reader then has to compare what it holds with the map. */
+    public boolean takeLostRemovals() {
+        boolean isDue = hasLostRemovals && listing == null;
+        hasLostRemovals &= !isDue;
+        return isDue;
+    }
+
     private @Nullable Batch take(Duration timeout) {
         try {
             return ended == null ? queue.poll(timeout.toMillis(), TimeUnit.MILLISECONDS) : queue.poll();
@@ -132,6 +140,7 @@ public final class ShardMapFeed implements AutoCloseable {
     private void restart(ControlPlaneException why) {
         LOG.info("the feed of the shard map continues after revision {}: {}", deliveredTo, why.getMessage());
         close();
+        hasLostRemovals |= why.code() == Code.COMPACTED;
         if (why.code() == Code.COMPACTED || client.revision() < deliveredTo) {
             listing = PagedRange.of(keys.map(), 0);
         }

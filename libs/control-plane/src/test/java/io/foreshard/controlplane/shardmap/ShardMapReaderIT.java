@@ -274,6 +274,7 @@ class ShardMapReaderIT {
         try (ShardMapFeed feed = new ShardMapFeed(client, publishedTo)) {
             drain(feed, got, fourth);
             assertEquals(2, got.size());
+            assertEquals(List.of(true, false), List.of(feed.takeLostRemovals(), feed.takeLostRemovals()));
         }
     }
 
