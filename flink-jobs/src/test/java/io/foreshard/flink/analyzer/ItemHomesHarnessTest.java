@@ -81,7 +81,7 @@ class ItemHomesHarnessTest {
             analysis.map(MapScope.CUSTOMER, "ben", null, null, 9);
 
             MobilityScore last = analysis.scores().get(analysis.scores().size() - 1);
-            assertEquals(List.of(0L, List.of()), List.of((long) last.getAccesses(), last.getForecasts()));
+            assertEquals(List.of(0L, List.of()), List.of(last.getAccesses(), last.getForecasts()));
             assertEquals(0, analysis.stateEntries());
         }
     }

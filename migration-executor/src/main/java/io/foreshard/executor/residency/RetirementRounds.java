@@ -4,6 +4,8 @@ import com.google.common.collect.Comparators;
 import io.foreshard.controlplane.client.EtcdClient;
 import io.foreshard.controlplane.homes.EvacuationRegister;
 import io.foreshard.controlplane.members.ForgettingSwitch;
+import io.foreshard.controlplane.members.Membership;
+import io.foreshard.controlplane.members.ProtocolLevel;
 import io.foreshard.controlplane.recovery.StoreRollbacks;
 import io.foreshard.controlplane.shardmap.ShardMap;
 import io.foreshard.core.PartitionId;
@@ -147,9 +149,10 @@ public final class RetirementRounds {
                 && !destinations.controls().get().allPaused();
     }
 
-    /** After a restore, a record that looks needless may be what a repair needs. */
+    /** After a restore, a record that looks needless may be what a repair needs. An executor of an earlier release would ignore the marks. */
     private boolean isSafe() {
-        return new EvacuationRegister(etcd).handovers().isEmpty()
+        return Membership.allSupport(etcd, ProtocolLevel.FORGETTING)
+                && new EvacuationRegister(etcd).handovers().isEmpty()
                 && destinations.configuration().partitions().values().stream()
                         .allMatch(partition -> Examination.of(etcd, partition, store(partition.id()))
                                                 .trust()
