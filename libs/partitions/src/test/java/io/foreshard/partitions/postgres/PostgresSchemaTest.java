@@ -10,7 +10,7 @@ class PostgresSchemaTest {
     @Test
     void changedFunctionsHaveANewRevision() {
         assertEquals(
-                "6 86f27e6cdc7d95d0",
+                "7 a102c51d64b9da36",
                 PostgresSchema.SQL.revision() + " " + PostgresSchema.SQL.checksum(),
                 "raise PostgresSchema.REVISION, and then record both here");
     }
