@@ -1,6 +1,5 @@
 package io.foreshard.analysis;
 
-import org.junit.jupiter.params.provider.CsvSource;
 import static io.foreshard.analysis.HabitTrace.DUBLIN;
 import static io.foreshard.analysis.HabitTrace.NEW_YORK;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -13,6 +12,7 @@ import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Where the shipped defaults expect a customer who works in Dublin or in New York. Day 0 is a Monday. */
