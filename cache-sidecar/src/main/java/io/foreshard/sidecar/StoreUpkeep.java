@@ -3,7 +3,7 @@ package io.foreshard.sidecar;
 import io.foreshard.configuration.ShardMapConfiguration;
 import io.foreshard.controlplane.client.EtcdClient;
 import io.foreshard.controlplane.client.WatchedKeys;
-import io.foreshard.controlplane.members.ForgettingSwitch;
+import io.foreshard.controlplane.shardmap.ForgettingSwitch;
 import io.foreshard.partitions.AsyncPartitionStore;
 import io.foreshard.runtime.Leadership;
 import io.foreshard.runtime.Resources;

@@ -10,12 +10,14 @@ import io.foreshard.controlplane.client.ConfiguredEtcd;
 import io.foreshard.controlplane.client.EtcdClient;
 import io.foreshard.controlplane.client.Json;
 import io.foreshard.controlplane.client.Ops;
-import io.foreshard.controlplane.members.ForgettingSwitch;
+import io.foreshard.controlplane.shardmap.ForgettingSwitch;
 import io.foreshard.controlplane.shardmap.ShardMap;
+import io.foreshard.core.DefaultRule;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -47,12 +49,13 @@ class StartForgettingIT {
         assertEquals(0, Outcome.of(file, "init").code());
         assertTrue(new ForgettingSwitch(etcd).isOn());
         assertEquals("2", schemaOfRedis());
+        assertEarlierReleasesCannotReadTheRule();
     }
 
     @Test
     void an_upgraded_one_does_after_the_command_and_only_without_earlier_processes() {
-        var unused =
-                new ShardMap(etcd).initializeRule(configuration.partitions().keySet());
+        ShardMap map = new ShardMap(etcd);
+        DefaultRule rule = map.initializeRule(configuration.partitions().keySet());
         assertEquals(0, Outcome.of(file, "init").code());
         assertRefused("no sidecar of ap-south is in contact with etcd");
 
@@ -66,6 +69,23 @@ class StartForgettingIT {
         assertEquals("the stores forget keys 1h after their end\n", started.out(), started.err());
         assertTrue(new ForgettingSwitch(etcd).isOn());
         assertEquals("2", schemaOfRedis());
+        assertEquals(Optional.of(rule), map.rule(), "the rule keeps its epoch");
+        assertEarlierReleasesCannotReadTheRule();
+
+        assertTrue(map.changeRule(rule).orElseThrow().epoch() > rule.epoch());
+        assertEarlierReleasesCannotReadTheRule();
+    }
+
+    /** They read nothing but version 1. */
+    private void assertEarlierReleasesCannotReadTheRule() {
+        assertEquals(2, versionOfRule());
+    }
+
+    private int versionOfRule() {
+        return Json.read(
+                etcd.find(etcd.keys().rule()).orElseThrow(),
+                2,
+                node -> node.path("v").asInt());
     }
 
     private void assertRefused(String reason) {
@@ -74,6 +94,7 @@ class StartForgettingIT {
         assertTrue(refused.err().contains(reason), refused.err());
         assertFalse(new ForgettingSwitch(etcd).isOn());
         assertEquals("1", schemaOfRedis());
+        assertEquals(1, versionOfRule());
     }
 
     /** @param level 0 for none */

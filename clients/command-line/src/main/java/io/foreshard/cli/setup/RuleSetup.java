@@ -1,7 +1,7 @@
 package io.foreshard.cli.setup;
 
 import io.foreshard.cli.CommandFailure;
-import io.foreshard.controlplane.members.ForgettingSwitch;
+import io.foreshard.controlplane.shardmap.ForgettingSwitch;
 import io.foreshard.controlplane.shardmap.ShardMap;
 import io.foreshard.core.DefaultRule;
 import io.foreshard.core.PartitionId;

@@ -6,11 +6,11 @@ import io.foreshard.cli.DeploymentCommand;
 import io.foreshard.configuration.DurationText;
 import io.foreshard.controlplane.client.EtcdClient;
 import io.foreshard.controlplane.homes.Reservations;
-import io.foreshard.controlplane.members.ForgettingSwitch;
 import io.foreshard.controlplane.members.KeyRuleRegister;
 import io.foreshard.controlplane.members.Membership;
 import io.foreshard.controlplane.members.ProtocolLevel;
 import io.foreshard.controlplane.migrations.MigrationRecordStore;
+import io.foreshard.controlplane.shardmap.ForgettingSwitch;
 import io.foreshard.controlplane.shardmap.ShardMap;
 import io.foreshard.core.DefaultRule;
 import io.foreshard.core.PartitionId;
@@ -35,7 +35,7 @@ import picocli.CommandLine.Option;
         name = "start-forgetting",
         description = {
             "Lets the stores remove the records of keys that have ended, after an upgrade from release 0.5 or earlier.",
-            "There is no way back: those releases cannot open the stores afterwards. A new deployment forgets from the start."
+            "There is no way back: those releases cannot start afterwards. A new deployment forgets from the start."
         })
 public final class StartForgettingCommand extends DeploymentCommand {
 

@@ -24,7 +24,11 @@ public final class Json {
     private Json() {}
 
     public static ObjectNode object() {
-        return MAPPER.createObjectNode().put("v", VERSION);
+        return object(VERSION);
+    }
+
+    public static ObjectNode object(int version) {
+        return MAPPER.createObjectNode().put("v", version);
     }
 
     public static ByteSequence of(String field, String value) {
@@ -45,11 +49,16 @@ public final class Json {
 
     /** Reads a value, or names the key whose value cannot be read. */
     public static <T> T read(KeyValue entry, Function<JsonNode, T> reader) {
+        return read(entry, VERSION, reader);
+    }
+
+    /** Reads a value that has several versions. */
+    public static <T> T read(KeyValue entry, int newestVersion, Function<JsonNode, T> reader) {
         try {
             JsonNode node = MAPPER.readTree(entry.getValue().getBytes());
             int version = node.path("v").asInt(0);
-            if (version != VERSION) {
-                throw new IllegalArgumentException("version " + version + ", expected " + VERSION);
+            if (version < VERSION || version > newestVersion) {
+                throw new IllegalArgumentException("version " + version + ", expected " + newestVersion);
             }
             return reader.apply(node);
         } catch (IOException | IllegalArgumentException e) {

@@ -22,6 +22,9 @@ import java.util.TreeMap;
 /** Keys and values of the shard map. */
 public record MapCodec(EtcdKeys keys) {
 
+    /** Releases up to 0.5 refuse a rule of this version, see {@link ForgettingSwitch}. */
+    private static final int FORGETTING_RULE_VERSION = 2;
+
     public static ByteSequence encode(MapEntry entry) {
         ObjectNode node = Json.object()
                 .put("home", entry.home().partition().name())
@@ -48,7 +51,20 @@ public record MapCodec(EtcdKeys keys) {
 
     /** The rule's epoch follows from the base and the revision. */
     public static ByteSequence encodeRule(DefaultRule rule, long epochBase) {
-        ObjectNode node = Json.object().put("base", epochBase);
+        return encodeRule(rule, epochBase, /* isForgetting= */ false);
+    }
+
+    static ByteSequence encodeRule(DefaultRule rule, long epochBase, boolean isForgetting) {
+        ObjectNode node = isForgetting ? Json.object(FORGETTING_RULE_VERSION) : Json.object();
+        return withHomes(node.put("base", epochBase), rule);
+    }
+
+    /** Encodes the present rule for a deployment that starts to forget. It names its epoch, which the write must not change. */
+    static ByteSequence reencodeRule(DefaultRule rule) {
+        return withHomes(Json.object(FORGETTING_RULE_VERSION).put("epoch", rule.epoch()), rule);
+    }
+
+    private static ByteSequence withHomes(ObjectNode node, DefaultRule rule) {
         ArrayNode names = node.putArray("partitions");
         rule.partitions().forEach(partition -> names.add(partition.name()));
         if (!rule.tableGroups().isEmpty()) {
@@ -59,12 +75,14 @@ public record MapCodec(EtcdKeys keys) {
     }
 
     public static DefaultRule rule(KeyValue stored) {
-        return Json.read(stored, node -> {
+        return Json.read(stored, FORGETTING_RULE_VERSION, node -> {
             List<PartitionId> partitions = new ArrayList<>();
             node.path("partitions").forEach(name -> partitions.add(new PartitionId(name.asText())));
             Map<String, PartitionId> groups = new TreeMap<>();
             node.path("tableGroups").forEachEntry((name, home) -> groups.put(name, new PartitionId(home.asText())));
-            long epoch = stored.getModRevision() + Json.number(node, "base");
+            long epoch = node.has("epoch")
+                    ? Json.number(node, "epoch")
+                    : stored.getModRevision() + Json.number(node, "base");
             return new DefaultRule(partitions, epoch).withTableGroups(groups);
         });
     }

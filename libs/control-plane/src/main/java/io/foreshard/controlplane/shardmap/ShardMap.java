@@ -76,7 +76,7 @@ public final class ShardMap {
                 "restore the default rule",
                 List.of(Ops.unchanged(
                         keys.rule(), present.map(KeyValue::getModRevision).orElse(0L))),
-                Ops.put(keys.rule(), MapCodec.encodeRule(held, base)));
+                Ops.put(keys.rule(), new ForgettingSwitch(client).encodeRule(held, base)));
         return rule().orElseThrow(this::noRule);
     }
 
@@ -224,7 +224,7 @@ public final class ShardMap {
         TxnResponse answer = client.change(
                 "change the default rule",
                 List.of(Ops.unchanged(keys.rule(), expectedRevision), base.unchanged()),
-                Ops.put(keys.rule(), MapCodec.encodeRule(next, base.value())));
+                Ops.put(keys.rule(), new ForgettingSwitch(client).encodeRule(next, base.value())));
         return answer.isSucceeded()
                 ? Optional.of(new DefaultRule(
                         next.partitions(), answer.getHeader().getRevision() + base.value(), next.tableGroups()))
