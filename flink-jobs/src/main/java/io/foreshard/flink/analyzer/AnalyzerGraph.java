@@ -15,9 +15,11 @@ import io.foreshard.flink.topics.JobWiring;
 import io.foreshard.flink.topics.RecordSink;
 import io.foreshard.flink.topics.RecordSource;
 import io.foreshard.flink.wire.LogCounts;
+import io.foreshard.flink.wire.MapChanges;
 import io.foreshard.flink.wire.Outgoing;
 import io.foreshard.flink.wire.OutgoingCodec;
 import io.foreshard.flink.wire.Received;
+import io.foreshard.flink.wire.RecordType;
 import io.foreshard.logs.AccessRecords;
 import io.foreshard.schemas.AccessAnomaly;
 import io.foreshard.schemas.AccessEvent;
@@ -169,16 +171,19 @@ public final class AnalyzerGraph {
         }
     }
 
-    /** Returns the map entries of items and customers. Tombstones are dropped, since they only clear an entry whose removal was published before. */
+    /** Returns the map entries of items and customers. */
     private static SingleOutputStreamOperator<CustomerInput> entries(
             SingleOutputStreamOperator<Received<ShardMapChange>> map) {
-        return map.filter(change -> !change.tombstone() && isEntry(change.value()))
+        return map.flatMap(new MapChanges(), RecordType.ofRecord(ShardMapChange.class))
+                .name("map values")
+                .setParallelism(map.getParallelism())
+                .uid("map-values")
+                .filter(AnalyzerGraph::isEntry)
                 .name("map entries")
                 .setParallelism(map.getParallelism())
                 .uid("map-entries")
                 .map(
-                        change -> (CustomerInput)
-                                new CustomerInput.MapChange(change.value().getCustomerId(), change.value()),
+                        change -> (CustomerInput) new CustomerInput.MapChange(change.getCustomerId(), change),
                         CustomerInputCodec.TYPE)
                 .name("map changes")
                 .setParallelism(map.getParallelism())

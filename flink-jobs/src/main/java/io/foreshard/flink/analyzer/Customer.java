@@ -8,6 +8,7 @@ import io.foreshard.core.ItemId;
 import io.foreshard.flink.state.BoundedVisits;
 import io.foreshard.flink.state.CachedValueState;
 import io.foreshard.flink.state.StateCache;
+import io.foreshard.flink.wire.MapChanges;
 import io.foreshard.flink.wire.RecordType;
 import io.foreshard.schemas.MapScope;
 import io.foreshard.schemas.ShardMapChange;
@@ -112,12 +113,15 @@ final class Customer {
 
     /** Stores a change of the shard map; false if a newer one of this entry is known. */
     boolean apply(ShardMapChange change) throws Exception {
-        mapped = true;
         boolean ofItem = change.getScope() == MapScope.ITEM;
         ShardMapChange known = ofItem ? store.itemEntries.get(change.getItemId()) : store.entry.value();
-        if (known != null && known.getRevision() >= change.getRevision()) {
+        boolean isNews = MapChanges.isFromTombstone(change)
+                ? MapCheck.home(known).isPresent()
+                : known == null || known.getRevision() < change.getRevision();
+        if (!isNews) {
             return false;
         }
+        mapped = true;
         if (ofItem) {
             store.itemEntries.put(change.getItemId(), change);
         } else {

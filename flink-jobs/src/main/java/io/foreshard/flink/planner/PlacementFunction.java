@@ -5,6 +5,8 @@ import static java.util.Objects.requireNonNull;
 import io.foreshard.configuration.PlannerConfiguration;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.Region;
+import io.foreshard.core.migration.Cause;
+import io.foreshard.core.migration.Trigger;
 import io.foreshard.core.placement.GroupMoves;
 import io.foreshard.core.placement.ItemPlacement;
 import io.foreshard.core.placement.MoveUnit;
@@ -243,11 +245,12 @@ final class PlacementFunction
             ReadOnlyContext context,
             Collector<MigrationRequest> out)
             throws Exception {
-        if (record.value() instanceof MigrationEvent event) {
+        if (record.value() instanceof MigrationEvent event && (stored.isPresent() || !isAttemptOnEndedItem(event))) {
             moves.add(event);
         }
         if (record.removesItem()) {
             items.remove(record.itemId(), context.timerService());
+            moves.forget(record.itemId());
             return;
         }
         long eventMillis = record.eventTimeMillis().orElse(context.currentWatermark());
@@ -255,13 +258,18 @@ final class PlacementFunction
             // The score may be repeated or overtaken after the item has been created again.
             if (stored.isPresent() && stored.get().newsMillis() < eventMillis) {
                 forget(record.itemId(), context.timerService());
+                moves.forget(record.itemId());
             }
             return;
         }
         if (stored.isPresent() && intake.ignores(stored.get(), record)) {
             return;
         }
-        Optional<PlannedItem> known = stored.isPresent() ? stored : begin(record, eventMillis);
+        Optional<PlannedItem> followed = stored.filter(item -> !showsNextLife(record, item));
+        if (stored.isPresent() && followed.isEmpty()) {
+            forget(record.itemId(), context.timerService());
+        }
+        Optional<PlannedItem> known = followed.isPresent() ? followed : begin(record, eventMillis);
         if (known.isEmpty()) {
             return;
         }
@@ -274,12 +282,33 @@ final class PlacementFunction
             item.placement().holdBack();
         }
         Optional<Region> asked = item.askedFor(now);
+        long epochBefore = item.placement().home().epoch();
         List<PlacementDecision> decisions = intake.take(item, record, now);
+        if (followed.isEmpty() || item.placement().home().epoch() != epochBefore) {
+            item.learnedHome(settings.timeScale().toEventMillis(context.currentProcessingTime()));
+        }
         DecisionEmitter dispatch = new DecisionEmitter(demands.constraints(), metrics, mode, now);
         dispatch.book(ledger.observe(item, record, asked, now));
         finish(item, decisions, now, dispatch, changed -> items.put(changed, context.timerService()));
         items.remember(record.id());
         send(dispatch, context, out);
+    }
+
+    /** Such an outcome may come after its item was forgotten, and nothing would remove it then. */
+    private static boolean isAttemptOnEndedItem(MigrationEvent event) {
+        return event.getCause().equals(Cause.NOTHING_TO_MOVE.name())
+                && Trigger.named(event.getTrigger()).followsDemand();
+    }
+
+    /**
+     * A late score may bring a retired key back with its old epoch, and the key's next life has a lower one. A run shows that if it still names a lower epoch
+     * long after the planner has learned the higher one.
+     */
+    private boolean showsNextLife(PlannerRecord record, PlannedItem item) {
+        return record.value() instanceof AccessRun run
+                && record.home().isPresent()
+                && run.getHomeEpoch() < item.placement().home().epoch()
+                && run.getLastAccess() - settings.catchUpBound().toMillis() > item.homeLearnedMillis();
     }
 
     /** A run from a late log is decided on in the present, so that the planner knows how late it can follow. Punctual and old runs keep their own time. */

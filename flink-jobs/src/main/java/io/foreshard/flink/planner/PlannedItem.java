@@ -23,7 +23,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class PlannedItem {
 
-    private static final int VERSION = 6;
+    private static final int VERSION = 7;
+
+    /** The version of release 0.5, which does not say since when the home is known. */
+    private static final int WITHOUT_LEARNING_TIME = 6;
 
     /** The version of release 0.4. Up to it, advice was stored as a pending move without a request. */
     private static final int WITHOUT_ADVICE = 5;
@@ -46,6 +49,7 @@ final class PlannedItem {
     private LatencySavings waiting = new LatencySavings();
     private long nowMillis;
     private long newsMillis;
+    private long homeLearnedMillis;
     private long tickMillis = NO_TICK;
     private OpenRequests requests = OpenRequests.NONE;
     private double predictedMillis;
@@ -75,6 +79,7 @@ final class PlannedItem {
         this.book = book;
         this.nowMillis = now.toEpochMilli();
         this.newsMillis = nowMillis;
+        this.homeLearnedMillis = nowMillis;
     }
 
     ItemPlacement placement() {
@@ -104,6 +109,16 @@ final class PlannedItem {
     /** Returns the event time of the latest news of an access. */
     long newsMillis() {
         return newsMillis;
+    }
+
+    /** Returns the event time at which the planner learned of the item's present home. */
+    long homeLearnedMillis() {
+        return homeLearnedMillis;
+    }
+
+    /** @param presentMillis the clock as event time, which is ahead of the item's time while the job catches up */
+    void learnedHome(long presentMillis) {
+        homeLearnedMillis = Math.max(nowMillis, presentMillis);
     }
 
     /** The item has just reached another region, which the planner has asked for or not. */
@@ -219,6 +234,7 @@ final class PlannedItem {
         if (advised != null) {
             advised.writeTo(out);
         }
+        out.writeLong(homeLearnedMillis);
         out.write(placement.toBytes());
         return bytes.toByteArray();
     }
@@ -240,10 +256,12 @@ final class PlannedItem {
             StayCosts book = StayCosts.readFrom(in, version != WITHOUT_FORECAST);
             LatencySavings waiting = version > WITHOUT_WAITING ? LatencySavings.readFrom(in) : new LatencySavings();
             Advised advised = version > WITHOUT_ADVICE && in.readBoolean() ? Advised.readFrom(in) : null;
+            long homeLearned = version > WITHOUT_LEARNING_TIME ? in.readLong() : now;
             PlannedItem item = new PlannedItem(
                     ItemPlacement.fromBytes(in.readNBytes(in.available())), book, Instant.ofEpochMilli(now));
             item.waiting = waiting;
             item.newsMillis = news;
+            item.homeLearnedMillis = homeLearned;
             item.tickMillis = tick;
             item.requests = OpenRequests.parse(request);
             item.predictedMillis = predicted;

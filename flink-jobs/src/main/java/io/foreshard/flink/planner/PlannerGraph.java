@@ -4,6 +4,7 @@ import io.foreshard.flink.queries.Queries;
 import io.foreshard.flink.state.StateCache;
 import io.foreshard.flink.topics.JobWiring;
 import io.foreshard.flink.topics.RecordSource;
+import io.foreshard.flink.wire.MapChanges;
 import io.foreshard.flink.wire.Outgoing;
 import io.foreshard.flink.wire.OutgoingCodec;
 import io.foreshard.flink.wire.Received;
@@ -117,7 +118,8 @@ public final class PlannerGraph {
     }
 
     private DataStream<ShardMapChange> itemChanges() {
-        SingleOutputStreamOperator<ShardMapChange> all = values(PlannerSources.shardMap());
+        SingleOutputStreamOperator<ShardMapChange> all =
+                unpacked(PlannerSources.shardMap(), new MapChanges(), RecordType.ofRecord(ShardMapChange.class));
         return all.filter(change -> change.getScope() == MapScope.ITEM)
                 .name("entries of items")
                 .setParallelism(all.getParallelism())
@@ -137,13 +139,18 @@ public final class PlannerGraph {
     /** The records of a topic; tombstones add nothing to the records before them. */
     private <T extends SpecificRecord, V> SingleOutputStreamOperator<V> values(
             RecordSource<T> source, MapFunction<Received<T>, V> unpacking, TypeInformation<V> type) {
-        SingleOutputStreamOperator<Received<T>> received = wiring.read(source);
         FlatMapFunction<Received<T>, V> value = (record, out) -> {
             if (!record.tombstone()) {
                 out.collect(unpacking.map(record));
             }
         };
-        return received.flatMap(value, type)
+        return unpacked(source, value, type);
+    }
+
+    private <T extends SpecificRecord, V> SingleOutputStreamOperator<V> unpacked(
+            RecordSource<T> source, FlatMapFunction<Received<T>, V> unpacking, TypeInformation<V> type) {
+        SingleOutputStreamOperator<Received<T>> received = wiring.read(source);
+        return received.flatMap(unpacking, type)
                 .name(source.topic().topicName() + ": values")
                 .setParallelism(received.getParallelism())
                 .uid("values-" + source.topic().topicName());

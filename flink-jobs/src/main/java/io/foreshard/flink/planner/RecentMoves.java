@@ -18,7 +18,7 @@ import org.apache.flink.api.common.typeinfo.Types;
 
 /**
  * How the last migrations of the customer at hand have ended, so that they can be reported without a search of the topic. A customer can be moved without ever
- * being accessed, so this state expires by itself and not with the items. Not thread-safe.
+ * being accessed, so this state also expires by itself. Not thread-safe.
  */
 final class RecentMoves {
 
@@ -67,6 +67,15 @@ final class RecentMoves {
         byMigration.values().forEach(events::add);
         events.sort(Comparator.comparingLong(MigrationEvent::getEventTime).thenComparing(MigrationEvent::getId));
         return events;
+    }
+
+    /** Forgets the outcomes of an item that has ended. */
+    void forget(String itemId) throws Exception {
+        for (MigrationEvent event : all()) {
+            if (event.getItemId().equals(itemId)) {
+                byMigration.remove(event.getMigrationId());
+            }
+        }
     }
 
     void clear() {

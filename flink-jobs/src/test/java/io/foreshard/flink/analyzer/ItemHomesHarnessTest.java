@@ -73,6 +73,20 @@ class ItemHomesHarnessTest {
     }
 
     @Test
+    void aTombstoneRemovesAnEntryWhoseRemovalWasCompactedAway() throws Exception {
+        try (AnalysisHarness analysis = AnalysisHarness.open(ON_TIME)) {
+            analysis.rule(3, "us-east-1");
+            analysis.map(MapScope.ITEM, "ben", "cart", "ap-south-1", 5);
+            analysis.map(MapScope.CUSTOMER, "ben", null, "eu-west-1", 6);
+            analysis.map(MapScope.ITEM, "ben", "cart", null, 0);
+            analysis.map(MapScope.CUSTOMER, "ben", null, null, 0);
+            analysis.map(MapScope.ITEM, "ann", "cart", null, 0);
+
+            assertEquals(0, analysis.stateEntries());
+        }
+    }
+
+    @Test
     void theKeysOfARetiredCustomerEndForThePlannerToo() throws Exception {
         try (AnalysisHarness analysis = AnalysisHarness.open(ON_TIME)) {
             analysis.rule(3, "us-east-1");
