@@ -3,6 +3,7 @@ package io.foreshard.sidecar;
 import io.foreshard.configuration.SidecarSettings;
 import io.foreshard.core.access.Floors;
 import io.foreshard.core.access.Staleness;
+import io.foreshard.runtime.Task;
 import io.foreshard.sidecar.items.HomeRouter;
 import io.foreshard.sidecar.items.Key;
 import io.foreshard.sidecar.items.LocalCache;
@@ -14,6 +15,7 @@ import io.foreshard.sidecar.items.WritePath;
 import io.foreshard.sidecar.memory.HeapShare;
 import io.foreshard.sidecar.server.CommandRunner;
 import io.foreshard.sidecar.server.RequestLog;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.ScheduledExecutorService;
@@ -32,6 +34,8 @@ final class DataPlane implements AutoCloseable {
     /** When what was on its way during a purge is purged. */
     private static final long PURGE_AGAIN_MILLIS = 700;
 
+    private static final Duration SWEEP_EVERY = Duration.ofMinutes(1);
+
     private final HomeRouter homes;
     private final RegionalCache regional;
     private final Predicate<Key> cacheable;
@@ -40,6 +44,7 @@ final class DataPlane implements AutoCloseable {
     private final ReadPath reads;
     private final WritePath writes;
     private final Updates updates;
+    private final Task sweep;
 
     /**
      * @param homes is closed together with this
@@ -66,6 +71,15 @@ final class DataPlane implements AutoCloseable {
         this.reads = new ReadPath(staleness, settings.cacheTimeToLive(), caches, shadows, homes, clock);
         this.writes = new WritePath(caches, homes, clock);
         this.updates = new Updates(reads, writes, settings.requestTimeout());
+        this.sweep = Task.every(
+                        "cache-sweep", SWEEP_EVERY, () -> local.sweep(clock.millis(), settings.cacheTimeToLive()))
+                .after(SWEEP_EVERY)
+                .failureMeans("expired copies stay in memory until the cache is full");
+    }
+
+    /** Returns the task that frees the memory of expired copies. */
+    Task sweep() {
+        return sweep;
     }
 
     HomeRouter homes() {

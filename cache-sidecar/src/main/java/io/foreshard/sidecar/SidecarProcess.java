@@ -179,7 +179,8 @@ final class SidecarProcess implements Service {
         etcd = resources.add(EtcdClient.open(ConfiguredEtcd.options(configuration.etcd(), region)));
         partitions = new SidecarStores(configuration, region, etcd, resources, supervisor);
         stores = partitions.all();
-        map = resources.add(new ShardMapReader(etcd, configuration.shardMap().localEntries()));
+        var mapSettings = configuration.shardMap();
+        map = resources.add(new ShardMapReader(etcd, mapSettings.localEntries(), mapSettings.keptAfterEnd()));
         messaging = new Messaging(configuration, region, clock, resources, supervisor);
         states = new PartitionStates(clock);
         messaging.follow(Topic.PARTITION_STATUS, PartitionStatus.class, PartitionStates.MAX_AGE, states);
@@ -220,6 +221,7 @@ final class SidecarProcess implements Service {
         ChangeFollower changes = messaging.followChanges(
                 new ChangeFollower.Targets(watermarks, plane.local(), regional, prefetching::written, lease::isHeld));
         policies.listen(plane::purge);
+        supervisor.start(plane.sweep());
         if (regional instanceof RedisRegionalCache cache) {
             supervisor.start(cache.watchingRestarts(policies::purge).when(policies::forbidsCopies));
         }
@@ -237,16 +239,14 @@ final class SidecarProcess implements Service {
         listeners = resources.add(
                 new Listeners(configuration.sidecar(), own, plane, directory, this::info, metrics, loops, clock));
         PolicyFollower follower = followPolicies(policies, lease, snapshots);
-        int sweepRate = configuration.sidecar().expirySweepPerSecond();
-        var forgetAfter = StoreUpkeep.followForgetting(etcd, configuration.shardMap(), resources);
         var upkeep = new StoreUpkeep(
                 supervisor,
                 messaging,
                 watermarks,
                 lease::isHeld,
                 trimming,
-                sweepRate,
-                forgetAfter,
+                configuration.sidecar().expirySweepPerSecond(),
+                StoreUpkeep.followForgetting(etcd, mapSettings, resources),
                 metrics.registry(),
                 clock);
         publishChanges(map.rule().orElseThrow(), reached, lease, upkeep);

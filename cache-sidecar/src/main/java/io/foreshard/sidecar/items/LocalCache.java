@@ -4,6 +4,7 @@ import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.foreshard.core.access.Floors;
 import io.foreshard.core.access.ItemVersion;
+import java.time.Duration;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -202,6 +203,17 @@ public final class LocalCache {
     /** Drops the copy of an item that may have changed. */
     void discard(Key key) {
         dropIf(key, held -> true);
+    }
+
+    /**
+     * Drops the copies whose time is over, and the floors of keys that have ended. Keys that are never used again would otherwise stay until both are full.
+     *
+     * @param timeToLive of ordinary copies, so that none of them depends on a floor that goes
+     */
+    public void sweep(long nowMillis, Duration timeToLive) {
+        Predicate<ItemCopy> isOver = copy -> copy.keptUntilMillis() <= nowMillis;
+        copies.asMap().values().stream().filter(isOver).forEach(copy -> dropIf(copy.key(), isOver));
+        floors.evictEnded(nowMillis - timeToLive.toMillis());
     }
 
     public void purge(Predicate<Key> forbidden) {

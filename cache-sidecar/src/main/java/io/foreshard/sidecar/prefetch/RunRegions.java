@@ -30,13 +30,16 @@ public final class RunRegions implements TopicHandler<AccessRun> {
 
     @Override
     public void accept(AccessRun run) {
-        here.put(
-                Key.of(new ItemId(run.getCustomerId(), run.getItemId())),
-                run.getRegion().equals(region.name()));
+        Key key = Key.of(new ItemId(run.getCustomerId(), run.getItemId()));
+        if (run.getRegion().equals(region.name())) {
+            here.put(key, true);
+        } else {
+            here.invalidate(key);
+        }
     }
 
     /** Whether an access from here begins a run: the latest one known is elsewhere, or none is known. */
     boolean begins(Key key) {
-        return !Boolean.TRUE.equals(here.getIfPresent(key));
+        return here.getIfPresent(key) == null;
     }
 }

@@ -1,12 +1,15 @@
 package io.foreshard.sidecar.items;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.foreshard.core.Home;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.access.Floors;
 import io.foreshard.core.access.ItemVersion;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
@@ -50,6 +53,19 @@ class LocalCacheTest {
     void a_home_that_is_about_to_change_drops_the_copy() throws Exception {
         change = () -> local.closing(KEY, NEWER, 0);
         fillOlderCopy();
+        assertNull(local.get(KEY));
+    }
+
+    @Test
+    void a_sweep_drops_a_copy_whose_time_is_over() {
+        change = () -> {};
+        var watermark = ChangeLogWatermarks.none().of(HOME.partition(), KEY);
+        ItemCopy copy = new ItemCopy(KEY, null, HOME, 4, ItemCopy.NEVER, 0, watermark).keptUntil(1000);
+        assertTrue(local.fill(copy, local.token(KEY), 0));
+
+        local.sweep(999, Duration.ofSeconds(1));
+        assertEquals(copy, local.get(KEY));
+        local.sweep(1000, Duration.ofSeconds(1));
         assertNull(local.get(KEY));
     }
 

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.common.util.concurrent.Uninterruptibles;
 import io.foreshard.configuration.CacheConfiguration;
 import io.foreshard.core.Home;
 import io.foreshard.core.PartitionId;
@@ -125,11 +126,7 @@ class RedisRegionalCacheIT {
     }
 
     private static void pause() {
-        try {
-            TimeUnit.MILLISECONDS.sleep(10);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        Uninterruptibles.sleepUninterruptibly(Duration.ofMillis(10));
     }
 
     private double count(String name) {

@@ -71,6 +71,10 @@ record CustomerEntries(Optional<MapEntry> own, Map<String, MapEntry> items, long
         return this;
     }
 
+    boolean isEmpty() {
+        return own.isEmpty() && items.isEmpty();
+    }
+
     int weight() {
         return 1 + items.size();
     }

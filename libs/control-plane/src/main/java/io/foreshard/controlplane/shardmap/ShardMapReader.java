@@ -2,6 +2,7 @@ package io.foreshard.controlplane.shardmap;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
+import com.github.benmanes.caffeine.cache.Expiry;
 import io.etcd.jetcd.options.GetOption;
 import io.foreshard.controlplane.client.EtcdClient;
 import io.foreshard.controlplane.client.EtcdKeys;
@@ -35,6 +36,7 @@ public final class ShardMapReader implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(ShardMapReader.class);
     private static final Duration CONTACT_EVERY = Duration.ofSeconds(1);
+    private static final Duration FOREVER = Duration.ofNanos(Long.MAX_VALUE);
 
     /**
      * Further customers are refused at once, and their callers {@link #guess}. A longer queue would let its answers time out, and delay the renewal of the lease.
@@ -59,10 +61,17 @@ public final class ShardMapReader implements AutoCloseable {
 
     /** @param maxEntries entries held at most, one being counted for each customer besides his items' */
     public ShardMapReader(EtcdClient client, long maxEntries) {
+        this(client, maxEntries, FOREVER);
+    }
+
+    /** @param keptWithoutEntries how long after its last use a customer is held of which the map has nothing, such as an ended session */
+    public ShardMapReader(EtcdClient client, long maxEntries, Duration keptWithoutEntries) {
         this.client = client;
         this.customers = Caffeine.newBuilder()
                 .maximumWeight(maxEntries)
                 .weigher((String id, CustomerEntries entries) -> entries.weight())
+                .expireAfter(Expiry.accessing(
+                        (String id, CustomerEntries entries) -> entries.isEmpty() ? keptWithoutEntries : FOREVER))
                 .executor(Runnable::run)
                 .build();
         this.rules = new WatchedKeys<>(client, client.keys().rule(), MapCodec::rule, this::ruleChanged);

@@ -89,6 +89,21 @@ class ShardMapReaderIT {
     }
 
     @Test
+    void anUnusedCustomerIsDroppedOnlyIfItHasNoEntry() throws InterruptedException {
+        ItemId session = new ItemId("session", "data");
+        Home moved = Fixtures.move(client, ITEM);
+        try (ShardMapReader reader = new ShardMapReader(client, 10_000, Duration.ofMillis(100))) {
+            assertEquals(Located.Level.RULE, now(reader.locate(session)).level());
+            assertEquals(moved, now(reader.locate(ITEM)).home());
+
+            Thread.sleep(200);
+
+            assertEquals(Optional.empty(), reader.peek(session));
+            assertEquals(Optional.of(moved), reader.peek(ITEM).map(Located::home));
+        }
+    }
+
+    @Test
     void afterARestoreOfAnOlderBackupItGoesByWhatEtcdHoldsNow() throws Exception {
         try (ShardMapReader reader = new ShardMapReader(client, 10_000)) {
             Home moved = Fixtures.move(client, ITEM);

@@ -1,6 +1,7 @@
 package io.foreshard.core.access;
 
 import java.util.Arrays;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** The items of {@link Floors} that share a place, and what is left of those that had to go. Immutable. */
@@ -58,6 +59,20 @@ final class FloorBucket {
         return floors.length < room ? with(added) : insteadOfOldest(added);
     }
 
+    /** Returns the bucket without the floors that match, as if they had been evicted, or this one if none does. */
+    FloorBucket without(Predicate<Floor> dispensable) {
+        FloorBucket rest = this;
+        for (Floor floor : floors) {
+            if (dispensable.test(floor)) {
+                Floor[] others = Arrays.stream(rest.floors)
+                        .filter(other -> other.item() != floor.item())
+                        .toArray(Floor[]::new);
+                rest = rest.evicting(floor, others.length == 0 ? EMPTY.floors : others);
+            }
+        }
+        return rest;
+    }
+
     private FloorBucket replaced(int at, Floor next) {
         if (next.equals(floors[at])) {
             return this;
@@ -80,7 +95,11 @@ final class FloorBucket {
         }
         Floor[] all = floors.clone();
         all[oldest] = added;
-        long until = Math.max(forgottenUntilMillis, floors[oldest].atMillis());
-        return new FloorBucket(all, changes + 1, changes + 1, until);
+        return evicting(floors[oldest], all);
+    }
+
+    private FloorBucket evicting(Floor evicted, Floor[] remaining) {
+        long until = Math.max(forgottenUntilMillis, evicted.atMillis());
+        return new FloorBucket(remaining, changes + 1, changes + 1, until);
     }
 }

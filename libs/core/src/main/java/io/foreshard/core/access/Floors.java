@@ -1,7 +1,9 @@
 package io.foreshard.core.access;
 
+import io.foreshard.core.store.ForgettingRules;
 import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicReferenceArray;
+import java.util.function.Predicate;
 
 /**
  * The oldest state of each item that this process may still serve: the highest one that it has returned, written or been
@@ -88,6 +90,15 @@ public final class Floors {
     public boolean supersedes(long item, ItemVersion stamp, long asOfMillis) {
         Floor floor = buckets.get(place(item)).find(item);
         return floor != null && floor.supersedes(stamp, asOfMillis - clockSkewMillis);
+    }
+
+    /** Evicts the keys that have had no record, or a closed home, since before this time. Most have ended, and would otherwise fill all buckets. */
+    public void evictEnded(long beforeMillis) {
+        Predicate<Floor> hasEnded = floor -> floor.atMillis() < beforeMillis
+                && (floor.closed() || !ForgettingRules.hasRecord(floor.stamp().version()));
+        for (int place = 0; place < buckets.length(); place++) {
+            buckets.updateAndGet(place, bucket -> bucket.without(hasEnded));
+        }
     }
 
     private void change(long item, ItemVersion stamp, long nowMillis, boolean closed, long token) {

@@ -48,6 +48,25 @@ class FloorsTest {
     }
 
     @Test
+    void ended_keys_are_evicted_and_their_old_copies_stay_refused() {
+        long token = floors.token(ITEM);
+        floors.close(ITEM, stamp(1, 6), 1000);
+        floors.raise(OTHER, stamp(1, 6), 500);
+        floors.close(OTHER + 16, stamp(1, 6), 5000);
+        floors.raise(OTHER + 32, stamp(9, 0), 700);
+
+        floors.evictEnded(2000);
+
+        assertFalse(floors.supersedes(ITEM, stamp(1, 5), 900), "it is closed");
+        assertFalse(floors.supersedes(OTHER + 32, stamp(1, 0), 600), "it has no record");
+        assertTrue(floors.supersedes(OTHER, stamp(1, 5), 400), "it is alive");
+        assertTrue(floors.supersedes(OTHER + 16, stamp(1, 5), 900), "it was closed later");
+        assertFalse(floors.admitsCopy(ITEM, stamp(1, 6), 900));
+        assertFalse(floors.admitsFill(ITEM, stamp(1, 6), token));
+        assertTrue(floors.admitsCopy(OTHER, stamp(1, 6), 600));
+    }
+
+    @Test
     void a_token_does_not_let_in_what_is_known_to_be_old() {
         floors.raise(ITEM, stamp(1, 6), 1000);
         assertFalse(floors.admitsFill(ITEM, stamp(1, 5), floors.token(ITEM)));
