@@ -163,10 +163,14 @@ public final class ChildProcess implements AutoCloseable {
      * @throws ServerException if the kernel does not stop it
      */
     public void pause() {
-        List<ProcessHandle> family = family();
-        Spawner.signal("STOP", family);
-        if (!ProcessStates.awaitStopped(family, STOP_TIMEOUT)) {
-            throw ignored("SIGSTOP", processId(), STOP_TIMEOUT);
+        List<ProcessHandle> stopped = List.of();
+        // A server may fork between the listing and the signal, as PostgreSQL does for each connection.
+        for (List<ProcessHandle> family = family(); !stopped.containsAll(family); family = family()) {
+            Spawner.signal("STOP", family);
+            if (!ProcessStates.awaitStopped(family, STOP_TIMEOUT)) {
+                throw ignored("SIGSTOP", processId(), STOP_TIMEOUT);
+            }
+            stopped = family;
         }
     }
 

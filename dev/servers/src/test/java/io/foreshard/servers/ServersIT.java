@@ -139,6 +139,22 @@ class ServersIT {
     }
 
     @Test
+    void aPauseAlsoStopsTheChildrenThatAreJustBeingForked() throws Exception {
+        List<String> forking = List.of("bash", "-c", "for i in {1..300}; do sleep 60 & sleep 0.002; done; wait");
+        Path home = Files.createDirectories(folder.resolve("forking"));
+        try (ChildProcess server =
+                ChildProcess.start(ChildProcess.Spec.of("forking", forking, home, home.resolve("log")))) {
+            ProcessHandle parent = ProcessHandle.of(server.processId()).orElseThrow();
+            Await.atMost(Duration.ofSeconds(30))
+                    .until("a child", () -> parent.children().findAny().isPresent());
+
+            server.pause();
+
+            assertTrue(ProcessStates.awaitStopped(parent.descendants().toList(), Duration.ofMillis(100)));
+        }
+    }
+
+    @Test
     void postgresKeepsItsDataWhenItIsKilled() throws Exception {
         long pid;
         PostgresOptions options =
