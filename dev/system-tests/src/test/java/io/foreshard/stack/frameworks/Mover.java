@@ -7,36 +7,24 @@ import io.foreshard.controlplane.client.ConfiguredEtcd;
 import io.foreshard.controlplane.client.ControlPlaneException;
 import io.foreshard.controlplane.client.EtcdClient;
 import io.foreshard.controlplane.shardmap.ShardMap;
-import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
-import io.foreshard.core.PartitionId;
 import io.foreshard.core.Region;
 import io.foreshard.core.store.PartitionStore;
 import io.foreshard.core.store.Role;
 import io.foreshard.core.store.StoreException;
-import io.foreshard.schemas.MigrationRequest;
-import io.foreshard.schemas.RequestTrigger;
-import io.foreshard.schemas.Verdict;
-import io.foreshard.schemas.codec.RecordCodec;
-import io.foreshard.schemas.codec.RecordKeys;
-import io.foreshard.schemas.codec.Topic;
-import io.foreshard.schemas.topics.ProducerSettings;
 import io.foreshard.servers.Await;
 import io.foreshard.stack.DirectStores;
+import io.foreshard.stack.soak.MoveRequester;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.UUID;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
-import org.apache.kafka.clients.producer.KafkaProducer;
-import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /** Moves every item that holds a value back and forth between the partitions, until it is closed. */
 final class Mover implements AutoCloseable {
@@ -48,7 +36,7 @@ final class Mover implements AutoCloseable {
     private final DirectStores stores;
     private final EtcdClient etcd;
     private final ShardMap map;
-    private final KafkaProducer<byte[], byte[]> producer;
+    private final MoveRequester requester;
     private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor();
     private final ScheduledFuture<?> moving;
 
@@ -58,9 +46,7 @@ final class Mover implements AutoCloseable {
         this.stores = DirectStores.open(configuration);
         this.etcd = EtcdClient.connect(ConfiguredEtcd.options(configuration.etcd(), region));
         this.map = new ShardMap(etcd);
-        Map<String, Object> kafka = new HashMap<>(configuration.kafka().clientProperties(region));
-        this.producer = new KafkaProducer<>(
-                ProducerSettings.reliable(kafka), new ByteArraySerializer(), new ByteArraySerializer());
+        this.requester = new MoveRequester(configuration, map);
         this.moving = thread.scheduleWithFixedDelay(this::requestAll, 0, PAUSE_MILLIS, TimeUnit.MILLISECONDS);
     }
 
@@ -92,41 +78,16 @@ final class Mover implements AutoCloseable {
 
     private void requestAll() {
         try {
-            items().forEach(this::request);
+            items().forEach(requester::request);
         } catch (ControlPlaneException | StoreException slow) {
             // The next round asks again.
         }
     }
 
-    private void request(ItemId item) {
-        Home home = map.locate(item).home();
-        PartitionId other = configuration.partitions().keySet().stream()
-                .filter(id -> !id.equals(home.partition()))
-                .findFirst()
-                .orElseThrow();
-        MigrationRequest request = MigrationRequest.newBuilder()
-                .setId(UUID.randomUUID().toString())
-                .setCustomerId(item.customerId())
-                .setItemId(item.itemId())
-                .setSourcePartition(home.partition().name())
-                .setTargetPartition(other.name())
-                .setExpectedEpoch(home.epoch())
-                .setVerdict(Verdict.CONFIDENT)
-                .setTrigger(RequestTrigger.SCORE)
-                .setCreatedAt(System.currentTimeMillis())
-                .setDeadline(System.currentTimeMillis() + SOON.toMillis())
-                .setReason("test")
-                .build();
-        var unused = producer.send(new ProducerRecord<>(
-                configuration.kafka().name(Topic.MIGRATION_REQUESTS),
-                RecordKeys.ofCustomer(item.customerId()),
-                RecordCodec.of(MigrationRequest.class).encode(request)));
-    }
-
     @Override
     public void close() {
         thread.shutdownNow();
-        producer.close(Duration.ofSeconds(2));
+        requester.close();
         etcd.close();
         stores.close();
     }
