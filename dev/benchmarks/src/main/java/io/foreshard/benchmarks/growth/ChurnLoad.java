@@ -23,6 +23,7 @@ final class ChurnLoad implements AutoCloseable {
     /** So many start at home, and with moves as many again wherever their hash says. */
     private static final int LOGINS_PER_STEP = 10;
 
+    private static final int KEYS_PER_CUSTOMER = 3;
     private static final int CANDIDATES = 32;
     private static final int STEPS_OF_USE = 4;
 
@@ -45,6 +46,20 @@ final class ChurnLoad implements AutoCloseable {
         this.sidecar = new Jedis("127.0.0.1", sidecarPort, READ_TIMEOUT_MILLIS);
         this.withMoves = withMoves;
         this.shortLived = new ShortLivedKeys(sidecar);
+    }
+
+    /** A session lives from its login until its time to live has passed after its last use. */
+    int liveSessions() {
+        return loginsPerStep() * (STEPS_OF_USE + SESSION_SECONDS / STEP_SECONDS);
+    }
+
+    long keysUsedIn(Duration length) {
+        int perStep = SHORT_LIVED_KEYS_PER_STEP + loginsPerStep() + (withMoves ? KEYS_PER_CUSTOMER : 0);
+        return length.toSeconds() / STEP_SECONDS * perStep;
+    }
+
+    private int loginsPerStep() {
+        return withMoves ? 2 * LOGINS_PER_STEP : LOGINS_PER_STEP;
     }
 
     void run(Duration length) throws InterruptedException {
@@ -94,7 +109,7 @@ final class ChurnLoad implements AutoCloseable {
     }
 
     private void replaceCustomer(int step) {
-        List<String> keys = IntStream.range(0, 3)
+        List<String> keys = IntStream.range(0, KEYS_PER_CUSTOMER)
                 .mapToObj(item -> "customer-" + step + ":" + item)
                 .toList();
         keys.forEach(key -> sidecar.set(key, VALUE));

@@ -27,7 +27,7 @@ import picocli.CommandLine.Option;
         name = "churn-soak",
         description = {
             "Starts three regions with both jobs, and sends a steady stream of keys that end: sessions, locks, tokens, rate windows and deleted customers. "
-                    + "The stores keep an ended key for a minute, and an hour of the jobs' time passes in ten seconds.",
+                    + "The stores keep an ended key for a minute, and etcd its history. An hour of the jobs' time passes in ten seconds.",
             "Every minute it measures each store, etcd, the compacted topics, both jobs' state and each heap. It fails if one of them is over a tenth "
                     + "larger in the last third of the run than in the middle one."
         },
@@ -35,6 +35,8 @@ import picocli.CommandLine.Option;
 public final class ChurnSoak extends BenchmarkCommand {
     private static final int MIN_MINUTES = 3;
     private static final int MAX_MINUTES = 24 * 60;
+    /** Otherwise three of four full collections leave up to a twentieth of the old generation as it is, and that counts as live. */
+    private static final String COLLECTS_ALL_GARBAGE = "-XX:MarkSweepDeadRatio=0";
 
     @Option(names = "--minutes", description = "minutes under load; default ${DEFAULT-VALUE}")
     private int minutes = 60;
@@ -51,18 +53,18 @@ public final class ChurnSoak extends BenchmarkCommand {
     @Override
     protected void run(ProgressLog progress) throws Exception {
         Limits.check("--minutes", minutes, MIN_MINUTES, MAX_MINUTES);
-        List<Map<String, Long>> samples;
+        ChurnResult result;
         try (TemporaryFolder folder = TemporaryFolder.create("churn-soak")) {
             progress.log("starting a stack in %s", folder.path());
             try (LocalStack stack = LocalStack.start(options(folder.resolve("run")), Progress.SILENT)) {
-                samples = watch(stack, folder.resolve("savepoints"), progress);
+                result = watch(stack, folder.resolve("savepoints"), progress);
             }
         }
         if (out != null) {
-            Report.writeJson(samples, out);
+            Report.writeJson(result, out);
         }
-        List<SizeTrend> trends = SizeTrend.of(samples);
-        console().getOut().print(SizeTrend.table(trends));
+        List<SizeTrend> trends = SizeTrend.of(result.samples());
+        console().getOut().println(SizeTrend.table(trends) + System.lineSeparator() + result.summary());
         console().getOut().flush();
         List<String> grown = trends.stream()
                 .filter(SizeTrend::keepsGrowing)
@@ -78,10 +80,15 @@ public final class ChurnSoak extends BenchmarkCommand {
         return StackOptions.defaults(runFolder).with(stack -> {
             stack.timeScale = new TimeScale(now, now, ShortLivedKeysRun.COMPRESSION);
             stack.settings.put("shardMap.forgetAfter", "1m");
+            // With the usual hour, etcd's history would still be filling up when the run ends.
+            stack.etcdFlags = Map.of("auto-compaction-retention", "1m");
+            stack.sidecarJvmOptions = List.of(COLLECTS_ALL_GARBAGE);
+            stack.executorJvmOptions = List.of(COLLECTS_ALL_GARBAGE);
+            stack.flinkJvmOptions = List.of("-Xmx1g", COLLECTS_ALL_GARBAGE);
         });
     }
 
-    private List<Map<String, Long>> watch(LocalStack stack, Path savepoints, ProgressLog progress) throws Exception {
+    private ChurnResult watch(LocalStack stack, Path savepoints, ProgressLog progress) throws Exception {
         List<Map<String, Long>> samples = new ArrayList<>();
         try (ChurnLoad load = new ChurnLoad(stack.sidecarPort(GrowthPlan.REGIONS.get(1)), !withoutMoves);
                 StackSizes sizes = new StackSizes(stack, savepoints);
@@ -95,7 +102,7 @@ public final class ChurnSoak extends BenchmarkCommand {
             }
             // A load that has failed or fallen behind would leave the sizes flat.
             clients.awaitAll(Duration.ofSeconds(6L * minutes));
+            return ChurnResult.of(load.keysUsedIn(Duration.ofMinutes(minutes)), load.liveSessions(), samples);
         }
-        return samples;
     }
 }
