@@ -74,7 +74,9 @@ public final class ShopClients implements AutoCloseable {
                 .toList();
     }
 
+    /** Starts the purchases, or resumes them after {@link #stop}. */
     public void start() {
+        stopped = false;
         shoppers.forEach(shopper -> threads.start(() -> work(shopper)));
     }
 

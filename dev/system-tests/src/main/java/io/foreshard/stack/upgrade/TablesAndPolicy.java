@@ -69,12 +69,17 @@ final class TablesAndPolicy implements AutoCloseable {
         awaitMove();
     }
 
-    /** The installation of an earlier release deadlocks with purchases and with its own executors, so the manual asks for a moment without either. */
-    private void installBothReleases() {
+    /**
+     * Installs the group with the earlier release and with this one, while this one's executors run. The installation of an earlier release deadlocks with
+     * purchases and with its own executors, so the manual asks for a moment without either.
+     */
+    void installBothReleases() throws InterruptedException {
+        stopShop();
         for (Release release : List.of(earlier, Release.CURRENT)) {
             stack.install(release);
             requireInstallation();
         }
+        startShop();
     }
 
     private void requireInstallation() {
@@ -125,7 +130,6 @@ final class TablesAndPolicy implements AutoCloseable {
 
     /** Returns all that went wrong. The shop has stopped, and no migration may be under way any more. */
     List<Violation> end() throws InterruptedException {
-        installBothReleases();
         violations.addAll(shop.check());
         violations.addAll(residency.end());
         return List.copyOf(violations);

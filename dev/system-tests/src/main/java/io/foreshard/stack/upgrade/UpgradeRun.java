@@ -72,6 +72,7 @@ final class UpgradeRun {
             if (!from.hasTablesAndPolicies()) {
                 load.start(CLIENTS, seed);
                 upgradeAndReturn(load, () -> {});
+                forgetAndStopJobs(load);
                 return load.end(STALENESS_BOUND).with(violations);
             }
             try (TablesAndPolicy tables = new TablesAndPolicy(stack, load, seed, progress)) {
@@ -79,6 +80,8 @@ final class UpgradeRun {
                 load.start(CLIENTS, seed);
                 tables.startShop();
                 upgradeAndReturn(load, tables::reinstall);
+                tables.installBothReleases();
+                forgetAndStopJobs(load);
                 tables.stopShop();
                 return load.end(STALENESS_BOUND).with(violations).with(tables.end());
             }
@@ -106,7 +109,9 @@ final class UpgradeRun {
         change(Release.CURRENT, sidecarsFirst, stopJobs(), load);
         afterChange.run();
         pause(load, "this build again");
+    }
 
+    private void forgetAndStopJobs(CheckedLoad load) throws InterruptedException {
         startForgetting();
         pause(load, "this build, which forgets");
 
