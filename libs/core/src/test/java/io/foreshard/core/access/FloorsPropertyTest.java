@@ -104,6 +104,7 @@ class FloorsPropertyTest {
 
         private void evict(long item) {
             local.remove(item);
+            floors.evictEnded(now - item);
             if (bug == Bug.EVICTION_FORGETS) {
                 floors = fewFloors();
             }

@@ -10,12 +10,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.foreshard.controlplane.client.ControlPlaneException;
 import io.foreshard.controlplane.homes.RetirementRegister;
+import io.foreshard.controlplane.recovery.MapRepairs;
 import io.foreshard.controlplane.recovery.MapSurvey;
 import io.foreshard.controlplane.recovery.StoreRegister;
 import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.recovery.Correction;
+import io.foreshard.core.recovery.Discrepancy;
 import io.foreshard.core.recovery.ItemRecord;
 import io.foreshard.core.recovery.StoreVerdict;
 import io.foreshard.core.retirement.RetirementCandidates;
@@ -37,6 +39,7 @@ import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -259,6 +262,42 @@ class RetirementIT {
 
         assertThrows(StoreException.class, () -> world.store(heir).noteHomes(homes, world.rule.epoch(), since));
         assertEquals(homes, world.store(heir).noteHomes(homes, world.rule.epoch(), world.map.currentEpoch()));
+    }
+
+    @ParameterizedTest
+    @MethodSource("partitions")
+    void aRepairGivesAnEmptyHomeToARetiredKeyThatARestoredEtcdNames(PartitionId byRule) throws InterruptedException {
+        ItemId key = movedAndDeleted(byRule);
+        Home former = world.map.locate(key).home();
+        passes(3);
+        assertTrue(
+                new MapRepairs(world.etcd).enter(new Correction.EnterItem(key, Optional.empty(), Optional.of(former))));
+
+        RepairRun run = new RepairRun(world.configuration, world.etcd, world.stores, Set.of(), Set.of());
+        Findings compared = new Findings(key, new ArrayList<>());
+        run.compare(compared);
+        run.repair(EnumSet.allOf(Discrepancy.Kind.class), new Findings(key, new ArrayList<>()));
+
+        assertEquals(List.of(Discrepancy.Kind.LOST), compared.remaining());
+        assertEquals(Optional.empty(), valueOf(key));
+        world.write(key, COUNT);
+        assertEquals(Optional.of(text("1")), valueOf(key));
+    }
+
+    /** Collects what a repair leaves wrong with one key. */
+    private record Findings(ItemId key, List<Discrepancy.Kind> remaining) implements RepairListener {
+        @Override
+        public void compared(Optional<String> group, int customers) {}
+
+        @Override
+        public void repaired(Discrepancy discrepancy) {}
+
+        @Override
+        public void remains(Discrepancy discrepancy, Optional<String> obstacle) {
+            if (discrepancy.subject().equals(key)) {
+                remaining.add(discrepancy.kind());
+            }
+        }
     }
 
     private void assignAway(ItemId key) {
