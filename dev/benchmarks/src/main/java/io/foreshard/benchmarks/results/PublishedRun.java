@@ -62,6 +62,7 @@ record PublishedRun(String name, String command) {
                 bench(
                         "million",
                         "growth --customers 1000000 --active 50000 --accesses-per-second 2000 --idle-seconds 5"),
+                bench("churn", "churn-soak --minutes 60"),
                 bench("task-managers", "task-managers"),
                 new PublishedRun("shift", "scripts/bench shift --items 90 --json OUT"));
     }

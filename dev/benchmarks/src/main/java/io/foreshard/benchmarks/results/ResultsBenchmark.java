@@ -25,11 +25,11 @@ import picocli.CommandLine.Option;
         name = "results",
         description = {
             "Renews docs/design/benchmarks.md, docs/operations/topology.md and the README's results, and keeps each run's JSON in docs/results.",
-            "It takes about two hours, and needs the machine for itself."
+            "It takes about three hours, and needs the machine for itself."
         })
 public final class ResultsBenchmark extends BenchmarkCommand {
 
-    private static final Duration MAX_RUN = Duration.ofHours(1);
+    private static final Duration MAX_RUN = Duration.ofHours(2);
 
     /** These fields hold the data of charts, or a path of this machine. */
     private static final List<String> NOT_KEPT = List.of("timeline", "story", "trace");
