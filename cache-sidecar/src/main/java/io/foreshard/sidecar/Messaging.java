@@ -135,7 +135,7 @@ final class Messaging {
         return follower;
     }
 
-    CacheInvalidator cacheKeeper(StandingIndex index, Set<PartitionId> nearby) {
+    CacheInvalidator invalidator(StandingIndex index, Set<PartitionId> nearby) {
         Duration clockSkew = Staleness.clockSkew(configuration.sidecar().stalenessBound());
         return resources.add(
                 new CacheInvalidator(client, name(Topic.ITEM_CHANGES), index, nearby, clockSkew, schemas, clock));

@@ -134,22 +134,22 @@ final class Prefetching {
     Task keeping(
             RedisRegionalCache cache, Messaging messaging, Set<PartitionId> nearby, ChangeLogWatermarks watermarks) {
         StandingIndex index = cache.keepStanding(settings.standingCopies(), this::allows);
-        CacheInvalidator keeper = messaging.cacheKeeper(index, nearby);
+        CacheInvalidator invalidator = messaging.invalidator(index, nearby);
         Refresher refresher = new Refresher(index, cache, homes, onRequest, metrics.registry(), clock);
         traffic.count(refresher::fetchedBytes);
-        return Task.every(keeperName(), KEEPER_PAUSE, () -> keep(keeper, refresher))
+        return Task.every(keeperName(), KEEPER_PAUSE, () -> keep(invalidator, refresher))
                 .when(() -> cache.isUp() && policies.areKnown() && watermarks.clocksAgree())
                 .otherwise(() -> {
-                    keeper.close();
+                    invalidator.close();
                     refresher.rest();
                 })
                 .backingOff(Backoff.doubling(Duration.ofMillis(200), Duration.ofSeconds(5)))
                 .failureMeans("standing copies are not refreshed at present");
     }
 
-    private static void keep(CacheInvalidator keeper, Refresher refresher) {
+    private static void keep(CacheInvalidator invalidator, Refresher refresher) {
         try {
-            keeper.follow(refresher.isBusy() ? KEEPER_PAUSE.dividedBy(2) : IDLE_KEEPER_WAIT);
+            invalidator.follow(refresher.isBusy() ? KEEPER_PAUSE.dividedBy(2) : IDLE_KEEPER_WAIT);
             refresher.run();
         } catch (IOException e) {
             throw new UncheckedIOException("the region's cache: " + e.getMessage(), e);

@@ -112,7 +112,7 @@ final class ExecutorProcess implements Service {
     @Override
     public void drain() throws InterruptedException {
         LOG.info("executor {} stops", self.id());
-        engine.limits().stop();
+        engine.throttle().stop();
         startUp.stopTakingWork();
         if (!engine.runner().drain(DRAIN)) {
             LOG.warn("some items are still frozen after {}; another executor continues with them", DRAIN);

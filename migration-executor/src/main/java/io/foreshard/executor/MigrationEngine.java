@@ -50,7 +50,7 @@ final class MigrationEngine {
     private final ExecutorMetrics metrics = new ExecutorMetrics();
     private final MigrationReporter reporter;
     private final Stores stores;
-    private final MigrationThrottle limits;
+    private final MigrationThrottle throttle;
     private final MigrationRunner runner;
     private final OldCopySweeper sweeper;
     private final ClockWatch clocks;
@@ -78,9 +78,9 @@ final class MigrationEngine {
         stores.tasks().forEach(supervisor::start);
         resources.add(session.plane().lease());
         RunSettings settings = RunSettings.of(configuration, self.incarnation(), self.region());
-        this.limits = new MigrationThrottle(settings, session::controls, session::executors);
+        this.throttle = new MigrationThrottle(settings, session::controls, session::executors);
         this.runner =
-                resources.add(new MigrationRunner(settings, session.plane(), stores.byPartition(), limits, reporter));
+                resources.add(new MigrationRunner(settings, session.plane(), stores.byPartition(), throttle, reporter));
         this.sweeper = new OldCopySweeper(
                 session.plane(),
                 runner,
@@ -93,7 +93,7 @@ final class MigrationEngine {
                 clock,
                 (partition, ahead, agree) -> {});
         metrics.watch(runner, sweeper);
-        metrics.watch(limits, stores.byPartition().keySet());
+        metrics.watch(throttle, stores.byPartition().keySet());
         metrics.watch(stores);
         metrics.watch(outbox);
         metrics.watch(session::controls, clock);
@@ -172,8 +172,8 @@ final class MigrationEngine {
         return stores;
     }
 
-    MigrationThrottle limits() {
-        return limits;
+    MigrationThrottle throttle() {
+        return throttle;
     }
 
     MigrationRunner runner() {

@@ -132,10 +132,10 @@ final class StartUp {
         BooleanSupplier ready = () -> follower.hasSigned() && engine.stores().areProbed();
         CustomerRequests customers =
                 resources.add(new CustomerRequests(session.client(), engine.reporter(), configuration.timeScale()));
-        var starter = new RequestStarter(policies, engine.stores(), engine.limits(), engine.runner(), customers);
+        var starter = new RequestStarter(policies, engine.stores(), engine.throttle(), engine.runner(), customers);
         var queue = new RequestQueue(
                 configuration, self.incarnation(), starter, engine.reporter(), deadLetterPublisher, directory, ready);
-        var intake = new RequestIntake(configuration, self.region(), queue, engine.limits(), ready);
+        var intake = new RequestIntake(configuration, self.region(), queue, engine.throttle(), ready);
         enforce(policies, directory);
         moveCustomers(policies, directory, ready);
         intakeTask = supervisor.startLoop("intake", intake, intake::stop);
@@ -181,7 +181,7 @@ final class StartUp {
         Supplier<DemandedMigrations> demands = () -> new DemandedMigrations(
                 session.plane().map(),
                 outbox,
-                () -> engine.limits().migrations() * session.executors(),
+                () -> engine.throttle().migrations() * session.executors(),
                 events,
                 configuration.timeScale());
         var enforcer = new PolicyEnforcer(
@@ -203,7 +203,8 @@ final class StartUp {
     }
 
     private void moveCustomers(PoliciesInForce policies, SchemaDirectory schemas, BooleanSupplier ready) {
-        var homes = new CustomerHomes(configuration, session.client(), engine.stores(), engine.limits(), policies::of);
+        var homes =
+                new CustomerHomes(configuration, session.client(), engine.stores(), engine.throttle(), policies::of);
         var events = new EventSource(configuration.kafka(), self.region(), schemas);
         var mover =
                 new CustomerMover(homes, session.election(CustomerMover.ELECTION), outbox, engine.reporter(), events);

@@ -164,8 +164,8 @@ public final class CacheInvalidator implements AutoCloseable {
 
         @Override
         public void changed(PartitionId home, RegionalCache.Logged change) {
-            changes.add(
-                    new StandingIndex.Change(change.key(), change.stamp(), change.closing(), !nearby.contains(home)));
+            changes.add(new StandingIndex.Change(
+                    change.key(), change.itemVersion(), change.closing(), !nearby.contains(home)));
         }
 
         @Override

@@ -136,10 +136,10 @@ public final class ChangeFollower implements Runnable, ChangeReader.Follower {
         Key key = change.key();
         invalidations.accept(change);
         if (change.closing()) {
-            targets.local().closing(key, change.stamp(), clock.millis());
+            targets.local().closing(key, change.itemVersion(), clock.millis());
             targets.regional().leaving(key);
         } else {
-            targets.local().written(key, change.stamp(), clock.millis());
+            targets.local().written(key, change.itemVersion(), clock.millis());
             targets.written().accept(key);
         }
     }

@@ -63,7 +63,7 @@ public final class ChangePublisher {
 
     private final PartitionStore store;
     private final ReliableProducer producer;
-    private ChangePartitioner streams = new ChangePartitioner(1);
+    private ChangePartitioner partitioner = new ChangePartitioner(1);
     private final String topic;
     private final InstantSource clock;
     private final RecordCodec<ItemChange> codec = RecordCodec.of(ItemChange.class);
@@ -123,7 +123,7 @@ public final class ChangePublisher {
             return;
         }
         try {
-            streams = new ChangePartitioner(producer.partitions(topic));
+            partitioner = new ChangePartitioner(producer.partitions(topic));
             for (String name : SERVERS_OF_A_GAP) {
                 sendHeartbeat(0, 0, name);
             }
@@ -135,7 +135,7 @@ public final class ChangePublisher {
     }
 
     private void publishPages(PublishingPace pace) throws InterruptedException, ExecutionException, TimeoutException {
-        streams = new ChangePartitioner(producer.partitions(topic));
+        partitioner = new ChangePartitioner(producer.partitions(topic));
         for (int i = 0; i < MAX_PAGES; i++) {
             ChangeLogPage page = store.changesSince(position, PAGE);
             if (!page.server().equals(server)) {
@@ -201,9 +201,9 @@ public final class ChangePublisher {
                 .setVersion(entry.version())
                 .setSequence(entry.sequence())
                 .setWatermark(watermark)
-                .setStreams(streams.count())
+                .setStreams(partitioner.count())
                 .build();
-        int stream = streams.of(entry.item().customerId());
+        int stream = partitioner.of(entry.item().customerId());
         return new ProducerRecord<>(topic, stream, RecordKeys.of(change), codec.encode(change));
     }
 
@@ -228,11 +228,11 @@ public final class ChangePublisher {
                 .setVersion(0)
                 .setSequence(sequence)
                 .setWatermark(asOfMillis)
-                .setStreams(streams.count())
+                .setStreams(partitioner.count())
                 .setServer(serverName)
                 .build();
         byte[] value = codec.encode(heartbeat);
-        send(IntStream.range(0, streams.count())
+        send(IntStream.range(0, partitioner.count())
                 .mapToObj(stream -> new ProducerRecord<>(topic, stream, RecordKeys.of(heartbeat), value))
                 .toList());
     }

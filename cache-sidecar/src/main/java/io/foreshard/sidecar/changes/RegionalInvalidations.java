@@ -84,6 +84,6 @@ final class RegionalInvalidations {
     }
 
     private void apply(Logged change) {
-        regional.invalidate(change.key(), change.stamp(), change.closing());
+        regional.invalidate(change.key(), change.itemVersion(), change.closing());
     }
 }

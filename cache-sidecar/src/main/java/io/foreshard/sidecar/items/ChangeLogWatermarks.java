@@ -12,31 +12,31 @@ public final class ChangeLogWatermarks {
 
     private volatile Rows rows;
 
-    private record Rows(ChangePartitioner streams, Map<PartitionId, Watermark[]> byPartition) {
+    private record Rows(ChangePartitioner partitioner, Map<PartitionId, Watermark[]> byPartition) {
 
-        static Rows of(Set<PartitionId> partitions, ChangePartitioner streams) {
+        static Rows of(Set<PartitionId> partitions, ChangePartitioner partitioner) {
             Map<PartitionId, Watermark[]> rows = new HashMap<>();
             for (PartitionId partition : partitions) {
-                Watermark[] row = new Watermark[streams.count()];
+                Watermark[] row = new Watermark[partitioner.count()];
                 Arrays.setAll(row, i -> new Watermark());
                 rows.put(partition, row);
             }
-            return new Rows(streams, Map.copyOf(rows));
+            return new Rows(partitioner, Map.copyOf(rows));
         }
     }
 
     /** @param partitions every partition there is */
-    public ChangeLogWatermarks(Set<PartitionId> partitions, ChangePartitioner streams) {
-        this.rows = Rows.of(partitions, streams);
+    public ChangeLogWatermarks(Set<PartitionId> partitions, ChangePartitioner partitioner) {
+        this.rows = Rows.of(partitions, partitioner);
     }
 
     /** The topic has so many partitions now. If that is another number, no copy from before is vouched for any more. */
-    public synchronized void spreadOver(ChangePartitioner streams) {
+    public synchronized void spreadOver(ChangePartitioner partitioner) {
         Rows before = rows;
-        if (before.streams().equals(streams)) {
+        if (before.partitioner().equals(partitioner)) {
             return;
         }
-        Rows next = Rows.of(before.byPartition().keySet(), streams);
+        Rows next = Rows.of(before.byPartition().keySet(), partitioner);
         before.byPartition().forEach((partition, row) -> {
             for (Watermark watermark : next.byPartition().getOrDefault(partition, row)) {
                 watermark.compareClocksAs(row[0]);
@@ -54,11 +54,11 @@ public final class ChangeLogWatermarks {
     public Watermark of(PartitionId partition, Key key) {
         Rows now = rows;
         Watermark[] row = now.byPartition().get(partition);
-        return row == null ? Watermark.NONE : row[now.streams().of(key.customer())];
+        return row == null ? Watermark.NONE : row[now.partitioner().of(key.customer())];
     }
 
-    public ChangePartitioner streams() {
-        return rows.streams();
+    public ChangePartitioner partitioner() {
+        return rows.partitioner();
     }
 
     /** Returns whether the clock of this process agrees with those of all partitions. */

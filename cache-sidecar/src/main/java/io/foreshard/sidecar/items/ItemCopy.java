@@ -100,7 +100,7 @@ public record ItemCopy(
         return valueAt(nowMillis) instanceof ItemValue.StringValue string ? string.bytes() : null;
     }
 
-    public ItemVersion stamp() {
+    public ItemVersion itemVersion() {
         return new ItemVersion(home.epoch(), version);
     }
 
@@ -143,11 +143,12 @@ public record ItemCopy(
     }
 
     boolean isSameReadAs(ItemCopy other) {
-        return stamp().equals(other.stamp()) && asOfMillis == other.asOfMillis;
+        return itemVersion().equals(other.itemVersion()) && asOfMillis == other.asOfMillis;
     }
 
     /** Whether it comes after the other one: a state that may be newer, or the same read later. The caller's floor shows that it is not older. */
     boolean isNewerThan(ItemCopy other) {
-        return other.stamp().mayPrecede(stamp()) || (stamp().equals(other.stamp()) && asOfMillis > other.asOfMillis);
+        return other.itemVersion().mayPrecede(itemVersion())
+                || (itemVersion().equals(other.itemVersion()) && asOfMillis > other.asOfMillis);
     }
 }

@@ -73,7 +73,7 @@ public final class LocalCache {
      * @return whether it may be cached, here and in the region's Redis
      */
     boolean fill(ItemCopy copy, long token, long nowMillis) {
-        floors.confirm(copy.key().hash(), copy.stamp(), nowMillis, token);
+        floors.confirm(copy.key().hash(), copy.itemVersion(), nowMillis, token);
         return off ? mayKeep(copy, token) : put(copy, token, nowMillis);
     }
 
@@ -84,18 +84,18 @@ public final class LocalCache {
      * @return whether it may be served
      */
     boolean adopt(ItemCopy copy, long token, long nowMillis) {
-        if (!admitsCopy(copy.key(), copy.stamp(), copy.asOfMillis())) {
+        if (!admitsCopy(copy.key(), copy.itemVersion(), copy.asOfMillis())) {
             return false;
         }
         if (!off) {
             boolean unused = put(copy, token, nowMillis);
         }
-        floors.raise(copy.key().hash(), copy.stamp(), nowMillis);
+        floors.raise(copy.key().hash(), copy.itemVersion(), nowMillis);
         return true;
     }
 
     private boolean mayKeep(ItemCopy copy, long token) {
-        return floors.admitsFill(copy.key().hash(), copy.stamp(), token) && allowed.test(copy.key());
+        return floors.admitsFill(copy.key().hash(), copy.itemVersion(), token) && allowed.test(copy.key());
     }
 
     private boolean put(ItemCopy copy, long token, long nowMillis) {
@@ -105,20 +105,20 @@ public final class LocalCache {
             if (kept[0] && (held == null || copy.isNewerThan(held) || isFromFuture(held, copy, nowMillis))) {
                 return copy;
             }
-            return held != null && held.stamp().mayPrecede(copy.stamp()) ? null : held;
+            return held != null && held.itemVersion().mayPrecede(copy.itemVersion()) ? null : held;
         });
         return kept[0];
     }
 
     /** Returns whether the cached copy was read while the clock was ahead, which makes it useless. */
     private static boolean isFromFuture(ItemCopy held, ItemCopy next, long nowMillis) {
-        return held.asOfMillis() > nowMillis && !next.stamp().mayPrecede(held.stamp());
+        return held.asOfMillis() > nowMillis && !next.itemVersion().mayPrecede(held.itemVersion());
     }
 
     /** Records the item's present state, so that no older one is served any more. */
-    public void written(Key key, ItemVersion stamp, long nowMillis) {
-        floors.raise(key.hash(), stamp, nowMillis);
-        dropIf(key, held -> held.stamp().mayPrecede(stamp));
+    public void written(Key key, ItemVersion itemVersion, long nowMillis) {
+        floors.raise(key.hash(), itemVersion, nowMillis);
+        dropIf(key, held -> held.itemVersion().mayPrecede(itemVersion));
     }
 
     /**
@@ -126,15 +126,15 @@ public final class LocalCache {
      *
      * @param token was taken before the home was asked
      */
-    void wrote(Key key, ItemVersion stamp, long token, long nowMillis) {
-        floors.confirm(key.hash(), stamp, nowMillis, token);
-        dropIf(key, held -> held.stamp().mayPrecede(stamp));
+    void wrote(Key key, ItemVersion itemVersion, long token, long nowMillis) {
+        floors.confirm(key.hash(), itemVersion, nowMillis, token);
+        dropIf(key, held -> held.itemVersion().mayPrecede(itemVersion));
     }
 
     /** Records that the home of this epoch is about to change, so its change log no longer keeps copies up to date. */
-    public void closing(Key key, ItemVersion stamp, long nowMillis) {
-        floors.close(key.hash(), stamp, nowMillis);
-        dropIf(key, held -> held.home().epoch() <= stamp.epoch());
+    public void closing(Key key, ItemVersion itemVersion, long nowMillis) {
+        floors.close(key.hash(), itemVersion, nowMillis);
+        dropIf(key, held -> held.home().epoch() <= itemVersion.epoch());
     }
 
     /** Drops an outdated copy. It also waits for a fill that has passed the floor and is not visible yet, which {@code computeIfPresent} would miss. */
@@ -191,13 +191,13 @@ public final class LocalCache {
     }
 
     /** Returns whether a copy that was read elsewhere at {@code asOfMillis}, and is not cached here, may be served. */
-    boolean admitsCopy(Key key, ItemVersion stamp, long asOfMillis) {
-        return floors.admitsCopy(key.hash(), stamp, asOfMillis);
+    boolean admitsCopy(Key key, ItemVersion itemVersion, long asOfMillis) {
+        return floors.admitsCopy(key.hash(), itemVersion, asOfMillis);
     }
 
     /** Returns whether this process remembers a change that has outdated the copy. */
     boolean supersedes(ItemCopy copy) {
-        return floors.supersedes(copy.key().hash(), copy.stamp(), copy.asOfMillis());
+        return floors.supersedes(copy.key().hash(), copy.itemVersion(), copy.asOfMillis());
     }
 
     /** Drops the copy of an item that may have changed. */

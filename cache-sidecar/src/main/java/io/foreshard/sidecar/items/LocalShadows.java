@@ -40,7 +40,7 @@ public final class LocalShadows implements TopicHandler<MigrationEvent>, AutoClo
     private static final long DEMAND_NANOS = 100_000_000;
 
     private final Map<Key, Open> open = new ConcurrentHashMap<>();
-    private final Map<PartitionId, BatchWorkerPool<Wanted>> lanes = new HashMap<>();
+    private final Map<PartitionId, BatchWorkerPool<Wanted>> pools = new HashMap<>();
     private final HomeMap map;
     private final Predicate<Key> allowed;
     private final Ticker ticker;
@@ -80,7 +80,7 @@ public final class LocalShadows implements TopicHandler<MigrationEvent>, AutoClo
                 .register(registry);
         stores.forEach((id, store) -> {
             Consumer<List<Wanted>> work = all -> all.forEach(wanted -> ask(store, wanted));
-            lanes.put(id, new BatchWorkerPool<>("shadow-" + id, READERS, QUEUED, READS_AT_ONCE, work));
+            pools.put(id, new BatchWorkerPool<>("shadow-" + id, READERS, QUEUED, READS_AT_ONCE, work));
         });
     }
 
@@ -138,8 +138,8 @@ public final class LocalShadows implements TopicHandler<MigrationEvent>, AutoClo
     }
 
     private CompletableFuture<Optional<ItemCopy>> enqueue(Wanted wanted) {
-        BatchWorkerPool<Wanted> lane = lanes.get(wanted.shadow().target());
-        if (lane == null || !lane.offer(wanted)) {
+        BatchWorkerPool<Wanted> pool = pools.get(wanted.shadow().target());
+        if (pool == null || !pool.offer(wanted)) {
             wanted.answer().complete(Optional.empty());
         }
         return wanted.answer();
@@ -182,7 +182,7 @@ public final class LocalShadows implements TopicHandler<MigrationEvent>, AutoClo
         PartitionId target = new PartitionId(event.getTargetPartition());
         if (event.getState() != MigrationState.SHADOWING) {
             open.computeIfPresent(key, (k, known) -> known.epoch() <= event.getEpoch() ? null : known);
-        } else if (lanes.containsKey(target) && open.size() < MAX_OPEN) {
+        } else if (pools.containsKey(target) && open.size() < MAX_OPEN) {
             AtomicLong demandedAt = new AtomicLong(ticker.nanos() - DEMAND_NANOS);
             open.put(key, new Open(new PartitionId(event.getSourcePartition()), target, event.getEpoch(), demandedAt));
         }
@@ -190,6 +190,6 @@ public final class LocalShadows implements TopicHandler<MigrationEvent>, AutoClo
 
     @Override
     public void close() {
-        lanes.values().forEach(BatchWorkerPool::close);
+        pools.values().forEach(BatchWorkerPool::close);
     }
 }

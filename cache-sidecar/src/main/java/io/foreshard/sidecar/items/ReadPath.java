@@ -225,7 +225,7 @@ public final class ReadPath {
             Callbacks.whenDone(shadows.read(lookup.key, oldest).thenCompose(guard::readShadow), (found, failure) -> {
                 ItemCopy copy = failure == null ? found.orElse(null) : null;
                 if (copy != null && mayShadowAnswer(copy)) {
-                    local.written(copy.key(), copy.stamp(), clock.millis());
+                    local.written(copy.key(), copy.itemVersion(), clock.millis());
                     answer(lookup, copy, Tier.SHADOW);
                 } else {
                     askRegion(List.of(lookup));
@@ -239,7 +239,7 @@ public final class ReadPath {
     private boolean mayShadowAnswer(ItemCopy copy) {
         return homes.clocksAgree(copy)
                 && staleness.isPossible(copy.asOfMillis(), clock.millis())
-                && local.admitsCopy(copy.key(), copy.stamp(), copy.asOfMillis());
+                && local.admitsCopy(copy.key(), copy.itemVersion(), copy.asOfMillis());
     }
 
     private void askRegion(List<Lookup> lookups) {
@@ -262,7 +262,7 @@ public final class ReadPath {
         if (copy == null
                 || !copy.hasRecord()
                 || !copy.watermark().clocksAgree()
-                || (isValid(copy, now) && local.admitsCopy(copy.key(), copy.stamp(), copy.asOfMillis()))) {
+                || (isValid(copy, now) && local.admitsCopy(copy.key(), copy.itemVersion(), copy.asOfMillis()))) {
             then.accept(found);
         } else {
             lookup.isStanding = copy.keptUntilMillis() <= now;
@@ -277,10 +277,10 @@ public final class ReadPath {
     private void answerWithoutRenewal(Lookup lookup, ItemCopy copy, long nowMillis) {
         if (!lookup.isPrefetch()) {
             if (!staleness.isPossible(copy.asOfMillis(), nowMillis)
-                    || !local.admitsCopy(copy.key(), copy.stamp(), copy.asOfMillis())) {
+                    || !local.admitsCopy(copy.key(), copy.itemVersion(), copy.asOfMillis())) {
                 return;
             }
-            local.written(copy.key(), copy.stamp(), nowMillis);
+            local.written(copy.key(), copy.itemVersion(), nowMillis);
         }
         lookup.complete(new ReadResult(copy, Tier.REGIONAL_CACHE, CopyHeader.NONE));
     }

@@ -42,7 +42,7 @@ public interface RegionalCache extends AutoCloseable {
     }
 
     /** A change that this process has read in a change log. */
-    record Logged(Key key, ItemVersion stamp, boolean closing) {}
+    record Logged(Key key, ItemVersion itemVersion, boolean closing) {}
 
     /** Notes that an item's home is about to change. */
     default void leaving(Key key) {}
@@ -108,7 +108,7 @@ public interface RegionalCache extends AutoCloseable {
      *
      * @param closing whether also that state itself, since its home is about to change
      */
-    void invalidate(Key key, ItemVersion stamp, boolean closing);
+    void invalidate(Key key, ItemVersion itemVersion, boolean closing);
 
     /**
      * Drops copies that are forbidden here, in the background.
@@ -131,7 +131,7 @@ public interface RegionalCache extends AutoCloseable {
         public void fill(ItemCopy copy, Bytes token) {}
 
         @Override
-        public void invalidate(Key key, ItemVersion stamp, boolean closing) {}
+        public void invalidate(Key key, ItemVersion itemVersion, boolean closing) {}
 
         @Override
         public void purge(List<String> globs, Predicate<Key> forbidden) {}

@@ -52,7 +52,7 @@ final class StaleCopyGuard {
                 released.completeExceptionally(failure);
                 return;
             }
-            Callbacks.onSuccess(dropOlder(key, copy.home(), copy.stamp()), isSafe -> {
+            Callbacks.onSuccess(dropOlder(key, copy.home(), copy.itemVersion()), isSafe -> {
                 if (isSafe) {
                     released.complete(copy);
                 } else {
@@ -66,7 +66,8 @@ final class StaleCopyGuard {
     /** Returns a shadow's answer as soon as a client may have it, or nothing. */
     CompletableFuture<Optional<ItemCopy>> readShadow(Optional<ItemCopy> answer) {
         return answer.filter(copy -> covers(copy.key()))
-                .map(copy -> dropOlder(copy.key(), copy.stamp()).thenApply(isSafe -> answer.filter(any -> isSafe)))
+                .map(copy ->
+                        dropOlder(copy.key(), copy.itemVersion()).thenApply(isSafe -> answer.filter(any -> isSafe)))
                 .orElseGet(() -> CompletableFuture.completedFuture(answer));
     }
 
@@ -86,7 +87,7 @@ final class StaleCopyGuard {
     }
 
     private CompletableFuture<WriteResult> acknowledge(WriteResult written) {
-        return dropOlder(written.key(), written.home(), written.stamp()).thenApply(isSafe -> {
+        return dropOlder(written.key(), written.home(), written.itemVersion()).thenApply(isSafe -> {
             if (!isSafe) {
                 throw HomeException.writtenWithoutCache(written.key());
             }
@@ -94,16 +95,16 @@ final class StaleCopyGuard {
         });
     }
 
-    private CompletableFuture<Boolean> dropOlder(Key key, Home home, ItemVersion stamp) {
-        return homes.isFar(home) ? dropOlder(key, stamp) : dropCopyOfFormerHome(key, home);
+    private CompletableFuture<Boolean> dropOlder(Key key, Home home, ItemVersion itemVersion) {
+        return homes.isFar(home) ? dropOlder(key, itemVersion) : dropCopyOfFormerHome(key, home);
     }
 
-    /** An erased item may have lost its version, so no stamp shows which copies are older. */
-    private CompletableFuture<Boolean> dropOlder(Key key, ItemVersion stamp) {
-        if (!ForgettingRules.hasRecord(stamp.version())) {
+    /** An erased item may have lost its version, so no comparison shows which copies are older. */
+    private CompletableFuture<Boolean> dropOlder(Key key, ItemVersion itemVersion) {
+        if (!ForgettingRules.hasRecord(itemVersion.version())) {
             regional.discard(key);
         } else {
-            regional.invalidate(key, stamp, false);
+            regional.invalidate(key, itemVersion, false);
         }
         return regional.flush();
     }

@@ -88,12 +88,12 @@ final class StaleReads {
         Watermark watermark = copy.watermark();
         long followedUntil = watermark.completeUntilMillis();
         boolean vouches = watermark.vouchesFor(copy.asOfMillis(), followedUntil)
-                && local.admitsCopy(copy.key(), copy.stamp(), copy.asOfMillis());
+                && local.admitsCopy(copy.key(), copy.itemVersion(), copy.asOfMillis());
         return vouches ? Math.max(copy.asOfMillis(), followedUntil) : copy.asOfMillis();
     }
 
     private void noteServed(ItemCopy copy, long nowMillis) {
-        local.written(copy.key(), copy.stamp(), nowMillis);
+        local.written(copy.key(), copy.itemVersion(), nowMillis);
         served.increment();
         regional.countStaleRead();
     }

@@ -61,7 +61,7 @@ public final class WritePath {
                 })
                 .thenApply(written -> {
                     long now = clock.millis();
-                    local.wrote(written.key(), written.stamp(), token, now);
+                    local.wrote(written.key(), written.itemVersion(), token, now);
                     // Unread keys stay out of the cache, and distant ones have standing copies.
                     if (held != null && held.home().equals(written.home()) && !homes.isFar(written.home())) {
                         long asOfMillis = homes.clockOf(written.home()).notAhead(askedAtMillis, askedAtNanos);

@@ -45,7 +45,7 @@ public record WriteResult(Key key, Mutation.Reply reply, Home home, long version
         return put.value() instanceof ItemValue.StringValue && !(put.expiry() instanceof Mutation.Expiry.At);
     }
 
-    public ItemVersion stamp() {
+    public ItemVersion itemVersion() {
         return new ItemVersion(home.epoch(), version);
     }
 }

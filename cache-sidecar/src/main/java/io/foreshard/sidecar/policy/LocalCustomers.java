@@ -49,7 +49,7 @@ public final class LocalCustomers implements HomeAssigner, AutoCloseable {
     private final Counter placed;
     private final Counter failed;
     private final Map<String, CompletableFuture<Home>> underWay = new ConcurrentHashMap<>();
-    private final BatchWorkerPool<Request> lane;
+    private final BatchWorkerPool<Request> pool;
     private final LimitedLog failures = LimitedLog.oncePer(Duration.ofSeconds(10), LOG);
 
     private record Request(String customerId, PartitionId wanted, CompletableFuture<Home> home) {}
@@ -67,7 +67,7 @@ public final class LocalCustomers implements HomeAssigner, AutoCloseable {
         this.assignments = assignments;
         this.placed = counter(registry, "assigned");
         this.failed = counter(registry, "failed");
-        this.lane = new BatchWorkerPool<>(
+        this.pool = new BatchWorkerPool<>(
                 "new-customers", THREADS, MAX_QUEUED, CustomerAssignments.MAX_CUSTOMERS, this::assign);
     }
 
@@ -107,7 +107,7 @@ public final class LocalCustomers implements HomeAssigner, AutoCloseable {
     private void request(Request request) {
         if (map.silence().compareTo(SILENCE) > 0) {
             fail(List.of(request), "etcd does not answer");
-        } else if (!lane.offer(request)) {
+        } else if (!pool.offer(request)) {
             fail(List.of(request), MAX_QUEUED + " customers wait for a home");
         } else {
             var unused = request.home().orTimeout(timeoutMillis, TimeUnit.MILLISECONDS);
@@ -138,6 +138,6 @@ public final class LocalCustomers implements HomeAssigner, AutoCloseable {
 
     @Override
     public void close() {
-        lane.close();
+        pool.close();
     }
 }

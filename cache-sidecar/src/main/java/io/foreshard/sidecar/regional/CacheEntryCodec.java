@@ -54,8 +54,8 @@ final class CacheEntryCodec {
     }
 
     /** The state as the scripts compare it. */
-    static byte[] stamp(ItemVersion stamp) {
-        return (HEX.toHexDigits(stamp.epoch()) + HEX.toHexDigits(stamp.version())).getBytes(US_ASCII);
+    static byte[] itemVersion(ItemVersion itemVersion) {
+        return (HEX.toHexDigits(itemVersion.epoch()) + HEX.toHexDigits(itemVersion.version())).getBytes(US_ASCII);
     }
 
     /** @param token of {@value #TOKEN} characters */
@@ -63,7 +63,7 @@ final class CacheEntryCodec {
         byte[] home = copy.home().partition().name().getBytes(UTF_8);
         ItemValue value = copy.value();
         ByteBuffer out = ByteBuffer.allocate(HEAD + FIXED + home.length + valueBytes(value));
-        out.put((byte) '1').put((byte) 'C').put(token.array(), 0, TOKEN).put(stamp(copy.stamp()));
+        out.put((byte) '1').put((byte) 'C').put(token.array(), 0, TOKEN).put(itemVersion(copy.itemVersion()));
         out.put(HEX.toHexDigits(copy.asOfMillis()).getBytes(US_ASCII));
         out.putLong(copy.keptUntilMillis()).putLong(copy.expiresAtMillis());
         out.put((byte) (value == null ? 0 : value.type() == ItemValue.Type.STRING ? 1 : 2));

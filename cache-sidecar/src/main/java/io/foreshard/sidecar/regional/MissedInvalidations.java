@@ -46,7 +46,8 @@ final class MissedInvalidations {
             kept.merge(
                     subject,
                     missed,
-                    (one, other) -> new Invalidation(one.key(), one.stamp().atLeast(other.stamp()), one.closing()));
+                    (one, other) ->
+                            new Invalidation(one.key(), one.itemVersion().atLeast(other.itemVersion()), one.closing()));
         } else {
             lostUntilMillis = OptionalLong.of(clock.millis() + CLOCK_MARGIN_MILLIS);
         }

@@ -87,7 +87,7 @@ public final class RedisRegionalCache implements RegionalCache {
     sealed interface Change {
         record Filling(ItemCopy copy, Bytes token) implements Change {}
 
-        record Invalidation(Key key, ItemVersion stamp, boolean closing) implements Change {}
+        record Invalidation(Key key, ItemVersion itemVersion, boolean closing) implements Change {}
 
         record Usage(Use use) implements Change {}
 
@@ -172,7 +172,7 @@ public final class RedisRegionalCache implements RegionalCache {
         }
     }
 
-    /** The keeper may have passed the move before the note of a recent use has reached Redis. */
+    /** The {@code CacheInvalidator} may already have processed the move before the note of a recent use has reached Redis. */
     @Override
     public void leaving(Key key) {
         StandingIndex index = standing;
@@ -202,7 +202,7 @@ public final class RedisRegionalCache implements RegionalCache {
         Found withoutCopy = new Found(null, found.token());
         Callbacks.onSuccess(
                 own.connection()
-                        .send(index.confirming(copy, watermarks.streams(), keepUntilMillis))
+                        .send(index.confirming(copy, watermarks.partitioner(), keepUntilMillis))
                         .thenApply(reply -> entries.decode(key, reply.get(0)))
                         .exceptionally(failure -> {
                             metrics.failures.increment();
@@ -260,8 +260,8 @@ public final class RedisRegionalCache implements RegionalCache {
     }
 
     @Override
-    public void invalidate(Key key, ItemVersion stamp, boolean closing) {
-        var invalidation = new Change.Invalidation(key, stamp, closing);
+    public void invalidate(Key key, ItemVersion itemVersion, boolean closing) {
+        var invalidation = new Change.Invalidation(key, itemVersion, closing);
         if (!change(invalidation)) {
             missed.add(invalidation);
         }
@@ -314,8 +314,8 @@ public final class RedisRegionalCache implements RegionalCache {
     }
 
     private boolean invalidateAll(List<Change.Invalidation> all) {
-        Map<Boolean, List<Change.Invalidation>> byDiscard =
-                all.stream().collect(Collectors.groupingBy(one -> one.stamp().equals(ANY_STATE)));
+        Map<Boolean, List<Change.Invalidation>> byDiscard = all.stream()
+                .collect(Collectors.groupingBy(one -> one.itemVersion().equals(ANY_STATE)));
         return byDiscard.entrySet().stream()
                 .allMatch(kind -> kind.getKey() ? deleteAll(kind.getValue()) : dropOlder(kind.getValue()));
     }
@@ -328,13 +328,13 @@ public final class RedisRegionalCache implements RegionalCache {
 
     private boolean dropOlder(List<Change.Invalidation> all) {
         List<byte[]> keys = new ArrayList<>();
-        List<byte[]> stamps = new ArrayList<>(List.of(MARKER_MILLIS));
+        List<byte[]> versions = new ArrayList<>(List.of(MARKER_MILLIS));
         for (Change.Invalidation one : all) {
             keys.add(RegionalRedis.name(one.key()));
-            stamps.add(CacheEntryCodec.stamp(one.stamp()));
-            stamps.add(new byte[] {(byte) (one.closing() ? '1' : '0')});
+            versions.add(CacheEntryCodec.itemVersion(one.itemVersion()));
+            versions.add(new byte[] {(byte) (one.closing() ? '1' : '0')});
         }
-        return !call(RegionalScript.INVALIDATE.command(keys, stamps)).isEmpty();
+        return !call(RegionalScript.INVALIDATE.command(keys, versions)).isEmpty();
     }
 
     private boolean recordLoss(long untilMillis) {

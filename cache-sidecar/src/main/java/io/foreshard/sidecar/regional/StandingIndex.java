@@ -41,7 +41,7 @@ public final class StandingIndex {
     private volatile boolean hasDue;
 
     /** An entry of a change log; {@code isFar} says whether it comes from a partition in another region. */
-    public record Change(Key key, ItemVersion stamp, boolean closing, boolean isFar) {}
+    public record Change(Key key, ItemVersion itemVersion, boolean closing, boolean isFar) {}
 
     /** An item that has changed since its copy was fetched. */
     public record Due(Key key, long bytes, int unreadRefreshes, long lastUseMillis) {}
@@ -117,16 +117,16 @@ public final class StandingIndex {
     }
 
     /** Returns the command for {@link RegionalCache#confirm}, which answers the key's value. */
-    List<byte[]> confirming(ItemCopy copy, ChangePartitioner streams, long keepUntilMillis) {
-        int stream = streams.of(copy.key().item().customerId());
+    List<byte[]> confirming(ItemCopy copy, ChangePartitioner partitioner, long keepUntilMillis) {
+        int stream = partitioner.of(copy.key().item().customerId());
         return command(
                 "confirm",
                 List.of(copy.key()),
                 List.of(
-                        text(CacheEntryCodec.stamp(copy.stamp())),
+                        text(CacheEntryCodec.itemVersion(copy.itemVersion())),
                         InvalidationProgress.log(copy.home().partition(), stream),
                         stream,
-                        streams.count(),
+                        partitioner.count(),
                         wants(copy.key()) ? keepUntilMillis : 0));
     }
 
@@ -160,8 +160,10 @@ public final class StandingIndex {
         List<String> arguments =
                 new ArrayList<>(List.of(progress.get(TURN).orElse(""), text(RedisRegionalCache.MARKER_MILLIS)));
         for (Change change : changes) {
-            arguments.addAll(
-                    List.of(text(CacheEntryCodec.stamp(change.stamp())), flag(change.closing()), flag(change.isFar())));
+            arguments.addAll(List.of(
+                    text(CacheEntryCodec.itemVersion(change.itemVersion())),
+                    flag(change.closing()),
+                    flag(change.isFar())));
         }
         progress.set(TURN, UUID.randomUUID().toString());
         progress.takeUnsaved().forEach((field, value) -> arguments.addAll(List.of(field, value)));

@@ -62,26 +62,26 @@ public final class CommandRunner {
     }
 
     /**
-     * @param slot with any plan but an answer, which needs no work
+     * @param pending with any plan but an answer, which needs no work
      * @param sequence of the connection
      */
-    void run(PendingCommand slot, WriteSequence sequence, Receiver receiver) {
-        if (slot.abandoned) {
-            receiver.reply(Replies.failed(HomeException.behindUnknown(slot.keys.get(0))), null);
-        } else if (slot.inheritedRefusal != null) {
-            receiver.reply(slot.inheritedRefusal, null);
-        } else if (slot.plan instanceof Plan.Read read) {
-            read(read, slot, receiver);
-        } else if (slot.plan instanceof Plan.Write write) {
-            write(write, sequence, slot, receiver);
-        } else if (slot.plan instanceof Plan.Update update) {
-            answer(new LoggedItems(sequence, slot).update(update.key(), update.work()), slot, receiver);
-        } else if (slot.plan instanceof Plan.Steps steps) {
-            answer(steps.run().apply(new LoggedItems(sequence, slot)), slot, receiver);
-        } else if (slot.plan instanceof Plan.Computation computation) {
-            answer(updates.compute(computation.work()), slot, receiver);
-        } else if (slot.plan instanceof Plan.Inquiry inquiry) {
-            answer(inquiry.answer().get(), slot, receiver);
+    void run(PendingCommand pending, WriteSequence sequence, Receiver receiver) {
+        if (pending.abandoned) {
+            receiver.reply(Replies.failed(HomeException.behindUnknown(pending.keys.get(0))), null);
+        } else if (pending.inheritedRefusal != null) {
+            receiver.reply(pending.inheritedRefusal, null);
+        } else if (pending.plan instanceof Plan.Read read) {
+            read(read, pending, receiver);
+        } else if (pending.plan instanceof Plan.Write write) {
+            write(write, sequence, pending, receiver);
+        } else if (pending.plan instanceof Plan.Update update) {
+            answer(new LoggedItems(sequence, pending).update(update.key(), update.work()), pending, receiver);
+        } else if (pending.plan instanceof Plan.Steps steps) {
+            answer(steps.run().apply(new LoggedItems(sequence, pending)), pending, receiver);
+        } else if (pending.plan instanceof Plan.Computation computation) {
+            answer(updates.compute(computation.work()), pending, receiver);
+        } else if (pending.plan instanceof Plan.Inquiry inquiry) {
+            answer(inquiry.answer().get(), pending, receiver);
         }
     }
 
@@ -108,7 +108,7 @@ public final class CommandRunner {
         return found.get(0).thenApply(served -> {
             run.get(0).loadedBytes = loadedBytes(served);
             return run.stream()
-                    .map(slot -> replyOf((Plan.Read) slot.plan, found, slot))
+                    .map(pending -> replyOf((Plan.Read) pending.plan, found, pending))
                     .toList();
         });
     }
@@ -116,10 +116,10 @@ public final class CommandRunner {
     private CompletableFuture<List<Reply>> updateOnce(List<PendingCommand> run) {
         Key key = run.get(0).keys.get(0);
         List<Function<Draft, Reply>> works = run.stream()
-                .<Function<Draft, Reply>>map(slot -> slot.plan::runOn)
+                .<Function<Draft, Reply>>map(pending -> pending.plan::runOn)
                 .toList();
-        boolean hasScripts = run.stream().anyMatch(slot -> slot.plan instanceof Plan.Update);
-        boolean hasPlainWrites = run.stream().anyMatch(slot -> slot.plan instanceof Plan.Write);
+        boolean hasScripts = run.stream().anyMatch(pending -> pending.plan instanceof Plan.Update);
+        boolean hasPlainWrites = run.stream().anyMatch(pending -> pending.plan instanceof Plan.Write);
         return (hasPlainWrites
                         ? updates.tryOnce(key, works, hasScripts)
                         : CompletableFuture.completedFuture(updates.updateAll(key, works)))
@@ -136,30 +136,30 @@ public final class CommandRunner {
                 });
     }
 
-    private static void answer(CompletableFuture<Reply> result, PendingCommand slot, Receiver receiver) {
+    private static void answer(CompletableFuture<Reply> result, PendingCommand pending, Receiver receiver) {
         Callbacks.whenDone(
-                result, (reply, failure) -> receiver.reply(failure == null ? reply : failed(slot, failure), null));
+                result, (reply, failure) -> receiver.reply(failure == null ? reply : failed(pending, failure), null));
     }
 
-    private static Reply.Failure failed(PendingCommand slot, Throwable failure) {
-        return slot.isWrite() ? Replies.failedWrite(failure) : Replies.failed(failure);
+    private static Reply.Failure failed(PendingCommand pending, Throwable failure) {
+        return pending.isWrite() ? Replies.failedWrite(failure) : Replies.failed(failure);
     }
 
     /** The operations of one command. */
     private final class LoggedItems implements Plan.Items {
 
         private final WriteSequence sequence;
-        private final PendingCommand slot;
+        private final PendingCommand pending;
 
-        LoggedItems(WriteSequence sequence, PendingCommand slot) {
+        LoggedItems(WriteSequence sequence, PendingCommand pending) {
             this.sequence = sequence;
-            this.slot = slot;
+            this.pending = pending;
         }
 
         @Override
         public CompletableFuture<ItemCopy> read(Key key) {
-            return lookUp(List.of(key), true, slot).get(0).thenApply(served -> {
-                logRead(served, slot);
+            return lookUp(List.of(key), true, pending).get(0).thenApply(served -> {
+                logRead(served, pending);
                 return served.copy();
             });
         }
@@ -169,32 +169,32 @@ public final class CommandRunner {
             return writes.write(List.of(new WritePath.Change(key, mutation)), sequence)
                     .get(0)
                     .thenApply(written -> {
-                        log(sizeOf(mutation), written, slot);
+                        log(sizeOf(mutation), written, pending);
                         return written;
                     });
         }
 
         @Override
         public CompletableFuture<Reply> update(Key key, Function<Draft, Reply> work) {
-            return updates.update(key, work).thenApply(done -> logged(done, slot));
+            return updates.update(key, work).thenApply(done -> logged(done, pending));
         }
     }
 
-    private void read(Plan.Read plan, PendingCommand slot, Receiver receiver) {
-        List<? extends CompletableFuture<ReadResult>> results = lookUp(plan.keys(), slot.strict, slot);
+    private void read(Plan.Read plan, PendingCommand pending, Receiver receiver) {
+        List<? extends CompletableFuture<ReadResult>> results = lookUp(plan.keys(), pending.strict, pending);
         Callbacks.whenDone(all(results), (done, failure) -> {
             if (failure != null) {
                 receiver.reply(Replies.failed(failure), null);
                 return;
             }
             ReadResult first = results.get(0).join();
-            if (results.size() == 1 && first.tier().isCache() && slot.isDemand) {
+            if (results.size() == 1 && first.tier().isCache() && pending.isDemand) {
                 Reply reply = plan.answer().of(List.of(first.copy()), clock.millis());
-                slot.loadedBytes = loadedBytes(first);
+                pending.loadedBytes = loadedBytes(first);
                 receiver.reply(reply, first);
             } else {
-                Reply reply = replyOf(plan, results, slot);
-                slot.loadedBytes = holdsValues(reply)
+                Reply reply = replyOf(plan, results, pending);
+                pending.loadedBytes = holdsValues(reply)
                         ? results.stream()
                                 .mapToLong(result -> loadedBytes(result.join()))
                                 .sum()
@@ -213,12 +213,13 @@ public final class CommandRunner {
         return !(reply instanceof Reply.Amount || reply instanceof Reply.Simple || reply instanceof Reply.Failure);
     }
 
-    private Reply replyOf(Plan.Read plan, List<? extends CompletableFuture<ReadResult>> results, PendingCommand slot) {
+    private Reply replyOf(
+            Plan.Read plan, List<? extends CompletableFuture<ReadResult>> results, PendingCommand pending) {
         List<ItemCopy> copies = new ArrayList<>(results.size());
         long bytes = 0;
         for (CompletableFuture<ReadResult> result : results) {
             ReadResult served = result.join();
-            logRead(served, slot);
+            logRead(served, pending);
             copies.add(served.copy());
             bytes += served.copy().size();
         }
@@ -229,14 +230,14 @@ public final class CommandRunner {
                 : reply;
     }
 
-    private void write(Plan.Write plan, WriteSequence sequence, PendingCommand slot, Receiver receiver) {
+    private void write(Plan.Write plan, WriteSequence sequence, PendingCommand pending, Receiver receiver) {
         List<CompletableFuture<WriteResult>> results = writes.write(plan.changes(), sequence);
         Callbacks.whenDone(all(results), (done, failure) -> {
             List<CompletableFuture<Mutation.Reply>> answers = new ArrayList<>(results.size());
             for (int i = 0; i < results.size(); i++) {
                 long bytes = sizeOf(plan.changes().get(i).mutation());
                 answers.add(results.get(i).thenApply(written -> {
-                    log(bytes, written, slot);
+                    log(bytes, written, pending);
                     return written.reply();
                 }));
             }
@@ -248,38 +249,39 @@ public final class CommandRunner {
         return mutation instanceof Mutation.Put put ? put.value().size() : 0;
     }
 
-    private Reply logged(Updates.Done done, PendingCommand slot) {
+    private Reply logged(Updates.Done done, PendingCommand pending) {
         ReadResult read = done.read();
         // A round serves several connections, so its own read counts for none of them.
-        if (slot.isDemand) {
+        if (pending.isDemand) {
             reads.demanded(read.copy().key());
         }
-        done.written().ifPresentOrElse(written -> log(read.copy().size(), written, slot), () -> logRead(read, slot));
+        done.written()
+                .ifPresentOrElse(written -> log(read.copy().size(), written, pending), () -> logRead(read, pending));
         return done.reply();
     }
 
-    private void log(long bytes, WriteResult written, PendingCommand slot) {
+    private void log(long bytes, WriteResult written, PendingCommand pending) {
         Tier tier = writes.homes().tierOf(written.home().partition());
-        long nanos = System.nanoTime() - slot.startedNanos;
+        long nanos = System.nanoTime() - pending.startedNanos;
         crowded.note(written);
-        if (!slot.isDemand) {
+        if (!pending.isDemand) {
             log.writtenWithoutDemand(written, tier, nanos);
             return;
         }
         log.written(written, tier, bytes, nanos);
         reads.demanded(written.key());
-        if (!slot.strict) {
+        if (!pending.strict) {
             reads.wrote(written);
         }
     }
 
-    private List<Lookup> lookUp(List<Key> keys, boolean strict, PendingCommand slot) {
-        return slot.isDemand ? reads.read(keys, strict) : reads.peek(keys, strict);
+    private List<Lookup> lookUp(List<Key> keys, boolean strict, PendingCommand pending) {
+        return pending.isDemand ? reads.read(keys, strict) : reads.peek(keys, strict);
     }
 
-    private void logRead(ReadResult served, PendingCommand slot) {
-        if (slot.isDemand) {
-            log.read(served, System.nanoTime() - slot.startedNanos);
+    private void logRead(ReadResult served, PendingCommand pending) {
+        if (pending.isDemand) {
+            log.read(served, System.nanoTime() - pending.startedNanos);
         } else {
             log.readWithoutDemand(served.tier());
         }

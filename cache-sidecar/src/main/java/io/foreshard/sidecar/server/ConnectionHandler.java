@@ -66,7 +66,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
     private final WriteSequence writes;
     private @Nullable ByteBuf in;
     private @Nullable PendingCommand waiting; // for its turn; nothing after it is started before
-    private boolean paused; // after a login; the waiting slot is its answer
+    private boolean paused; // after a login; the pending command is its answer
     private boolean starting;
     private boolean ending;
     private boolean finishing;
@@ -162,16 +162,16 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
         if (!pause.isZero()) {
             startAfter(pause, new PendingCommand(command, request, plan, session, nowNanos + pause.toNanos()));
         } else if (!answerFromCache(command, plan, hits, nowMillis, nowNanos)) {
-            PendingCommand slot = new PendingCommand(command, request, plan, session, nowNanos);
-            slot.opensPipeline = session.mayRepeatPipelines() && pipeline.isEmpty() && replyBuffer.isFlushed();
-            start(slot);
+            PendingCommand pending = new PendingCommand(command, request, plan, session, nowNanos);
+            pending.opensPipeline = session.mayRepeatPipelines() && pipeline.isEmpty() && replyBuffer.isFlushed();
+            start(pending);
         }
         return true;
     }
 
     /** Delays a command. The connection is not read meanwhile, so a client cannot guess passwords faster by pipelining them. */
-    private void startAfter(Duration pause, PendingCommand slot) {
-        waiting = slot;
+    private void startAfter(Duration pause, PendingCommand pending) {
+        waiting = pending;
         paused = true;
         EventLoops.schedule(channel.eventLoop(), this::resume, pause.toNanos(), TimeUnit.NANOSECONDS);
     }
@@ -208,23 +208,23 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
         return true;
     }
 
-    private void start(PendingCommand slot) {
-        if (!pipeline.mayAdd(slot.plan)) {
-            waiting = slot;
-        } else if (slot.plan instanceof Plan.Disconnect) {
+    private void start(PendingCommand pending) {
+        if (!pipeline.mayAdd(pending.plan)) {
+            waiting = pending;
+        } else if (pending.plan instanceof Plan.Disconnect) {
             disconnect();
-        } else if (slot.plan instanceof Plan.Answer answer) {
+        } else if (pending.plan instanceof Plan.Answer answer) {
             ending |= answer.last();
-            slot.reply = answer.reply();
-            holdIfRetried(slot);
-            if (pipeline.isEmpty() && !slot.isHeld) {
-                replyBuffer.write(slot, System.nanoTime());
+            pending.reply = answer.reply();
+            holdIfRetried(pending);
+            if (pipeline.isEmpty() && !pending.isHeld) {
+                replyBuffer.write(pending, System.nanoTime());
             } else {
-                pipeline.add(slot);
+                pipeline.add(pending);
             }
         } else {
-            pipeline.add(slot);
-            if (slot.reply != null) {
+            pipeline.add(pending);
+            if (pending.reply != null) {
                 settle();
             }
         }
@@ -249,12 +249,12 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
         }
     }
 
-    private void carryOut(PendingCommand slot) {
-        services.runner().run(slot, writes, (reply, hit) -> {
+    private void carryOut(PendingCommand pending) {
+        services.runner().run(pending, writes, (reply, hit) -> {
             if (channel.eventLoop().inEventLoop()) {
-                complete(slot, reply, hit);
+                complete(pending, reply, hit);
             } else {
-                channel.eventLoop().execute(() -> complete(slot, reply, hit));
+                channel.eventLoop().execute(() -> complete(pending, reply, hit));
             }
         });
     }
@@ -283,21 +283,21 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
                 });
     }
 
-    private void complete(PendingCommand slot, Reply reply, @Nullable ReadResult hit) {
-        slot.reply = reply;
-        slot.hit = hit;
-        pipeline.completed(slot);
-        holdIfRetried(slot);
+    private void complete(PendingCommand pending, Reply reply, @Nullable ReadResult hit) {
+        pending.reply = reply;
+        pending.hit = hit;
+        pipeline.completed(pending);
+        holdIfRetried(pending);
         startReady();
         settle();
     }
 
     /** Gives the rest of a pipeline time to arrive, because {@link PipelineRetryRule} has to see it. */
-    private void holdIfRetried(PendingCommand slot) {
-        if (PipelineRetryRule.invitesRetry(slot)) {
-            slot.isHeld = true;
+    private void holdIfRetried(PendingCommand pending) {
+        if (PipelineRetryRule.invitesRetry(pending)) {
+            pending.isHeld = true;
             Runnable release = () -> {
-                slot.isHeld = false;
+                pending.isHeld = false;
                 settle();
             };
             EventLoops.schedule(channel.eventLoop(), release, PipelineRetryRule.GRACE.toNanos(), TimeUnit.NANOSECONDS);

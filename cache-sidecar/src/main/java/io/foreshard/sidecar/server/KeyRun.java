@@ -12,11 +12,11 @@ final class KeyRun {
 
     private KeyRun() {}
 
-    static boolean admits(PendingCommand slot) {
-        return slot.keys.size() == 1
-                && (slot.plan instanceof Plan.Read
-                        || slot.plan instanceof Plan.Write
-                        || slot.plan instanceof Plan.Update);
+    static boolean admits(PendingCommand pending) {
+        return pending.keys.size() == 1
+                && (pending.plan instanceof Plan.Read
+                        || pending.plan instanceof Plan.Write
+                        || pending.plan instanceof Plan.Update);
     }
 
     /** Returns whether both are writes, of which the later can follow the earlier one to the home without waiting for its answer. */
@@ -40,15 +40,15 @@ final class KeyRun {
             return List.of(first);
         }
         List<PendingCommand> chain = new ArrayList<>();
-        for (PendingCommand slot = first; slot != null && chain.size() < MAX_LENGTH; slot = slot.next) {
-            chain.add(slot);
+        for (PendingCommand pending = first; pending != null && chain.size() < MAX_LENGTH; pending = pending.next) {
+            chain.add(pending);
         }
         if (first.plan instanceof Plan.Read) {
             // A cache may answer these, so they do not wait for the writes behind them.
             return chain.stream()
-                    .takeWhile(slot -> slot.plan instanceof Plan.Read
-                            && slot.strict == first.strict
-                            && slot.isDemand == first.isDemand)
+                    .takeWhile(pending -> pending.plan instanceof Plan.Read
+                            && pending.strict == first.strict
+                            && pending.isDemand == first.isDemand)
                     .toList();
         }
         return pays(chain) ? chain : List.of(first);
@@ -64,6 +64,6 @@ final class KeyRun {
             together++;
         }
         return chain.get(0).plan instanceof Plan.Update
-                || chain.stream().skip(together).anyMatch(slot -> !(slot.plan instanceof Plan.Read));
+                || chain.stream().skip(together).anyMatch(pending -> !(pending.plan instanceof Plan.Read));
     }
 }

@@ -31,7 +31,7 @@ final class Pipeline {
 
     static final Reply OUT_OF_MEMORY = Replies.failed(HomeException.noRoom());
 
-    private final Deque<PendingCommand> slots = new ArrayDeque<>();
+    private final Deque<PendingCommand> commands = new ArrayDeque<>();
     private final Deque<PendingCommand> ready = new ArrayDeque<>();
 
     /** The last command on each key, unless it is done. */
@@ -60,20 +60,20 @@ final class Pipeline {
     }
 
     boolean isEmpty() {
-        return slots.isEmpty();
+        return commands.isEmpty();
     }
 
     boolean isFull() {
         return refused != null
                 || postponed > 0
-                || slots.size() >= maxDepth
+                || commands.size() >= maxDepth
                 || changes >= MAX_CHANGES
                 || writeBytes >= MAX_WRITE_BYTES;
     }
 
     /** Whether a command with this plan may be added now; else nothing after it may be either. */
     boolean mayAdd(Plan plan) {
-        return slots.isEmpty() || plan instanceof Plan.Answer || (hasKeys(plan) && !exclusive && !isFull());
+        return commands.isEmpty() || plan instanceof Plan.Answer || (hasKeys(plan) && !exclusive && !isFull());
     }
 
     private static boolean hasKeys(Plan plan) {
@@ -81,64 +81,64 @@ final class Pipeline {
     }
 
     /** It is started by {@link #pollReady}, or has its reply afterwards. */
-    void add(PendingCommand slot) {
-        slots.add(slot);
-        if (slot.plan instanceof Plan.Answer) {
+    void add(PendingCommand pending) {
+        commands.add(pending);
+        if (pending.plan instanceof Plan.Answer) {
             return;
         }
-        long bytes = slot.plan instanceof Plan.Read ? 0 : ByteBudget.counted(bytesOf(slot));
+        long bytes = pending.plan instanceof Plan.Read ? 0 : ByteBudget.counted(bytesOf(pending));
         if (!requests.take(bytes)) {
-            slot.reply = OUT_OF_MEMORY;
-            refused = slot;
+            pending.reply = OUT_OF_MEMORY;
+            refused = pending;
             return;
         }
-        slot.chargedBytes = bytes;
-        for (Key key : slot.keys) {
-            queue(slot, key);
+        pending.chargedBytes = bytes;
+        for (Key key : pending.keys) {
+            queue(pending, key);
         }
-        if (!hasKeys(slot.plan)) {
+        if (!hasKeys(pending.plan)) {
             exclusive = true;
-        } else if (!(slot.plan instanceof Plan.Read)) {
-            changes += slot.keys.size();
-            writeBytes += bytesOf(slot);
+        } else if (!(pending.plan instanceof Plan.Read)) {
+            changes += pending.keys.size();
+            writeBytes += bytesOf(pending);
         }
-        if (slot.blockers == 0) {
-            ready.add(slot);
+        if (pending.blockers == 0) {
+            ready.add(pending);
         }
     }
 
-    private void queue(PendingCommand slot, Key key) {
-        PendingCommand before = latest.put(key, slot);
-        if (before == null || before == slot) {
+    private void queue(PendingCommand pending, Key key) {
+        PendingCommand before = latest.put(key, pending);
+        if (before == null || before == pending) {
             return;
         }
-        if (KeyRun.admits(before) && KeyRun.admits(slot)) {
-            before.next = slot;
+        if (KeyRun.admits(before) && KeyRun.admits(pending)) {
+            before.next = pending;
         }
-        if (!KeyRun.travelTogether(before, slot)) {
-            before.afterEnd = with(before.afterEnd, slot);
+        if (!KeyRun.travelTogether(before, pending)) {
+            before.afterEnd = with(before.afterEnd, pending);
         } else if (!before.started || before.shared) {
-            before.afterStart = with(before.afterStart, slot);
+            before.afterStart = with(before.afterStart, pending);
         } else {
-            slot.overlaps = true;
+            pending.overlaps = true;
         }
     }
 
-    private static List<PendingCommand> with(List<PendingCommand> blocked, PendingCommand slot) {
-        slot.blockers++;
+    private static List<PendingCommand> with(List<PendingCommand> blocked, PendingCommand pending) {
+        pending.blockers++;
         List<PendingCommand> all = blocked.isEmpty() ? new ArrayList<>(2) : blocked;
-        all.add(slot);
+        all.add(pending);
         return all;
     }
 
-    private static long bytesOf(PendingCommand slot) {
+    private static long bytesOf(PendingCommand pending) {
         long bytes = 0;
-        if (slot.plan instanceof Plan.Update update) {
+        if (pending.plan instanceof Plan.Update update) {
             bytes = update.heldBytes();
-        } else if (slot.plan instanceof Plan.Steps steps) {
+        } else if (pending.plan instanceof Plan.Steps steps) {
             bytes = steps.heldBytes();
         }
-        for (byte[] argument : slot.request) {
+        for (byte[] argument : pending.request) {
             bytes += argument.length;
         }
         return bytes;
@@ -154,10 +154,10 @@ final class Pipeline {
         if (first.inheritedRefusal == null) {
             first.sentNanos = System.nanoTime();
         }
-        for (PendingCommand slot : run) {
-            slot.sentNanos = first.sentNanos;
-            slot.started = true;
-            slot.shared = run.size() > 1;
+        for (PendingCommand pending : run) {
+            pending.sentNanos = first.sentNanos;
+            pending.started = true;
+            pending.shared = run.size() > 1;
         }
         if (!first.shared) {
             for (PendingCommand write : first.afterStart) {
@@ -172,48 +172,48 @@ final class Pipeline {
 
     /** Takes back a run of which nothing was done. Its commands then start one by one. */
     void separate(List<PendingCommand> run) {
-        for (PendingCommand slot : run) {
-            slot.started = false;
-            slot.shared = false;
-            slot.startsAlone = true;
+        for (PendingCommand pending : run) {
+            pending.started = false;
+            pending.shared = false;
+            pending.startsAlone = true;
         }
         ready.add(run.get(0));
     }
 
     private void release(List<PendingCommand> blocked) {
-        for (PendingCommand slot : blocked) {
-            if (--slot.blockers == 0 && !slot.started) {
-                ready.add(slot);
+        for (PendingCommand pending : blocked) {
+            if (--pending.blockers == 0 && !pending.started) {
+                ready.add(pending);
             }
         }
     }
 
-    /** The slot has its reply. Those of a run are completed in their order. */
-    void completed(PendingCommand slot) {
-        chargeReply(slot);
-        if (slot.foundNoRoom() && mayPostpone(slot)) {
-            postpone(slot);
+    /** The command has its reply. Those of a run are completed in their order. */
+    void completed(PendingCommand pending) {
+        chargeReply(pending);
+        if (pending.foundNoRoom() && mayPostpone(pending)) {
+            postpone(pending);
             return;
         }
-        slot.keys.forEach(key -> latest.remove(key, slot));
-        if (!hasKeys(slot.plan)) {
+        pending.keys.forEach(key -> latest.remove(key, pending));
+        if (!hasKeys(pending.plan)) {
             exclusive = false;
-        } else if (!(slot.plan instanceof Plan.Read)) {
-            changes -= slot.keys.size();
-            writeBytes -= bytesOf(slot);
+        } else if (!(pending.plan instanceof Plan.Read)) {
+            changes -= pending.keys.size();
+            writeBytes -= bytesOf(pending);
         }
-        if (slot.isInDoubt()) {
-            Stream.concat(slot.afterStart.stream(), slot.afterEnd.stream())
+        if (pending.isInDoubt()) {
+            Stream.concat(pending.afterStart.stream(), pending.afterEnd.stream())
                     .filter(later -> later.plan instanceof Plan.Write && !later.started)
                     .forEach(write -> write.abandoned = true);
         }
-        if (slot.foundHomeChanging()) {
-            slot.afterEnd.forEach(later -> passOn(slot.reply, slot, later));
+        if (pending.foundHomeChanging()) {
+            pending.afterEnd.forEach(later -> passOn(pending.reply, pending, later));
         }
-        if (slot.shared) {
-            release(slot.afterStart);
+        if (pending.shared) {
+            release(pending.afterStart);
         }
-        release(slot.afterEnd);
+        release(pending.afterEnd);
     }
 
     /**
@@ -234,24 +234,24 @@ final class Pipeline {
     }
 
     /** The pipeline's own replies may have taken the room. A read can be repeated later, unless a command behind it would change what it sees. */
-    private boolean mayPostpone(PendingCommand slot) {
-        return slot.plan instanceof Plan.Read
-                && slot.keys.size() == 1
-                && slot.afterEnd.isEmpty()
-                && !(closed || slot.shared || slot.isRepeated);
+    private boolean mayPostpone(PendingCommand pending) {
+        return pending.plan instanceof Plan.Read
+                && pending.keys.size() == 1
+                && pending.afterEnd.isEmpty()
+                && !(closed || pending.shared || pending.isRepeated);
     }
 
-    private void postpone(PendingCommand slot) {
-        slot.reply = null;
-        slot.loadedBytes = 0;
-        slot.isTooLarge = false;
-        slot.isPostponed = true;
+    private void postpone(PendingCommand pending) {
+        pending.reply = null;
+        pending.loadedBytes = 0;
+        pending.isTooLarge = false;
+        pending.isPostponed = true;
         postponed++;
     }
 
     /** Starts a postponed read when its reply is due, and the connection loads nothing else. */
     private void repeatIfAlone(PendingCommand head) {
-        if (head.isPostponed && slots.stream().allMatch(slot -> slot.reply != null || slot.isPostponed)) {
+        if (head.isPostponed && commands.stream().allMatch(pending -> pending.reply != null || pending.isPostponed)) {
             head.isPostponed = false;
             head.isRepeated = true;
             head.startsAlone = true;
@@ -260,34 +260,36 @@ final class Pipeline {
         }
     }
 
-    private void chargeReply(PendingCommand slot) {
-        requests.giveBack(slot.chargedBytes);
-        slot.chargedBytes = closed || slot.isRepeated ? 0 : ByteBudget.counted(slot.loadedBytes);
-        if (closed || !replies.take(slot.chargedBytes)) {
-            slot.chargedBytes = 0;
-            slot.isTooLarge = slot.loadedBytes > 0;
+    private void chargeReply(PendingCommand pending) {
+        requests.giveBack(pending.chargedBytes);
+        pending.chargedBytes = closed || pending.isRepeated ? 0 : ByteBudget.counted(pending.loadedBytes);
+        if (closed || !replies.take(pending.chargedBytes)) {
+            pending.chargedBytes = 0;
+            pending.isTooLarge = pending.loadedBytes > 0;
         }
-        if (slot.isTooLarge) {
-            slot.reply = OUT_OF_MEMORY;
-            slot.hit = null;
+        if (pending.isTooLarge) {
+            pending.reply = OUT_OF_MEMORY;
+            pending.hit = null;
         }
     }
 
     /** The client has gone, and takes no more replies. Commands that are in work still end. */
     void close() {
         closed = true;
-        slots.stream().filter(slot -> slot.reply != null).forEach(slot -> replies.giveBack(slot.chargedBytes));
-        slots.clear();
+        commands.stream()
+                .filter(pending -> pending.reply != null)
+                .forEach(pending -> replies.giveBack(pending.chargedBytes));
+        commands.clear();
     }
 
     /**
-     * Returns the next slot whose reply is due, or null. A postponed read may be ready afterwards.
+     * Returns the next command whose reply is due, or null. A postponed read may be ready afterwards.
      *
      * @param hasUnadded whether the client has sent more than has been added here
      */
     @Nullable
     PendingCommand pollDone(boolean hasUnadded) {
-        PendingCommand head = slots.peek();
+        PendingCommand head = commands.peek();
         if (head == null) {
             return null;
         }
@@ -297,8 +299,8 @@ final class Pipeline {
         }
         if (PipelineRetryRule.invitesRetry(head)) {
             // A full pipeline reads nothing, so more may wait in the socket.
-            boolean hasUnseen = hasUnadded || (slots.size() > 1 && isFull());
-            if (head.isHeld || !PipelineRetryRule.decide(head, slots, hasUnseen)) {
+            boolean hasUnseen = hasUnadded || (commands.size() > 1 && isFull());
+            if (head.isHeld || !PipelineRetryRule.decide(head, commands, hasUnseen)) {
                 return null;
             }
         }
@@ -306,6 +308,6 @@ final class Pipeline {
         if (head == refused) {
             refused = null;
         }
-        return slots.poll();
+        return commands.poll();
     }
 }

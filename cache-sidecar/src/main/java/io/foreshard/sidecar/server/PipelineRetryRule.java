@@ -20,10 +20,10 @@ final class PipelineRetryRule {
     private PipelineRetryRule() {}
 
     /** Returns whether the reply of this command can make a client repeat the commands behind it. */
-    static boolean invitesRetry(PendingCommand slot) {
-        return slot.opensPipeline
-                && slot.isNotDone()
-                && slot.reply instanceof Reply.Failure failure
+    static boolean invitesRetry(PendingCommand pending) {
+        return pending.opensPipeline
+                && pending.isNotDone()
+                && pending.reply instanceof Reply.Failure failure
                 && failure.code().equals(REPEATED_CODE);
     }
 
@@ -38,9 +38,10 @@ final class PipelineRetryRule {
     static boolean decide(PendingCommand first, Collection<PendingCommand> all, boolean hasUnseen) {
         boolean mayHaveWritten = hasUnseen;
         boolean isOpen = false;
-        for (PendingCommand slot : all) {
-            if (slot.isWrite() && !slot.isNotDone()) {
-                boolean isAwaited = slot.reply == null && slot.startedNanos - first.startedNanos < GRACE.toNanos();
+        for (PendingCommand pending : all) {
+            if (pending.isWrite() && !pending.isNotDone()) {
+                boolean isAwaited =
+                        pending.reply == null && pending.startedNanos - first.startedNanos < GRACE.toNanos();
                 isOpen |= isAwaited;
                 mayHaveWritten |= !isAwaited;
             }

@@ -42,7 +42,7 @@ final class ReplyBuffer {
         this.clock = clock;
     }
 
-    /** Writes a reply that needs no slot. */
+    /** Writes a reply that has no pending command. */
     void write(Reply reply) {
         reply.write(buffer(), session.protocol());
         writeIfAtLeast(WRITE_BYTES);
@@ -85,28 +85,28 @@ final class ReplyBuffer {
         hits.log();
     }
 
-    /** Writes and logs a slot that has its reply. */
-    void write(PendingCommand slot, long nowNanos) {
-        long nanos = nowNanos - slot.startedNanos;
-        ReadResult hit = slot.hit;
+    /** Writes and logs a command that has its reply. */
+    void write(PendingCommand pending, long nowNanos) {
+        long nanos = nowNanos - pending.startedNanos;
+        ReadResult hit = pending.hit;
         if (hit != null) {
             log.read(hit, nanos);
         }
-        log.command(slot.command, nanos, slot.reply instanceof Reply.Failure);
-        if (slot.reply instanceof Reply.Failure failure) {
-            failure.refusal().ifPresent(refusal -> log.refused(slot.command, refusal));
+        log.command(pending.command, nanos, pending.reply instanceof Reply.Failure);
+        if (pending.reply instanceof Reply.Failure failure) {
+            failure.refusal().ifPresent(refusal -> log.refused(pending.command, refusal));
         }
-        put(slot, nowNanos);
+        put(pending, nowNanos);
     }
 
-    private void put(PendingCommand slot, long nowNanos) {
+    private void put(PendingCommand pending, long nowNanos) {
         ByteBuf buffer = buffer();
-        Objects.requireNonNull(slot.reply).write(buffer, slot.protocol);
-        long nanos = nowNanos - slot.startedNanos;
+        Objects.requireNonNull(pending.reply).write(buffer, pending.protocol);
+        long nanos = nowNanos - pending.startedNanos;
         if (slowLog.isSlow(nanos)) {
-            slowLog.note(slot.command, slot.request, nanos, session);
+            slowLog.note(pending.command, pending.request, nanos, session);
         }
-        if (slot.plan instanceof Plan.Answer answer && answer.last()) {
+        if (pending.plan instanceof Plan.Answer answer && answer.last()) {
             end();
         } else {
             writeIfAtLeast(WRITE_BYTES);

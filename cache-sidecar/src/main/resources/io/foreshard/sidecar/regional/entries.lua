@@ -1,19 +1,19 @@
 -- Functions on the entries of the cache, whose format CacheEntryCodec.java describes.
 
 -- See core.access.ItemVersion.mayPrecede. It holds both ways for two lives of a key, of which nobody knows here which is the later one.
-local function may_precede(stamp, other)
-  return string.sub(stamp, 1, 16) < string.sub(other, 1, 16) or string.sub(stamp, 17, 32) < string.sub(other, 17, 32)
+local function may_precede(version, other)
+  return string.sub(version, 1, 16) < string.sub(other, 1, 16) or string.sub(version, 17, 32) < string.sub(other, 17, 32)
 end
 
 -- Drops what is below a state; fills under way have to reach it. If the home is closing, that state itself goes as well.
-local function invalidate(key, stamp, closing, marker_millis)
+local function invalidate(key, version, closing, marker_millis)
   local old = redis.call('GETRANGE', key, 0, 65)
   if #old == 66 and string.sub(old, 1, 1) == '1' then
-    if closing and string.sub(old, 19, 34) <= string.sub(stamp, 1, 16) then
+    if closing and string.sub(old, 19, 34) <= string.sub(version, 1, 16) then
       redis.call('DEL', key)
-    elseif not closing and may_precede(string.sub(old, 19, 50), stamp) then
-      local marker = '1L' .. string.sub(old, 3, 18) .. stamp .. string.rep('0', 16)
-      if may_precede(stamp, string.sub(old, 19, 50)) or redis.pcall('SET', key, marker, 'PX', marker_millis).err then
+    elseif not closing and may_precede(string.sub(old, 19, 50), version) then
+      local marker = '1L' .. string.sub(old, 3, 18) .. version .. string.rep('0', 16)
+      if may_precede(version, string.sub(old, 19, 50)) or redis.pcall('SET', key, marker, 'PX', marker_millis).err then
         redis.call('DEL', key) -- the state is of another life, or Redis is full
       end
     end
@@ -28,7 +28,7 @@ local function head_of(key)
   end
   local kept_until, expiry = struct.unpack('>i8i8', head, 67)
   return {
-    stamp = string.sub(head, 19, 50),
+    version = string.sub(head, 19, 50),
     as_of = tonumber(string.sub(head, 51, 66), 16),
     kept_until = kept_until,
     expiry = expiry,

@@ -177,8 +177,8 @@ end
 
 function operations.confirm()
   local key, head = items[1], head_of(items[1])
-  local stamp, log, stream, streams, kept_until = argument(), argument(), argument(), argument(), tonumber(argument())
-  if head and head.stamp == stamp then
+  local version, log, stream, streams, kept_until = argument(), argument(), argument(), argument(), tonumber(argument())
+  if head and head.version == version then
     head.as_of = current_at(head, log, stream, streams)
     local revives = head.kept_until <= now and kept_until > 0 and redis.call('ZSCORE', FAR, key)
     set_times(key, head.as_of, revives and kept_until or head.kept_until)
@@ -214,9 +214,9 @@ end
 local function logged_changes()
   local near, far = {keys = {}}, {keys = {}}
   for _, key in ipairs(items) do
-    local stamp, closing, is_far = argument(), argument() == '1', argument() == '1'
+    local version, closing, is_far = argument(), argument() == '1', argument() == '1'
     local group = (is_far or closing) and far or near
-    table.insert(group, {key = key, stamp = stamp, closing = closing})
+    table.insert(group, {key = key, version = version, closing = closing})
     table.insert(group.keys, key)
   end
   return near, far
@@ -225,7 +225,7 @@ end
 -- Most items have no copy here, which one command shows for all of them.
 local function invalidate_all(changes, marker_millis)
   if #changes > 1 and redis.call('EXISTS', unpack(changes.keys)) == 0 then return end
-  for _, change in ipairs(changes) do invalidate(change.key, change.stamp, change.closing, marker_millis) end
+  for _, change in ipairs(changes) do invalidate(change.key, change.version, change.closing, marker_millis) end
 end
 
 function operations.follow()

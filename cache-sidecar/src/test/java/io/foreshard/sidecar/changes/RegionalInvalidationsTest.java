@@ -69,7 +69,7 @@ class RegionalInvalidationsTest {
 
     private final class InvalidationRecorder implements RegionalCache {
         @Override
-        public void invalidate(Key key, ItemVersion stamp, boolean closing) {
+        public void invalidate(Key key, ItemVersion itemVersion, boolean closing) {
             dropped.add(key.item().itemId());
         }
 

@@ -14,13 +14,13 @@ class BatchWorkerPoolTest {
     /** Each task waits for all others, so none ends if one stays in the queue while a worker sleeps. */
     @Test
     void noTaskWaitsWhileAWorkerIsIdle() throws InterruptedException {
-        try (BatchWorkerPool<CountDownLatch> lane =
+        try (BatchWorkerPool<CountDownLatch> pool =
                 new BatchWorkerPool<>("test", WORKERS, WORKERS, 1, batch -> meet(batch.get(0)))) {
             for (int round = 0; round < 20; round++) {
                 CountDownLatch together = new CountDownLatch(WORKERS);
-                synchronized (lane) { // all tasks arrive before the first worker wakes
+                synchronized (pool) { // all tasks arrive before the first worker wakes
                     for (int i = 0; i < WORKERS; i++) {
-                        assertTrue(lane.offer(together));
+                        assertTrue(pool.offer(together));
                     }
                 }
                 assertTrue(together.await(30, SECONDS), "round " + round);

@@ -283,7 +283,7 @@ class ReadPathTest {
         }
 
         @Override
-        public void invalidate(Key key, ItemVersion stamp, boolean closing) {
+        public void invalidate(Key key, ItemVersion itemVersion, boolean closing) {
             filled.remove(key);
         }
 

@@ -15,7 +15,7 @@ final class Copies {
         assertNotNull(copy);
         assertEquals(expected.value(), copy.value());
         assertEquals(expected.home(), copy.home());
-        assertEquals(expected.stamp(), copy.stamp());
+        assertEquals(expected.itemVersion(), copy.itemVersion());
         assertEquals(expected.expiresAtMillis(), copy.expiresAtMillis());
         assertEquals(expected.asOfMillis(), copy.asOfMillis());
         assertEquals(expected.keptUntilMillis(), copy.keptUntilMillis());

@@ -141,8 +141,8 @@ class RedisRegionalCacheIT {
     }
 
     /** Invalidates, and waits until a later change of the same lane is through. */
-    private void invalidate(RedisRegionalCache cache, Key key, ItemVersion stamp, boolean closing) {
-        cache.invalidate(key, stamp, closing);
+    private void invalidate(RedisRegionalCache cache, Key key, ItemVersion itemVersion, boolean closing) {
+        cache.invalidate(key, itemVersion, closing);
         Key behind = key("behind:" + System.nanoTime());
         fill(cache, copy(behind, 1, 1), read(cache, behind).token());
     }
@@ -252,7 +252,7 @@ class RedisRegionalCacheIT {
         fill(other, copy(key, 1, 6), second);
         ItemCopy found = read(one, key).copy();
         assertNotNull(found);
-        assertEquals(new ItemVersion(2, 6), found.stamp());
+        assertEquals(new ItemVersion(2, 6), found.itemVersion());
     }
 
     @Test

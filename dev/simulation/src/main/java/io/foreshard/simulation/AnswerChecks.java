@@ -35,27 +35,27 @@ final class AnswerChecks {
     }
 
     /** Real time never goes backwards: what was answered to anybody before an operation began is at most its answer. */
-    private void strict(ItemId item, ItemVersion stamp, ItemVersion floor, boolean tookEffect) {
-        if (cluster.truth(item).isBelow(stamp, floor) || (tookEffect && stamp.equals(floor))) {
+    private void strict(ItemId item, ItemVersion itemVersion, ItemVersion floor, boolean tookEffect) {
+        if (cluster.truth(item).isBelow(itemVersion, floor) || (tookEffect && itemVersion.equals(floor))) {
             throw new Violation(
                     "the history is linearizable",
-                    connection + " was answered " + stamp + " of " + item + ", but " + floor
+                    connection + " was answered " + itemVersion + " of " + item + ", but " + floor
                             + " had been answered before it asked");
         }
-        cluster.truth(item).acknowledge(stamp);
-        see(item, stamp);
+        cluster.truth(item).acknowledge(itemVersion);
+        see(item, itemVersion);
     }
 
     /** What the home answered to a read is what was written. */
-    void read(ItemId item, ItemVersion stamp, ReadOutcome.Answered read, ItemVersion floor) {
-        if (!matches(item, stamp, read.value())) {
+    void read(ItemId item, ItemVersion itemVersion, ReadOutcome.Answered read, ItemVersion floor) {
+        if (!matches(item, itemVersion, read.value())) {
             throw new Violation("a read matches its write", connection + " was answered " + read + " of " + item);
         }
-        strict(item, stamp, floor, false);
+        strict(item, itemVersion, floor, false);
     }
 
     /** A write that took effect counts at the epoch at which it did, whichever home has answered its repetition. */
-    void write(Client.Write write, ItemVersion stamp, WriteOutcome.Accepted accepted) {
+    void write(Client.Write write, ItemVersion itemVersion, WriteOutcome.Accepted accepted) {
         Truth truth = cluster.truth(write.item());
         Optional<Truth.Version> made = truth.madeBy(write.id());
         if (made.isPresent() && made.get().number() != accepted.version()) {
@@ -65,8 +65,8 @@ final class AnswerChecks {
             throw new Violation("a repeated write gets its first answer", connection + " was kept " + accepted);
         }
         truth.answered.add(write.id());
-        ItemVersion first = accepted.repeated() ? truth.judgedAt(write.id()).orElse(stamp) : stamp;
-        strict(write.item(), made.map(Truth.Version::stamp).orElse(first), write.floor(), made.isPresent());
+        ItemVersion first = accepted.repeated() ? truth.judgedAt(write.id()).orElse(itemVersion) : itemVersion;
+        strict(write.item(), made.map(Truth.Version::itemVersion).orElse(first), write.floor(), made.isPresent());
     }
 
     /** Every reason but UNKNOWN promises that the write has not happened, and never will. */
@@ -88,43 +88,44 @@ final class AnswerChecks {
 
     /** At most as old as the bound, and never older than what this connection has seen. */
     void cached(ItemId item, SidecarCache.Copy copy) {
-        if (cluster.truth(item).isBelow(copy.stamp(), seen.getOrDefault(item, new ItemVersion(0, 0)))) {
+        if (cluster.truth(item).isBelow(copy.itemVersion(), seen.getOrDefault(item, new ItemVersion(0, 0)))) {
             throw new Violation(
                     "a connection never reads backwards and sees its own writes",
-                    connection + " was served " + copy.stamp() + " of " + item + " after " + seen.get(item));
+                    connection + " was served " + copy.itemVersion() + " of " + item + " after " + seen.get(item));
         }
         long oldestMicros = world.scheduler.nowMicros() - SidecarCache.BOUND.toMillis() * 1_000;
-        if (isOverwrittenBefore(item, copy.stamp(), oldestMicros) || !matches(item, copy.stamp(), copy.value())) {
+        if (isOverwrittenBefore(item, copy.itemVersion(), oldestMicros)
+                || !matches(item, copy.itemVersion(), copy.value())) {
             throw new Violation(
                     "a cached copy is no older than its bound",
                     connection + " was served " + copy + " of " + item + ", overwritten long ago");
         }
-        see(item, copy.stamp());
+        see(item, copy.itemVersion());
     }
 
     /** A shadow's answer was the home's at the time that it names, or later. */
     void shadow(ItemId item, ReadOutcome.Answered read) {
         long asOfMicros = world.scheduler.microsAt(read.asOfMillis().orElseThrow()) - skewMicros();
-        ItemVersion stamp = new ItemVersion(Long.MAX_VALUE, read.version());
-        if (isOverwrittenBefore(item, stamp, asOfMicros) || !matches(item, stamp, read.value())) {
+        ItemVersion itemVersion = new ItemVersion(Long.MAX_VALUE, read.version());
+        if (isOverwrittenBefore(item, itemVersion, asOfMicros) || !matches(item, itemVersion, read.value())) {
             throw new Violation("a shadow reports how old it is", read + " of " + item);
         }
     }
 
-    private void see(ItemId item, ItemVersion stamp) {
-        seen.merge(item, stamp, (old, fresh) -> cluster.truth(item).isBelow(old, fresh) ? fresh : old);
+    private void see(ItemId item, ItemVersion itemVersion) {
+        seen.merge(item, itemVersion, (old, fresh) -> cluster.truth(item).isBelow(old, fresh) ? fresh : old);
     }
 
-    private boolean isOverwrittenBefore(ItemId item, ItemVersion stamp, long micros) {
+    private boolean isOverwrittenBefore(ItemId item, ItemVersion itemVersion, long micros) {
         return cluster.truth(item)
-                .after(stamp)
+                .after(itemVersion)
                 .filter(next -> next.atMicros() < micros)
                 .isPresent();
     }
 
     /** The value of this version; none, if it may have expired by some store's clock. */
-    private boolean matches(ItemId item, ItemVersion stamp, Optional<ItemValue> value) {
-        ItemContent written = cluster.truth(item).contentAt(stamp);
+    private boolean matches(ItemId item, ItemVersion itemVersion, Optional<ItemValue> value) {
+        ItemContent written = cluster.truth(item).contentAt(itemVersion);
         if (value.isPresent() || written.value().isEmpty()) {
             return value.equals(written.value());
         }

@@ -104,24 +104,25 @@ final class Client extends Actor {
     /** @param tries 1 for the first */
     private void attempt(Write write, int tries) {
         WriteAttempts earlier = tries == 1 ? WriteAttempts.ALL_ANSWERED : WriteAttempts.SOME_UNANSWERED;
-        sidecar.write(write, earlier, (stamp, accepted) -> hasWritten(write, tries, stamp, accepted), reason -> {
-            checks.givenUp(write, reason);
-            if (reason == Routing.Reason.UNKNOWN && tries < MAX_TRIES && dice.chance(0.7)) {
-                again(write, tries);
-            } else {
-                thenNext();
-            }
-        });
+        sidecar.write(
+                write, earlier, (itemVersion, accepted) -> hasWritten(write, tries, itemVersion, accepted), reason -> {
+                    checks.givenUp(write, reason);
+                    if (reason == Routing.Reason.UNKNOWN && tries < MAX_TRIES && dice.chance(0.7)) {
+                        again(write, tries);
+                    } else {
+                        thenNext();
+                    }
+                });
     }
 
-    private void hasWritten(Write write, int tries, ItemVersion stamp, WriteOutcome.Accepted accepted) {
+    private void hasWritten(Write write, int tries, ItemVersion itemVersion, WriteOutcome.Accepted accepted) {
         if (tries < MAX_TRIES && dice.chance(world.profile().lostReply())) {
             cluster.met(write.item(), Fault.REPLY_LOST);
             world.log(() ->
                     name + " does not get the reply to operation " + write.id().low());
             again(write, tries);
         } else {
-            checks.write(write, stamp, accepted);
+            checks.write(write, itemVersion, accepted);
             thenNext();
         }
     }
@@ -152,7 +153,7 @@ final class Client extends Actor {
 
     private void read(ItemId item) {
         ItemVersion floor = checks.floor(item);
-        sidecar.read(item, (stamp, read) -> hasRead(item, stamp, read, floor), () -> {
+        sidecar.read(item, (itemVersion, read) -> hasRead(item, itemVersion, read, floor), () -> {
             if (finishing) {
                 after(FINAL_RETRY_MICROS, this::next);
             } else {
@@ -161,8 +162,8 @@ final class Client extends Actor {
         });
     }
 
-    private void hasRead(ItemId item, ItemVersion stamp, ReadOutcome.Answered read, ItemVersion floor) {
-        checks.read(item, stamp, read, floor);
+    private void hasRead(ItemId item, ItemVersion itemVersion, ReadOutcome.Answered read, ItemVersion floor) {
+        checks.read(item, itemVersion, read, floor);
         if (finishing) {
             toReadFinally.remove(item);
         }
@@ -176,7 +177,7 @@ final class Client extends Actor {
             read(item);
             return;
         }
-        world.log(() -> name + " is served " + copy.get().stamp() + " of " + item + " from the cache");
+        world.log(() -> name + " is served " + copy.get().itemVersion() + " of " + item + " from the cache");
         checks.cached(item, copy.get());
         thenNext();
     }

@@ -254,7 +254,7 @@ final class Invariants {
         Truth.Version made = new Truth.Version(
                 accepted.version(), write.operation(), now.content(), accepted.reply(), write.epoch(), at.nowMicros());
         boolean grows = truth.latestWrite()
-                .filter(last -> !last.stamp().mayPrecede(made.stamp()))
+                .filter(last -> !last.itemVersion().mayPrecede(made.itemVersion()))
                 .isEmpty();
         if (accepted.version() != present + 1 || !same || !grows) {
             throw new Violation(

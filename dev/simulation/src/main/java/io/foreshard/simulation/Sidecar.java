@@ -46,7 +46,7 @@ final class Sidecar extends Actor {
 
     final SidecarCache cache = new SidecarCache(cluster);
     final ModelRefresher refresher = new ModelRefresher(
-            cluster, node, item -> fetch(item, (stamp, read) -> {}, () -> {}, Bug.REFRESH_WITHOUT_TOKEN));
+            cluster, node, item -> fetch(item, (itemVersion, read) -> {}, () -> {}, Bug.REFRESH_WITHOUT_TOKEN));
     private final ChangeFollower changes = new ChangeFollower(cluster, node, cache, refresher);
     private final Map<ItemId, Home> believed = new HashMap<>();
     private final ModelLookUps lookUps = new ModelLookUps(cluster, node);
@@ -89,9 +89,9 @@ final class Sidecar extends Actor {
             @Override
             void answered(ReadOutcome outcome, Home home, long askedAtMillis) {
                 if (outcome instanceof ReadOutcome.Answered read) {
-                    ItemVersion stamp = new ItemVersion(home.epoch(), read.version());
-                    then.accept(stamp, read);
-                    Copy copy = new Copy(read.value(), stamp, askedAtMillis, changes.watermark(home.partition()));
+                    ItemVersion itemVersion = new ItemVersion(home.epoch(), read.version());
+                    then.accept(itemVersion, read);
+                    Copy copy = new Copy(read.value(), itemVersion, askedAtMillis, changes.watermark(home.partition()));
                     cache.fill(item, copy, token, nowMillis(), uncheckedWith);
                 } else {
                     refused(((ReadOutcome.Refused) outcome).refusal(), home);
@@ -110,9 +110,9 @@ final class Sidecar extends Actor {
         run(new Writing(
                 write,
                 earlier,
-                (stamp, accepted) -> {
-                    cache.wrote(write.item(), stamp, token, nowMillis());
-                    then.accept(stamp, accepted);
+                (itemVersion, accepted) -> {
+                    cache.wrote(write.item(), itemVersion, token, nowMillis());
+                    then.accept(itemVersion, accepted);
                 },
                 givenUp));
     }

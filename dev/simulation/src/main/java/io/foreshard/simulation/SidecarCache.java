@@ -32,9 +32,10 @@ final class SidecarCache {
     private final Map<ItemId, ItemVersion> highest = new HashMap<>();
 
     /** @param asOfMillis clock time before the home was asked */
-    record Copy(Optional<ItemValue> value, ItemVersion stamp, long asOfMillis, Watermark watermark) {
+    record Copy(Optional<ItemValue> value, ItemVersion itemVersion, long asOfMillis, Watermark watermark) {
         boolean isNewerThan(Copy other) {
-            return other.stamp.mayPrecede(stamp) || (stamp.equals(other.stamp) && asOfMillis > other.asOfMillis);
+            return other.itemVersion.mayPrecede(itemVersion)
+                    || (itemVersion.equals(other.itemVersion) && asOfMillis > other.asOfMillis);
         }
     }
 
@@ -54,7 +55,7 @@ final class SidecarCache {
 
     /** An item without a record may be created at another home. */
     private static Watermark watermarkOf(Copy copy) {
-        return ForgettingRules.hasRecord(copy.stamp().version()) ? copy.watermark() : Watermark.NONE;
+        return ForgettingRules.hasRecord(copy.itemVersion().version()) ? copy.watermark() : Watermark.NONE;
     }
 
     long token(ItemId item) {
@@ -63,25 +64,25 @@ final class SidecarCache {
 
     /** The home answered this to a read that began after the token was taken. */
     void fill(ItemId item, Copy copy, long token, long nowMillis, Bug uncheckedWith) {
-        floors.confirm(hash(item), copy.stamp(), nowMillis, token);
-        boolean admitted = floors.admitsFill(hash(item), copy.stamp(), token) || world.has(uncheckedWith);
+        floors.confirm(hash(item), copy.itemVersion(), nowMillis, token);
+        boolean admitted = floors.admitsFill(hash(item), copy.itemVersion(), token) || world.has(uncheckedWith);
         Copy held = copies.get(item);
         if (admitted && (held == null || copy.isNewerThan(held))) {
-            neverBack(item, copy.stamp());
+            neverBack(item, copy.itemVersion());
             copies.put(item, copy);
         } else {
-            dropBelow(item, copy.stamp());
+            dropBelow(item, copy.itemVersion());
         }
     }
 
-    private void neverBack(ItemId item, ItemVersion stamp) {
-        ItemVersion before = highest.getOrDefault(item, stamp);
-        if (cluster.truth(item).isBelow(stamp, before)) {
+    private void neverBack(ItemId item, ItemVersion itemVersion) {
+        ItemVersion before = highest.getOrDefault(item, itemVersion);
+        if (cluster.truth(item).isBelow(itemVersion, before)) {
             throw new Violation(
                     "a cache entry never goes back",
-                    "a fill of " + item + " with " + stamp + " after one with " + before);
+                    "a fill of " + item + " with " + itemVersion + " after one with " + before);
         }
-        highest.put(item, stamp);
+        highest.put(item, itemVersion);
     }
 
     boolean holds(ItemId item) {
@@ -89,26 +90,27 @@ final class SidecarCache {
     }
 
     /** This process wrote this state. */
-    void wrote(ItemId item, ItemVersion stamp, long token, long nowMillis) {
-        floors.confirm(hash(item), stamp, nowMillis, token);
-        dropBelow(item, stamp);
+    void wrote(ItemId item, ItemVersion itemVersion, long token, long nowMillis) {
+        floors.confirm(hash(item), itemVersion, nowMillis, token);
+        dropBelow(item, itemVersion);
     }
 
     /** Somebody wrote this state, or the home at this epoch is about to change. */
     void changed(ChangeLogPage.Entry change, long nowMillis) {
         ItemId item = change.item();
-        ItemVersion stamp = new ItemVersion(change.epoch(), change.version());
+        ItemVersion itemVersion = new ItemVersion(change.epoch(), change.version());
         if (change.kind() == ChangeLogPage.Kind.FREEZE) {
-            floors.close(hash(item), stamp, nowMillis);
-            copies.computeIfPresent(item, (key, held) -> held.stamp().epoch() <= stamp.epoch() ? null : held);
+            floors.close(hash(item), itemVersion, nowMillis);
+            copies.computeIfPresent(
+                    item, (key, held) -> held.itemVersion().epoch() <= itemVersion.epoch() ? null : held);
         } else {
-            floors.raise(hash(item), stamp, nowMillis);
-            dropBelow(item, stamp);
+            floors.raise(hash(item), itemVersion, nowMillis);
+            dropBelow(item, itemVersion);
         }
     }
 
-    private void dropBelow(ItemId item, ItemVersion stamp) {
-        copies.computeIfPresent(item, (key, held) -> held.stamp().mayPrecede(stamp) ? null : held);
+    private void dropBelow(ItemId item, ItemVersion itemVersion) {
+        copies.computeIfPresent(item, (key, held) -> held.itemVersion().mayPrecede(itemVersion) ? null : held);
     }
 
     private static long hash(ItemId item) {

@@ -61,7 +61,7 @@ final class Truth {
     record Version(
             long number, OperationId operation, ItemContent content, Mutation.Reply reply, long epoch, long atMicros) {
 
-        ItemVersion stamp() {
+        ItemVersion itemVersion() {
             return new ItemVersion(epoch, number);
         }
     }
@@ -85,29 +85,29 @@ final class Truth {
         return latestWrite().map(Version::content).orElse(ItemContent.ABSENT);
     }
 
-    ItemContent contentAt(ItemVersion stamp) {
-        int writes = writesUpTo(stamp);
+    ItemContent contentAt(ItemVersion itemVersion) {
+        int writes = writesUpTo(itemVersion);
         return writes == 0 ? ItemContent.ABSENT : versions.get(writes - 1).content();
     }
 
     /** Returns the write that has replaced this state. */
-    Optional<Version> after(ItemVersion stamp) {
-        int writes = writesUpTo(stamp);
+    Optional<Version> after(ItemVersion itemVersion) {
+        int writes = writesUpTo(itemVersion);
         return writes < versions.size() ? Optional.of(versions.get(writes)) : Optional.empty();
     }
 
     /** A move raises the epoch and keeps the version. An item without a record is newer than all writes at earlier homes, whatever their versions. */
-    private int writesUpTo(ItemVersion stamp) {
-        if (!retiredHomes.isEmpty() && positions.containsKey(stamp)) {
-            return positions.get(stamp);
+    private int writesUpTo(ItemVersion itemVersion) {
+        if (!retiredHomes.isEmpty() && positions.containsKey(itemVersion)) {
+            return positions.get(itemVersion);
         }
-        boolean hasRecord = ForgettingRules.hasRecord(stamp.version());
+        boolean hasRecord = ForgettingRules.hasRecord(itemVersion.version());
         int writes = versions.size();
         while (writes > 0) {
             Version write = versions.get(writes - 1);
             boolean isLast = hasRecord
-                    ? write.number() == stamp.version() && write.epoch() <= stamp.epoch()
-                    : !stamp.isBelow(write.stamp());
+                    ? write.number() == itemVersion.version() && write.epoch() <= itemVersion.epoch()
+                    : !itemVersion.isBelow(write.itemVersion());
             if (isLast) {
                 break;
             }
@@ -120,13 +120,13 @@ final class Truth {
         return retiredHomes.isEmpty() ? one.isBelow(other) : writesUpTo(one) < writesUpTo(other);
     }
 
-    void noteRead(ItemVersion stamp) {
-        positions.putIfAbsent(stamp, versions.size());
+    void noteRead(ItemVersion itemVersion) {
+        positions.putIfAbsent(itemVersion, versions.size());
     }
 
-    void noteWrite(ItemVersion stamp, OperationId operation) {
-        judged.put(operation, stamp);
-        noteRead(stamp);
+    void noteWrite(ItemVersion itemVersion, OperationId operation) {
+        judged.put(operation, itemVersion);
+        noteRead(itemVersion);
     }
 
     /** Returns the state that a store has answered when it last judged the operation, with or without an effect. */
@@ -186,7 +186,7 @@ final class Truth {
         return acknowledged;
     }
 
-    void acknowledge(ItemVersion stamp) {
-        acknowledged = isBelow(acknowledged, stamp) ? stamp : acknowledged;
+    void acknowledge(ItemVersion itemVersion) {
+        acknowledged = isBelow(acknowledged, itemVersion) ? itemVersion : acknowledged;
     }
 }

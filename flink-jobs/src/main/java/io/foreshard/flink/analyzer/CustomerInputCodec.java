@@ -31,8 +31,8 @@ record CustomerInputCodec() implements ValueCodec<CustomerInput> {
             RecordType.ofRecord(ShardMapChange.class).serializer();
 
     @Override
-    public void write(CustomerInput signal, DataOutputView out) throws IOException {
-        if (signal instanceof CustomerInput.Accesses accesses) {
+    public void write(CustomerInput input, DataOutputView out) throws IOException {
+        if (input instanceof CustomerInput.Accesses accesses) {
             out.writeInt(accesses.segments().size());
             out.writeUTF(accesses.customerId());
             out.writeUTF(accesses.itemId());
@@ -43,11 +43,11 @@ record CustomerInputCodec() implements ValueCodec<CustomerInput> {
                 writeAnswers(segment.answers(), out);
                 region = segment.region();
             }
-        } else if (signal instanceof CustomerInput.MapChange change) {
+        } else if (input instanceof CustomerInput.MapChange change) {
             out.writeInt(MAP_CHANGE);
             out.writeUTF(change.customerId());
             CHANGES.serialize(change.change(), out);
-        } else if (signal instanceof CustomerInput.Query query) {
+        } else if (input instanceof CustomerInput.Query query) {
             out.writeInt(QUERY);
             QUERIES.serialize(query.query(), out);
         }

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 /** One call of {@link ItemAnalysis} for one customer: accesses are counted, or kept for the ends of their windows, and items that are due are looked at. */
 record CustomerVisit(
         Customer customer,
-        OperatorTime moment,
+        OperatorTime operatorTime,
         ResultEmitter results,
         ItemEvaluation evaluation,
         HomeSource homes,
@@ -51,14 +51,17 @@ record CustomerVisit(
             results.metrics().newItems.inc();
         }
         item.pending().addAll(segments);
-        if (!evaluation.isBacklog(segments, moment) || item.pending().size() > MAX_PENDING) {
+        if (!evaluation.isBacklog(segments, operatorTime) || item.pending().size() > MAX_PENDING) {
             countPending(context(itemId, item, rule));
         }
         // Accesses that later ones have overtaken do not know when the item ends.
         long forgetAt = before != null && accesses.lastMillis() < before.lastAccessMillis()
                 ? before.forgetAtMillis()
                 : forgetAt(accesses, item);
-        customer.put(itemId, item, evaluation.dueAfter(segments, before, moment).forgottenAt(forgetAt));
+        customer.put(
+                itemId,
+                item,
+                evaluation.dueAfter(segments, before, operatorTime).forgottenAt(forgetAt));
         for (String oldest : customer.surplus(maximumItems)) {
             evaluation.endAnomalies(context(oldest, item(oldest), rule));
             forget(oldest);
@@ -116,7 +119,7 @@ record CustomerVisit(
 
     /** A customer loses its entry only when it has no key. The planner has to forget them too, since it would refuse the lower epoch of their next life. */
     private void end(String itemId) throws Exception {
-        evaluation.onEnd(context(itemId, item(itemId), rule), evaluation.endOfOpenWindow(moment));
+        evaluation.onEnd(context(itemId, item(itemId), rule), evaluation.endOfOpenWindow(operatorTime));
         forget(itemId);
     }
 
@@ -182,20 +185,20 @@ record CustomerVisit(
      * and otherwise wait for that of the open window.
      */
     void catchUp(long revision) throws Exception {
-        if (moment.endOfTime() || !customer.takeRevision(revision)) {
+        if (operatorTime.endOfTime() || !customer.takeRevision(revision)) {
             return;
         }
         long windowMillis = evaluation.settings().windowSize().millis();
-        long openWindowEnd = evaluation.endOfOpenWindow(moment);
-        boolean closing = customer.earliestDue() - 1 <= moment.watermark();
+        long openWindowEnd = evaluation.endOfOpenWindow(operatorTime);
+        boolean closing = customer.earliestDue() - 1 <= operatorTime.watermark();
         customer.advanceTo(closing ? openWindowEnd - windowMillis : openWindowEnd, windowMillis);
     }
 
     /** Looks at the items whose windows have ended. */
     void closeWindows() throws Exception {
         long due = customer.earliestDue();
-        while (due - 1 <= moment.watermark() && !moment.endOfTime()) {
-            long windowEnd = evaluation.closedUpTo(due, moment);
+        while (due - 1 <= operatorTime.watermark() && !operatorTime.endOfTime()) {
+            long windowEnd = evaluation.closedUpTo(due, operatorTime);
             for (String itemId : customer.dueAt(windowEnd)) {
                 onWindowEnd(itemId, windowEnd);
             }
@@ -228,7 +231,7 @@ record CustomerVisit(
     }
 
     private TrackedItem inPresentWindows(TrackedItem item) {
-        if (!evaluation.hasShorterWindows(item, moment)) {
+        if (!evaluation.hasShorterWindows(item, operatorTime)) {
             return item;
         }
         TrackedItem begun = new TrackedItem();
@@ -239,7 +242,7 @@ record CustomerVisit(
     private ItemContext context(String itemId, TrackedItem item, DefaultRule byRule) throws Exception {
         ItemId id = new ItemId(customer.id, itemId);
         Home home = homes == HomeSource.SHARD_MAP ? customer.homeOf(id, byRule) : firstUseOf(item);
-        return new ItemContext(id, item, home, moment, results);
+        return new ItemContext(id, item, home, operatorTime, results);
     }
 
     private static Home firstUseOf(TrackedItem item) {

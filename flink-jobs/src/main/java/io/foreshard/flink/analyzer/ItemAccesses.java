@@ -49,7 +49,7 @@ final class ItemAccesses {
     /** A single access. */
     ItemAccesses(Received<AccessEvent> received, long windowEndMillis) {
         AccessEvent access = received.value();
-        RecordPosition origin = received.origin();
+        RecordPosition position = received.position();
         customerId = access.getCustomerId();
         itemId = access.getItemId();
         region = access.getRegion();
@@ -60,8 +60,8 @@ final class ItemAccesses {
         timeToLiveMillis = received.timeToLiveMillis();
         writes = access.getOperation() == Operation.WRITE ? 1 : 0;
         reads = 1 - writes;
-        partition = origin.partition();
-        offset = origin.offset();
+        partition = position.partition();
+        offset = position.offset();
         counts = countsOf(access.getServedBy(), reads > 0, received.copy());
         Long latency = access.getLatencyMicros();
         if (latency != null && latency > 0 && reachedHome(access.getServedBy())) {

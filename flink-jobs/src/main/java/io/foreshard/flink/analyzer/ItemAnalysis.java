@@ -116,31 +116,31 @@ final class ItemAnalysis
     }
 
     @Override
-    public void processElement(CustomerInput signal, ReadOnlyContext context, Collector<Outgoing<MobilityScore>> out)
+    public void processElement(CustomerInput input, ReadOnlyContext context, Collector<Outgoing<MobilityScore>> out)
             throws Exception {
-        CustomerVisit visit = visit(signal.customerId(), context, out);
+        CustomerVisit visit = visit(input.customerId(), context, out);
         visit.catchUp(directives.revision());
         visit.closeWindows(); // of a customer whose timer is delayed, or who has none
-        if (signal instanceof CustomerInput.Accesses accesses) {
+        if (input instanceof CustomerInput.Accesses accesses) {
             metrics.accesses.inc(accesses.count());
             List<AccessSegment> segments = sinceErasure(accesses);
             if (!segments.isEmpty()) {
                 visit.onAccesses(new CustomerInput.Accesses(
                         accesses.customerId(), accesses.itemId(), segments, accesses.timeToLiveMillis()));
             }
-        } else if (signal instanceof CustomerInput.MapChange change) {
+        } else if (input instanceof CustomerInput.MapChange change) {
             visit.onMapChange(change.change());
             if (erasures.contains(change.customerId())) {
                 visit.customer().forgetIfRemoved(change.change());
             }
-        } else if (signal instanceof CustomerInput.Query query) {
+        } else if (input instanceof CustomerInput.Query query) {
             answer(query.query(), visit, context);
         }
         save(visit, context.timerService());
     }
 
     private void save(CustomerVisit visit, TimerService timers) throws Exception {
-        visit.customer().save(timers, windowEnd -> timerSpread.nextDelayMillis(windowEnd, visit.moment()));
+        visit.customer().save(timers, windowEnd -> timerSpread.nextDelayMillis(windowEnd, visit.operatorTime()));
     }
 
     /** Accesses from before and after the erasure may have been counted together. They are all dropped then. */
@@ -175,7 +175,7 @@ final class ItemAnalysis
             throws Exception {
         CustomerVisit visit = visit(context.getCurrentKey(), context, out);
         visit.customer().timerFired();
-        if (visit.moment().endOfTime()) {
+        if (visit.operatorTime().endOfTime()) {
             visit.countAllPending();
             visit.customer().save(); // a drained job: windows end for ever, and each would ask for the next
             untimed.addIfUntimed(visit.customer());
@@ -210,9 +210,9 @@ final class ItemAnalysis
                     Customer.AGENDA, (customerId, agenda) -> untimed.addIfUntimed(customers.get(customerId)));
             upgrade.complete();
         }
-        OperatorTime moment = moment(context.currentWatermark(), context.currentProcessingTime());
-        if (moment.watermarkKnown() && !moment.endOfTime()) {
-            untimed.step(context, evaluation.endOfOpenWindow(moment), withoutTimer(context, out, visit -> {
+        OperatorTime operatorTime = operatorTime(context.currentWatermark(), context.currentProcessingTime());
+        if (operatorTime.watermarkKnown() && !operatorTime.endOfTime()) {
+            untimed.step(context, evaluation.endOfOpenWindow(operatorTime), withoutTimer(context, out, visit -> {
                 if (visit.customer().isUntimed()) {
                     visit.catchUp(directives.revision());
                     visit.closeWindows();
@@ -230,9 +230,9 @@ final class ItemAnalysis
             Context context, Collector<Outgoing<MobilityScore>> out, Work work) {
         ResultEmitter results = new ResultEmitter(
                 out, context::output, metrics, context.currentProcessingTime(), directives.settings());
-        OperatorTime moment = moment(context.currentWatermark(), context.currentProcessingTime());
+        OperatorTime operatorTime = operatorTime(context.currentWatermark(), context.currentProcessingTime());
         return customerId -> {
-            CustomerVisit visit = visit(customerId, moment, results);
+            CustomerVisit visit = visit(customerId, operatorTime, results);
             int itemCount = visit.customer().itemCount();
             work.on(visit);
             visit.customer().save();
@@ -243,21 +243,21 @@ final class ItemAnalysis
 
     private CustomerVisit visit(String customerId, ReadOnlyContext context, Collector<Outgoing<MobilityScore>> out)
             throws Exception {
-        OperatorTime moment = moment(context.currentWatermark(), context.currentProcessingTime());
+        OperatorTime operatorTime = operatorTime(context.currentWatermark(), context.currentProcessingTime());
         return visit(
                 customerId,
-                moment,
+                operatorTime,
                 new ResultEmitter(
                         out, context::output, metrics, context.currentProcessingTime(), directives.settings()));
     }
 
-    private CustomerVisit visit(String customerId, OperatorTime moment, ResultEmitter results) throws Exception {
+    private CustomerVisit visit(String customerId, OperatorTime operatorTime, ResultEmitter results) throws Exception {
         int maximumItems = settings.analyzer().maximumItemsPerCustomer();
         Customer customer = customers.get(customerId);
-        return new CustomerVisit(customer, moment, results, evaluation, homes, directives.rule(), maximumItems);
+        return new CustomerVisit(customer, operatorTime, results, evaluation, homes, directives.rule(), maximumItems);
     }
 
-    private OperatorTime moment(long watermark, long processingTime) {
+    private OperatorTime operatorTime(long watermark, long processingTime) {
         return new OperatorTime(watermark, settings.timeScale().toEventMillis(processingTime));
     }
 }

@@ -36,8 +36,8 @@ final class TimerSpread {
     }
 
     /** Returns by how much event time the next timer for this window's end is delayed. Nothing waits behind a backlog's timers, so they are not delayed. */
-    int nextDelayMillis(long windowEndMillis, OperatorTime moment) {
-        if (settings.isBacklog(windowEndMillis, moment.now())) {
+    int nextDelayMillis(long windowEndMillis, OperatorTime operatorTime) {
+        if (settings.isBacklog(windowEndMillis, operatorTime.now())) {
             return 0;
         }
         int slot = Math.floorMod(Math.floorDiv(windowEndMillis, windowMillis), WINDOWS);

@@ -160,12 +160,12 @@ final class PlacementFunction
                 items.putWithoutTimer(item);
             } else {
                 Instant now = item.advance(context.currentWatermark());
-                DecisionEmitter dispatch =
+                DecisionEmitter emitter =
                         new DecisionEmitter(demands.constraints(), metrics, DecisionEmitter.Mode.ACT, now);
-                finish(item, decider.onTick(item.placement(), now), now, dispatch, items::putWithoutTimer);
-                dispatch.requests().forEach(out::collect);
-                dispatch.hints().forEach(hint -> context.output(PlannerGraph.HINTS, hint));
-                dispatch.entries().forEach(entry -> context.output(PlannerGraph.ENTRIES, entry));
+                finish(item, decider.onTick(item.placement(), now), now, emitter, items::putWithoutTimer);
+                emitter.requests().forEach(out::collect);
+                emitter.hints().forEach(hint -> context.output(PlannerGraph.HINTS, hint));
+                emitter.entries().forEach(entry -> context.output(PlannerGraph.ENTRIES, entry));
             }
         }
         return items.size();
@@ -287,11 +287,11 @@ final class PlacementFunction
         if (followed.isEmpty() || item.placement().home().epoch() != epochBefore) {
             item.learnedHome(settings.timeScale().toEventMillis(context.currentProcessingTime()));
         }
-        DecisionEmitter dispatch = new DecisionEmitter(demands.constraints(), metrics, mode, now);
-        dispatch.book(ledger.observe(item, record, asked, now));
-        finish(item, decisions, now, dispatch, changed -> items.put(changed, context.timerService()));
+        DecisionEmitter emitter = new DecisionEmitter(demands.constraints(), metrics, mode, now);
+        emitter.book(ledger.observe(item, record, asked, now));
+        finish(item, decisions, now, emitter, changed -> items.put(changed, context.timerService()));
         items.remember(record.id());
-        send(dispatch, context, out);
+        send(emitter, context, out);
     }
 
     /** Such an outcome may come after its item was forgotten, and nothing would remove it then. */
@@ -349,28 +349,28 @@ final class PlacementFunction
                 watermark - timestamp > settings.placement().tickInterval().toMillis();
         long eventMillis = behind ? watermark : timestamp;
         Instant now = Instant.ofEpochMilli(eventMillis);
-        DecisionEmitter dispatch =
+        DecisionEmitter emitter =
                 new DecisionEmitter(demands.constraints(), metrics, mode(now, context.currentProcessingTime()), now);
         for (String itemId : items.wokenAt(timestamp, context.timerService())) {
             // One by one: an item that is moved with another one changes while the others are looked at.
             Optional<PlannedItem> item = items.find(itemId);
             if (item.isPresent() && item.get().wakeAt(settings.itemTimeToLive()) <= timestamp) {
-                tick(item.get(), eventMillis, dispatch, context.timerService());
+                tick(item.get(), eventMillis, emitter, context.timerService());
             } else if (item.isPresent()) {
                 items.schedule(item.get(), context.timerService());
             }
         }
-        send(dispatch, context, out);
+        send(emitter, context, out);
     }
 
-    private void tick(PlannedItem item, long eventMillis, DecisionEmitter dispatch, TimerService timers)
+    private void tick(PlannedItem item, long eventMillis, DecisionEmitter emitter, TimerService timers)
             throws Exception {
         if (item.expired(eventMillis, settings.itemTimeToLive())) {
             forget(item.placement().item().itemId(), timers);
             return;
         }
         Instant now = item.advance(eventMillis);
-        finish(item, decider.onTick(item.placement(), now), now, dispatch, changed -> items.put(changed, timers));
+        finish(item, decider.onTick(item.placement(), now), now, emitter, changed -> items.put(changed, timers));
     }
 
     private void forget(String itemId, TimerService timers) throws Exception {
@@ -392,7 +392,7 @@ final class PlacementFunction
             PlannedItem item,
             List<PlacementDecision> decisions,
             Instant now,
-            DecisionEmitter dispatch,
+            DecisionEmitter emitter,
             ItemWriter writer)
             throws Exception {
         Optional<String> group = decisions.stream()
@@ -400,18 +400,18 @@ final class PlacementFunction
                         decision instanceof Move && settings.planner().groupMoves())
                 .map(decision -> GroupMoves.groupId((Move) decision, now))
                 .findFirst();
-        Optional<Move> leader = dispatch.take(item, decisions, group.orElse(null));
+        Optional<Move> leader = emitter.take(item, decisions, group.orElse(null));
         item.tickAt(decider.nextTick(item.placement(), now));
         writer.write(item);
-        if (dispatch.hasAdvised()) {
+        if (emitter.hasAdvised()) {
             items.advised().add();
         }
         if (leader.isPresent() && group.isPresent()) {
-            follow(leader.get(), group.get(), now, dispatch, writer);
+            follow(leader.get(), group.get(), now, emitter, writer);
         }
     }
 
-    private void follow(Move leader, String group, Instant now, DecisionEmitter dispatch, ItemWriter writer)
+    private void follow(Move leader, String group, Instant now, DecisionEmitter emitter, ItemWriter writer)
             throws Exception {
         Map<ItemId, PlannedItem> others = new HashMap<>();
         for (PlannedItem other : items.others(leader.item())) {
@@ -422,14 +422,14 @@ final class PlacementFunction
                 others.values().stream().map(PlannedItem::placement).toList();
         for (Move move : groups.followers(leader, placements, now)) {
             PlannedItem follower = requireNonNull(others.get(move.item()));
-            dispatch.take(follower, List.of(move), group);
+            emitter.take(follower, List.of(move), group);
             writer.write(follower);
         }
     }
 
-    private void send(DecisionEmitter dispatch, ReadOnlyContext context, Collector<MigrationRequest> out) {
-        dispatch.requests().forEach(out::collect);
-        dispatch.hints().forEach(hint -> context.output(PlannerGraph.HINTS, hint));
-        dispatch.entries().forEach(entry -> context.output(PlannerGraph.ENTRIES, entry));
+    private void send(DecisionEmitter emitter, ReadOnlyContext context, Collector<MigrationRequest> out) {
+        emitter.requests().forEach(out::collect);
+        emitter.hints().forEach(hint -> context.output(PlannerGraph.HINTS, hint));
+        emitter.entries().forEach(entry -> context.output(PlannerGraph.ENTRIES, entry));
     }
 }

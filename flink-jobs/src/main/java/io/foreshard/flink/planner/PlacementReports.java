@@ -10,12 +10,12 @@ import io.foreshard.schemas.ItemStanding;
 import java.time.Instant;
 
 /** Turns what the planner would do with an item into a part of a report. */
-record PlacementReports(PlacementExplainer standings, PlacementSettings.Rules rules) {
+record PlacementReports(PlacementExplainer explainer, PlacementSettings.Rules rules) {
 
     /** @param mode whether the planner's decisions take effect at present */
     ItemStanding of(PlannedItem item, DecisionEmitter.Mode mode, long eventMillis) {
         ItemPlacement placement = item.placement();
-        PlacementExplanation explanation = inEffect(standingOf(item, mode, eventMillis), mode);
+        PlacementExplanation explanation = inEffect(explanationOf(item, mode, eventMillis), mode);
         Region wanted = explanation.wanted();
         Instant until = explanation.until();
         return ItemStanding.newBuilder()
@@ -34,8 +34,8 @@ record PlacementReports(PlacementExplainer standings, PlacementSettings.Rules ru
     }
 
     /** The rule that follows the last access decides only when a run comes, so asking it again does not show what it has advised. */
-    private PlacementExplanation standingOf(PlannedItem item, DecisionEmitter.Mode mode, long eventMillis) {
-        PlacementExplanation explanation = standings.of(item.placement(), item.timeAt(eventMillis));
+    private PlacementExplanation explanationOf(PlannedItem item, DecisionEmitter.Mode mode, long eventMillis) {
+        PlacementExplanation explanation = explainer.of(item.placement(), item.timeAt(eventMillis));
         if (rules != PlacementSettings.Rules.FOLLOW_LAST
                 || mode != DecisionEmitter.Mode.ADVISE
                 || explanation.cause() != Cause.NO_DEMAND) {

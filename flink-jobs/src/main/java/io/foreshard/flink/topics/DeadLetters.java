@@ -20,13 +20,13 @@ final class DeadLetters {
 
     static DeadLetter of(
             Received<?> received, byte @Nullable [] value, Incoming.Rejection rejection, String rejectedBy) {
-        RecordPosition origin = received.origin();
+        RecordPosition position = received.position();
         boolean cut = value != null && value.length > MAX_VALUE_BYTES;
         return DeadLetter.newBuilder()
-                .setTopic(origin.topic())
-                .setPartition(origin.partition())
-                .setOffset(origin.offset())
-                .setTimestamp(origin.timestampMillis())
+                .setTopic(position.topic())
+                .setPartition(position.partition())
+                .setOffset(position.offset())
+                .setTimestamp(position.timestampMillis())
                 .setReason(rejection.reason().name())
                 .setDetail(rejection.detail() + (cut ? "; only the first " + MAX_VALUE_BYTES + " bytes are kept" : ""))
                 .setRejectedBy(rejectedBy)

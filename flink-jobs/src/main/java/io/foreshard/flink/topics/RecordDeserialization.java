@@ -50,14 +50,15 @@ public final class RecordDeserialization<T extends SpecificRecord>
 
     @Override
     public void deserialize(ConsumerRecord<byte[], byte[]> kafka, Collector<Incoming<T>> out) {
-        RecordPosition origin = new RecordPosition(kafka.topic(), kafka.partition(), kafka.offset(), kafka.timestamp());
+        RecordPosition position =
+                new RecordPosition(kafka.topic(), kafka.partition(), kafka.offset(), kafka.timestamp());
         byte @Nullable [] bytes = kafka.value();
         if (bytes == null && tombstones) {
-            out.collect(new Incoming<>(new Received<>(origin, kafka.key(), null), null, null, null));
+            out.collect(new Incoming<>(new Received<>(position, kafka.key(), null), null, null, null));
             return;
         }
         requireNonNull(decoder, "open was not called")
-                .decode(kafka.topic(), bytes == null ? new byte[0] : bytes, new Results<>(origin, kafka, out));
+                .decode(kafka.topic(), bytes == null ? new byte[0] : bytes, new Results<>(position, kafka, out));
     }
 
     /**
@@ -66,28 +67,28 @@ public final class RecordDeserialization<T extends SpecificRecord>
      */
     private static final class Results<T> implements RecordDecoding.Output<T> {
 
-        private final RecordPosition origin;
+        private final RecordPosition position;
         private final ConsumerRecord<byte[], byte[]> kafka;
         private final Collector<Incoming<T>> out;
         private boolean accepted;
         private boolean rejected;
 
-        Results(RecordPosition origin, ConsumerRecord<byte[], byte[]> kafka, Collector<Incoming<T>> out) {
-            this.origin = origin;
+        Results(RecordPosition position, ConsumerRecord<byte[], byte[]> kafka, Collector<Incoming<T>> out) {
+            this.position = position;
             this.kafka = kafka;
             this.out = out;
         }
 
         @Override
         public void exclude(@Nullable String regionOrNull) {
-            out.collect(Incoming.excluded(origin, regionOrNull));
+            out.collect(Incoming.excluded(position, regionOrNull));
         }
 
         @Override
         public void accept(Decoded<T> decoded, @Nullable String regionOrNull) {
             if (decoded instanceof Decoded.Rejected<T> bad) {
                 out.collect(new Incoming<>(
-                        new Received<>(origin, kafka.key(), null),
+                        new Received<>(position, kafka.key(), null),
                         rejected ? null : kafka.value(),
                         new Incoming.Rejection(bad.reason(), bad.detail()),
                         regionOrNull));
@@ -95,7 +96,7 @@ public final class RecordDeserialization<T extends SpecificRecord>
             } else {
                 out.collect(new Incoming<>(
                         new Received<>(
-                                origin,
+                                position,
                                 kafka.key(),
                                 decoded.orElseThrow(),
                                 TimeToLiveHeader.read(kafka.headers()),

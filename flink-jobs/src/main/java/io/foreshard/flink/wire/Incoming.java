@@ -29,8 +29,8 @@ record Incoming<T>(
         this(received, bytesOrNull, rejectionOrNull, regionOrNull, false);
     }
 
-    public static <T> Incoming<T> excluded(RecordPosition origin, @Nullable String regionOrNull) {
-        return new Incoming<>(new Received<>(origin, null, null), null, null, regionOrNull, true);
+    public static <T> Incoming<T> excluded(RecordPosition position, @Nullable String regionOrNull) {
+        return new Incoming<>(new Received<>(position, null, null), null, null, regionOrNull, true);
     }
 
     public static <T> Incoming<T> endOfBatch() {

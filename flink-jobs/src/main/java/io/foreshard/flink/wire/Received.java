@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  */
 @SuppressWarnings("ArrayRecordComponent") // passed through, never compared
 public record Received<T>(
-        RecordPosition origin,
+        RecordPosition position,
         byte @Nullable [] keyOrNull,
         @Nullable T valueOrNull,
         long timeToLiveMillis,
@@ -25,8 +25,8 @@ public record Received<T>(
     private static final RecordPosition NOWHERE = new RecordPosition("", -1, -1, -1);
 
     /** A record without headers. */
-    public Received(RecordPosition origin, byte @Nullable [] keyOrNull, @Nullable T valueOrNull) {
-        this(origin, keyOrNull, valueOrNull, TimeToLiveHeader.UNLIMITED, CopyHeader.NONE, null);
+    public Received(RecordPosition position, byte @Nullable [] keyOrNull, @Nullable T valueOrNull) {
+        this(position, keyOrNull, valueOrNull, TimeToLiveHeader.UNLIMITED, CopyHeader.NONE, null);
     }
 
     /** No record: it follows the last one of a batch, see {@code BatchedSource}. */
@@ -41,7 +41,7 @@ public record Received<T>(
     }
 
     public boolean isEndOfBatch() {
-        return origin.partition() < 0;
+        return position.partition() < 0;
     }
 
     /** Whether the key was deleted from a compacted topic. */
@@ -53,7 +53,7 @@ public record Received<T>(
     public T value() {
         T value = valueOrNull;
         if (value == null) {
-            throw new IllegalStateException("a tombstone at " + origin + " where a record was expected");
+            throw new IllegalStateException("a tombstone at " + position + " where a record was expected");
         }
         return value;
     }

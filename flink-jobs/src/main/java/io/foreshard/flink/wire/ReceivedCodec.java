@@ -24,11 +24,11 @@ public final class ReceivedCodec<T extends SpecificRecord> implements ValueCodec
 
     @Override
     public void write(Received<T> received, DataOutputView out) throws IOException {
-        RecordPosition origin = received.origin();
-        out.writeUTF(origin.topic());
-        out.writeInt(origin.partition());
-        out.writeLong(origin.offset());
-        out.writeLong(origin.timestampMillis());
+        RecordPosition position = received.position();
+        out.writeUTF(position.topic());
+        out.writeInt(position.partition());
+        out.writeLong(position.offset());
+        out.writeLong(position.timestampMillis());
         WireBytes.writeNullable(received.keyOrNull(), out);
         out.writeLong(received.timeToLiveMillis());
         out.writeUTF(received.copy().name());
@@ -46,13 +46,13 @@ public final class ReceivedCodec<T extends SpecificRecord> implements ValueCodec
 
     @Override
     public Received<T> read(DataInputView in) throws IOException {
-        RecordPosition origin = new RecordPosition(in.readUTF(), in.readInt(), in.readLong(), in.readLong());
+        RecordPosition position = new RecordPosition(in.readUTF(), in.readInt(), in.readLong(), in.readLong());
         byte[] key = WireBytes.readNullable(in);
         long timeToLiveMillis = in.readLong();
         CopyHeader copy = CopyHeader.valueOf(in.readUTF());
         String alignedMeans = in.readBoolean() ? in.readUTF() : null;
         return new Received<>(
-                origin, key, in.readBoolean() ? records.deserialize(in) : null, timeToLiveMillis, copy, alignedMeans);
+                position, key, in.readBoolean() ? records.deserialize(in) : null, timeToLiveMillis, copy, alignedMeans);
     }
 
     @Override

@@ -435,14 +435,16 @@ class ItemAnalysisHarnessTest {
     void anItemIsDueAsBeforeAfterMostAccesses() {
         ItemEvaluation evaluation = new ItemEvaluation(
                 AnalyzerSettings.of(TestConfiguration.with(ON_TIME)), region -> new PopulationProfile());
-        OperatorTime moment = new OperatorTime(START - 1, START);
-        Due first = evaluation.dueAfter(List.of(at(START)), null, moment);
+        OperatorTime operatorTime = new OperatorTime(START - 1, START);
+        Due first = evaluation.dueAfter(List.of(at(START)), null, operatorTime);
         assertEquals(new Due(START + HOUR, START), first);
-        assertEquals(first, evaluation.dueAfter(List.of(at(START + 60_000)), first, moment));
+        assertEquals(first, evaluation.dueAfter(List.of(at(START + 60_000)), first, operatorTime));
         long later = START + HOUR / 2;
-        assertEquals(new Due(START + HOUR, later), evaluation.dueAfter(List.of(at(later)), first, moment));
+        assertEquals(new Due(START + HOUR, later), evaluation.dueAfter(List.of(at(later)), first, operatorTime));
         Due late = new Due(START + HOUR, START + HOUR - 1);
-        assertEquals(new Due(START + HOUR, START + HOUR), evaluation.dueAfter(List.of(at(START + HOUR)), late, moment));
+        assertEquals(
+                new Due(START + HOUR, START + HOUR),
+                evaluation.dueAfter(List.of(at(START + HOUR)), late, operatorTime));
     }
 
     private static AccessSegment at(long time) {

@@ -102,7 +102,7 @@ class BatchedSourceTest {
             emitted.add(
                     record.received().isEndOfBatch()
                             ? "end"
-                            : record.received().origin().topic());
+                            : record.received().position().topic());
         }
 
         @Override

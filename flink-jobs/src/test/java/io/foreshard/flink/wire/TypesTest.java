@@ -40,7 +40,7 @@ class TypesTest {
         var received = ReceivedCodec.typeOf(AccessEvent.class).createSerializer(new SerializerConfigImpl());
         Received<AccessEvent> out = copy(received, new Received<>(ORIGIN, "key".getBytes(UTF_8), EVENT));
         assertEquals(EVENT, out.value());
-        assertEquals(ORIGIN, out.origin());
+        assertEquals(ORIGIN, out.position());
         assertEquals("key", new String(out.keyOrNull(), UTF_8));
         assertTrue(copy(received, new Received<AccessEvent>(ORIGIN, null, null)).tombstone());
 

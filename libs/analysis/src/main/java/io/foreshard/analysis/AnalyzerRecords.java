@@ -49,7 +49,7 @@ public final class AnalyzerRecords {
 
     /** @param assessment null if the item cannot be scored */
     static ItemDemand demand(ItemContext item, @Nullable Assessment assessment, WindowSize windows) {
-        long first = windows.indexOf(item.moment().now()) - OBSERVED_WINDOWS + 1;
+        long first = windows.indexOf(item.operatorTime().now()) - OBSERVED_WINDOWS + 1;
         return ItemDemand.newBuilder()
                 .setItemId(item.id().itemId())
                 .setLastAccess(item.state().lastAccessMillis().orElse(null))

@@ -62,7 +62,7 @@ record AnomalyFollower(ItemAnalyzer analyzer) {
     /** Publishes the figures up to now, however little they have changed. */
     void flush(ItemContext item) {
         for (Entry entry : item.tracked().followed) {
-            publish(item, entry, entry.anomaly.soFar(item.moment().now(), demand(item, entry)));
+            publish(item, entry, entry.anomaly.soFar(item.operatorTime().now(), demand(item, entry)));
         }
     }
 
@@ -87,7 +87,7 @@ record AnomalyFollower(ItemAnalyzer analyzer) {
     /** Publishes the final figures of an item that is forgotten. */
     void endAll(ItemContext item) {
         for (Entry entry : item.tracked().followed) {
-            publish(item, entry, entry.anomaly.endAt(item.moment().now(), demand(item, entry)));
+            publish(item, entry, entry.anomaly.endAt(item.operatorTime().now(), demand(item, entry)));
         }
         item.tracked().followed = List.of();
     }

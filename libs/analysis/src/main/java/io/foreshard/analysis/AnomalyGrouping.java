@@ -43,12 +43,13 @@ public final class AnomalyGrouping {
     }
 
     /** Lets event time pass up to the watermark, and reports the alarms that are over. */
-    public void advance(OperatorTime moment, Consumer<RegionAlarm> ended) {
-        if (!moment.watermarkKnown() || moment.endOfTime()) {
+    public void advance(OperatorTime operatorTime, Consumer<RegionAlarm> ended) {
+        if (!operatorTime.watermarkKnown() || operatorTime.endOfTime()) {
             return;
         }
-        long time = moment.watermark();
-        boolean lags = moment.now() - time > settings.analyzer().catchUpBound().toMillis();
+        long time = operatorTime.watermark();
+        boolean lags =
+                operatorTime.now() - time > settings.analyzer().catchUpBound().toMillis();
         for (Region region : settings.topology().regions()) {
             RegionAlarmAggregator followed = of(region, time);
             if (lags) {

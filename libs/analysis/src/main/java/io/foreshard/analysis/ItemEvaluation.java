@@ -89,7 +89,7 @@ public final class ItemEvaluation {
         RunMilestones runs = new RunMilestones(item);
         boolean afterOld = false;
         for (AccessSegment segment : segments) {
-            boolean old = isOld(segment, item.moment());
+            boolean old = isOld(segment, item.operatorTime());
             if (afterOld && !old) {
                 closePassedWindows(item); // old accesses may have begun a series
             }
@@ -101,13 +101,13 @@ public final class ItemEvaluation {
 
     /** Closes the windows before the watermark, and publishes their anomalies. */
     public void closePassedWindows(ItemContext item) {
-        if (item.moment().watermarkKnown()) {
-            closeWindows(item, windows.indexOf(item.moment().watermark() + 1));
+        if (item.operatorTime().watermarkKnown()) {
+            closeWindows(item, windows.indexOf(item.operatorTime().watermark() + 1));
         }
     }
 
-    private boolean isOld(AccessSegment segment, OperatorTime moment) {
-        return settings.isBacklog(segment.lastMillis(), moment.now());
+    private boolean isOld(AccessSegment segment, OperatorTime operatorTime) {
+        return settings.isBacklog(segment.lastMillis(), operatorTime.now());
     }
 
     /**
@@ -115,17 +115,18 @@ public final class ItemEvaluation {
      * Recent ones among them are judged after those windows, whose ends follow immediately. If event time has reached the present, the next end is far
      * away, so recent accesses do not wait behind late ones.
      */
-    public boolean isBacklog(List<AccessSegment> segments, OperatorTime moment) {
-        if (!isOld(segments.get(0), moment)) {
+    public boolean isBacklog(List<AccessSegment> segments, OperatorTime operatorTime) {
+        if (!isOld(segments.get(0), operatorTime)) {
             return false;
         }
-        boolean isLive = moment.watermarkKnown() && !settings.isBacklog(moment.watermark(), moment.now());
-        return !isLive || segments.stream().allMatch(segment -> isOld(segment, moment));
+        boolean isLive =
+                operatorTime.watermarkKnown() && !settings.isBacklog(operatorTime.watermark(), operatorTime.now());
+        return !isLive || segments.stream().allMatch(segment -> isOld(segment, operatorTime));
     }
 
     /** Returns whether an item was stored under a shorter window. Its window numbers are then so high that every new access would look too old to count. */
-    public boolean hasShorterWindows(TrackedItem item, OperatorTime moment) {
-        long present = windows.indexOf(moment.now());
+    public boolean hasShorterWindows(TrackedItem item, OperatorTime operatorTime) {
+        long present = windows.indexOf(operatorTime.now());
         return item.state.firstOpenWindow().orElse(present)
                 > present + settings.analyzer().historyWindows();
     }
@@ -136,7 +137,7 @@ public final class ItemEvaluation {
      *
      * @param before null if the item is new
      */
-    public Due dueAfter(List<AccessSegment> segments, @Nullable Due before, OperatorTime moment) {
+    public Due dueAfter(List<AccessSegment> segments, @Nullable Due before, OperatorTime operatorTime) {
         long earliest = Long.MAX_VALUE;
         long latest = before == null ? Long.MIN_VALUE : before.lastAccessMillis();
         for (AccessSegment segment : segments) {
@@ -144,8 +145,8 @@ public final class ItemEvaluation {
             latest = Math.max(latest, segment.lastMillis());
         }
         long due = windows.endOf(windows.indexOf(earliest));
-        if (moment.watermarkKnown()) {
-            due = Math.max(due, endOfOpenWindow(moment));
+        if (operatorTime.watermarkKnown()) {
+            due = Math.max(due, endOfOpenWindow(operatorTime));
         }
         if (before == null) {
             return new Due(due, latest);
@@ -175,7 +176,7 @@ public final class ItemEvaluation {
         Optional<Region> home = topology.regionOf(item.home().partition());
         boolean remote = home.isPresent() && !home.get().equals(region);
         // A backlog's accesses may have gone to another home, and the score at the end of their window is enough.
-        boolean recent = !isOld(segment, item.moment());
+        boolean recent = !isOld(segment, item.operatorTime());
         AccessSegment.Answers answers = segment.answers();
         runs.answered(accesses, answers.counts(), remote);
         if (remote && answers.byLocalHome()) {
@@ -202,7 +203,7 @@ public final class ItemEvaluation {
     private void scoreIfRaised(ItemContext item, RunChange run, Region home, long timeMillis) {
         LastScore last = item.tracked().published;
         double ofRun = analyzer.scoreOfRun(item.state(), home, topology, timeMillis);
-        if (!lags(timeMillis, item.moment()) && (last == null || last.isRaisedBy(ofRun, item.home()))) {
+        if (!lags(timeMillis, item.operatorTime()) && (last == null || last.isRaisedBy(ofRun, item.home()))) {
             String cause = AnalyzerRecords.runCauseOf(item.state()) + "|" + run.mark();
             long windowStart = windows.startOf(windows.indexOf(timeMillis));
             score(item, outlook(item, timeMillis), ScoreTrigger.REMOTE_RUN, cause, windowStart);
@@ -217,7 +218,7 @@ public final class ItemEvaluation {
 
     private void publish(ItemContext item, AccessFacts facts, AccessSegment segment) {
         long time = segment.lastMillis();
-        if (lags(time, item.moment())) {
+        if (lags(time, item.operatorTime())) {
             item.results().omitted(Omission.CATCHING_UP);
             return;
         }
@@ -265,14 +266,15 @@ public final class ItemEvaluation {
     }
 
     /** Returns the end of the window that the watermark is in. The clock stands in until there is a watermark. */
-    public long endOfOpenWindow(OperatorTime moment) {
-        return windows.endOf(windows.indexOf(moment.watermarkKnown() ? moment.watermark() + 1 : moment.now()));
+    public long endOfOpenWindow(OperatorTime operatorTime) {
+        return windows.endOf(
+                windows.indexOf(operatorTime.watermarkKnown() ? operatorTime.watermark() + 1 : operatorTime.now()));
     }
 
     /** Returns the time up to which windows are closed when this one ends. During a backlog, all windows before the watermark are closed together. */
-    public long closedUpTo(long windowEndMillis, OperatorTime moment) {
-        return settings.isBacklog(windowEndMillis, moment.now())
-                ? Math.max(windowEndMillis, windows.startOf(windows.indexOf(moment.watermark() + 1)))
+    public long closedUpTo(long windowEndMillis, OperatorTime operatorTime) {
+        return settings.isBacklog(windowEndMillis, operatorTime.now())
+                ? Math.max(windowEndMillis, windows.startOf(windows.indexOf(operatorTime.watermark() + 1)))
                 : windowEndMillis;
     }
 
@@ -290,8 +292,8 @@ public final class ItemEvaluation {
         RunMilestones released = new RunMilestones(item);
         analyzer.releaseRuns(item.state(), windowEndMillis + latenessMillis).forEach(released::changed);
         released.publish();
-        OperatorTime moment = item.moment();
-        if (lags(windowEndMillis, moment)) {
+        OperatorTime operatorTime = item.operatorTime();
+        if (lags(windowEndMillis, operatorTime)) {
             item.results().omitted(Omission.CATCHING_UP);
             return due.at(nextDueWhileCatchingUp(item, windowEndMillis));
         }
@@ -314,7 +316,7 @@ public final class ItemEvaluation {
      */
     private long nextDueWhileCatchingUp(ItemContext item, long windowEndMillis) {
         long next = windowEndMillis + windows.millis();
-        return item.tracked().pending().isEmpty() ? Math.max(next, firstPublished(item.moment())) : next;
+        return item.tracked().pending().isEmpty() ? Math.max(next, firstPublished(item.operatorTime())) : next;
     }
 
     /** Publishes the score for a new home immediately, if one was published for another or has waited for this one. */
@@ -327,15 +329,15 @@ public final class ItemEvaluation {
         if (last.home().equals(item.home())) {
             return;
         }
-        OperatorTime moment = item.moment();
+        OperatorTime operatorTime = item.operatorTime();
         long time = item.state().lastAccessMillis().orElse(Long.MIN_VALUE);
-        if (moment.watermarkKnown()) {
-            closeWindows(item, windows.indexOf(moment.watermark() + 1));
-            time = Math.max(time, moment.watermark() + 1 + latenessMillis);
+        if (operatorTime.watermarkKnown()) {
+            closeWindows(item, windows.indexOf(operatorTime.watermark() + 1));
+            time = Math.max(time, operatorTime.watermark() + 1 + latenessMillis);
         }
         if (!knows(item.home())) {
             item.results().omitted(Omission.UNKNOWN_HOME);
-        } else if (lags(time, moment)) {
+        } else if (lags(time, operatorTime)) {
             item.results().omitted(Omission.CATCHING_UP);
         } else {
             String cause = AnalyzerRecords.homeCause(item.home());
@@ -357,15 +359,16 @@ public final class ItemEvaluation {
     }
 
     private Assessment assessNow(ItemContext item) {
-        return analyzer.assess(item.state(), outlook(item, item.moment().now()), topology, ScoreTrigger.SCHEDULED);
+        return analyzer.assess(
+                item.state(), outlook(item, item.operatorTime().now()), topology, ScoreTrigger.SCHEDULED);
     }
 
     /** A recent item without a score has waited for its home. */
     private void scoreIfWithheld(ItemContext item) {
         item.state()
                 .lastAccessMillis()
-                .filter(time -> !settings.isBacklog(time, item.moment().now())
-                        && !lags(time, item.moment())
+                .filter(time -> !settings.isBacklog(time, item.operatorTime().now())
+                        && !lags(time, item.operatorTime())
                         && knows(item.home()))
                 .ifPresent(time -> score(
                         item,
@@ -405,7 +408,7 @@ public final class ItemEvaluation {
             return anomalies;
         }
         List<Anomaly> recent = anomalies.stream()
-                .filter(anomaly -> !lags(anomaly.windowEndMillis(), item.moment()))
+                .filter(anomaly -> !lags(anomaly.windowEndMillis(), item.operatorTime()))
                 .toList();
         recent.forEach(anomaly -> report(item, anomaly, AnalyzerRecords.windowCause(anomaly.windowEndMillis())));
         updates.closeWindows(item, upTo); // further windows may have closed after that of an anomaly
@@ -448,11 +451,11 @@ public final class ItemEvaluation {
     }
 
     /** The end of the first window that does not lie too far back to be published. */
-    private long firstPublished(OperatorTime moment) {
-        return windows.endOf(windows.indexOf(moment.now() - catchUpMillis - 1));
+    private long firstPublished(OperatorTime operatorTime) {
+        return windows.endOf(windows.indexOf(operatorTime.now() - catchUpMillis - 1));
     }
 
-    private boolean lags(long eventTimeMillis, OperatorTime moment) {
-        return moment.now() - eventTimeMillis > catchUpMillis;
+    private boolean lags(long eventTimeMillis, OperatorTime operatorTime) {
+        return operatorTime.now() - eventTimeMillis > catchUpMillis;
     }
 }

@@ -33,7 +33,7 @@ public record CustomerHomes(
         ForeshardConfiguration configuration,
         EtcdClient etcd,
         Stores stores,
-        MigrationThrottle limits,
+        MigrationThrottle throttle,
         Function<ItemId, Optional<OperatorPolicy>> policies) {
 
     private static final Logger LOG = LoggerFactory.getLogger(CustomerHomes.class);
@@ -64,10 +64,10 @@ public record CustomerHomes(
         if (!targets().allowedFor(all).test(target)) {
             return Optional.of("a policy does not allow the customer in " + target);
         }
-        if (limits.isDraining(target)) {
+        if (throttle.isDraining(target)) {
             return Optional.of("an operator lets nothing move into " + target);
         }
-        return limits.isPaused(all, source, target)
+        return throttle.isPaused(all, source, target)
                 ? Optional.of("an operator has paused migrations")
                 : Optional.empty();
     }

@@ -44,7 +44,7 @@ public final class RequestIntake implements Runnable {
 
     private final ConsumerLoop loop;
     private final String topic;
-    private final MigrationThrottle limits;
+    private final MigrationThrottle throttle;
     private final RequestQueue queue;
     private final int maxWaiting;
     private final BooleanSupplier ready;
@@ -57,10 +57,10 @@ public final class RequestIntake implements Runnable {
             ForeshardConfiguration configuration,
             Region region,
             RequestQueue queue,
-            MigrationThrottle limits,
+            MigrationThrottle throttle,
             BooleanSupplier ready) {
         this.topic = configuration.kafka().name(Topic.MIGRATION_REQUESTS);
-        this.limits = limits;
+        this.throttle = throttle;
         this.maxWaiting = configuration.executor().concurrency();
         this.ready = ready;
         this.queue = queue;
@@ -128,7 +128,7 @@ public final class RequestIntake implements Runnable {
 
     /** Pauses or resumes all partitions, which causes no rebalance. */
     private void hold(KafkaConsumer<byte[], byte[]> consumer) {
-        boolean full = queue.isFull(maxWaiting) || limits.isAllPaused() || !ready.getAsBoolean();
+        boolean full = queue.isFull(maxWaiting) || throttle.isAllPaused() || !ready.getAsBoolean();
         if (full) {
             consumer.pause(consumer.assignment());
         } else {

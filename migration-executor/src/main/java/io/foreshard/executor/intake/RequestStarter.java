@@ -16,19 +16,19 @@ public final class RequestStarter {
 
     private final PoliciesInForce policies;
     private final Stores stores;
-    private final MigrationThrottle limits;
+    private final MigrationThrottle throttle;
     private final MigrationRunner runner;
     private final CustomerRequests customers;
 
     public RequestStarter(
             PoliciesInForce policies,
             Stores stores,
-            MigrationThrottle limits,
+            MigrationThrottle throttle,
             MigrationRunner runner,
             CustomerRequests customers) {
         this.policies = policies;
         this.stores = stores;
-        this.limits = limits;
+        this.throttle = throttle;
         this.runner = runner;
         this.customers = customers;
     }
@@ -44,7 +44,7 @@ public final class RequestStarter {
     }
 
     boolean isPaused(IncomingRequest incoming) {
-        return limits.isPaused(incoming.item(), incoming.source(), incoming.target());
+        return throttle.isPaused(incoming.item(), incoming.source(), incoming.target());
     }
 
     /** Marks a request as waiting for a slot, and counts that once. */
@@ -52,14 +52,14 @@ public final class RequestStarter {
         if (incoming.heldBy().isPresent()) {
             return incoming;
         }
-        limits.held(Limit.MAX_MIGRATIONS);
+        throttle.held(Limit.MAX_MIGRATIONS);
         return incoming.heldBy(Limit.MAX_MIGRATIONS);
     }
 
     RequestRules.Facts factsOf(IncomingRequest incoming) {
         return new RequestRules.Facts(
                 policies.of(incoming.item()),
-                limits::isDraining,
+                throttle::isDraining,
                 partition -> stores.status(partition).reachable());
     }
 

@@ -161,16 +161,16 @@ public final class ExecutorMetrics {
     }
 
     /** Shows what holds migrations back: how often each limit did, and the copies per second that go into each partition, +Inf if none are held back. */
-    public void watch(MigrationThrottle limits, Collection<PartitionId> partitions) {
+    public void watch(MigrationThrottle throttle, Collection<PartitionId> partitions) {
         for (Limit limit : Limit.values()) {
-            FunctionCounter.builder(PREFIX + "held", limits, all -> all.holds(limit))
+            FunctionCounter.builder(PREFIX + "held", throttle, all -> all.holds(limit))
                     .description("How often a limit has held a migration back")
                     .tag("limit", limit.label())
                     .register(registry);
         }
         String text = "New copies per second into a partition; +Inf if none are held back";
         for (PartitionId partition : partitions) {
-            gauge("copies.allowed", text, () -> limits.copiesPerSecond(partition), "partition", partition.name());
+            gauge("copies.allowed", text, () -> throttle.copiesPerSecond(partition), "partition", partition.name());
         }
     }
 

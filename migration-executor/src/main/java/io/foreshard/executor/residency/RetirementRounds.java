@@ -155,7 +155,7 @@ public final class RetirementRounds {
                 && new EvacuationRegister(etcd).handovers().isEmpty()
                 && destinations.configuration().partitions().values().stream()
                         .allMatch(partition -> Examination.of(etcd, partition, store(partition.id()))
-                                                .trust()
+                                                .verdict()
                                         == StoreVerdict.CURRENT
                                 && new StoreRollbacks(etcd).of(partition.id()).isEmpty());
     }

@@ -32,7 +32,7 @@ import java.util.function.Supplier;
 record EffectRunner(
         ControlPlane plane,
         Map<PartitionId, AsyncPartitionStore> stores,
-        MigrationThrottle limits,
+        MigrationThrottle throttle,
         MigrationObserver observer,
         InstantSource clock) {
 
@@ -120,7 +120,7 @@ record EffectRunner(
         return store(send.partition())
                 .holdingAsync(send.item())
                 .thenCompose(copy -> evidence(deletion, copy, deletion.home(), deletion.ownedSince()))
-                .thenCompose(evidence -> DeletionGuard.objection(deletion, evidence, limits.isPaused(at), at.ticket())
+                .thenCompose(evidence -> DeletionGuard.objection(deletion, evidence, throttle.isPaused(at), at.ticket())
                         .map(CompletableFuture::<Answer>completedFuture)
                         .orElseGet(() -> deleteConfirmed(deletion, evidence.copy(), at)));
     }
@@ -162,7 +162,7 @@ record EffectRunner(
             // These carry no value, so their duration measures the store's load.
             case ACTIVATE, RELEASE, THAW ->
                 answer.thenApply(outcome -> {
-                    limits.answered(effect.partition(), System.nanoTime() - begin);
+                    throttle.answered(effect.partition(), System.nanoTime() - begin);
                     return outcome;
                 });
             case FREEZE, PREPARE, INSTALL_SHADOW, DELETE_RELEASED, DROP -> answer;

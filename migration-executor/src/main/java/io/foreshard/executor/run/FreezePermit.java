@@ -40,7 +40,7 @@ final class FreezePermit {
 
     /** Returns whether the item may be frozen now, and then counts it as frozen. Otherwise it runs {@code again} when that may have changed. */
     boolean tryAcquire(Migration at, Runnable again) {
-        Optional<MigrationThrottle.Hold> byOperator = context.limits().operatorHold(at);
+        Optional<MigrationThrottle.Hold> byOperator = context.throttle().operatorHold(at);
         if (byOperator.isPresent()) {
             endReservation();
         } else if (reservation.isEmpty()) {
@@ -51,7 +51,7 @@ final class FreezePermit {
                 return false;
             }
         }
-        Optional<MigrationThrottle.Hold> hold = byOperator.or(context.limits()::tryFreeze);
+        Optional<MigrationThrottle.Hold> hold = byOperator.or(context.throttle()::tryFreeze);
         hold.ifPresent(held -> {
             onHold.accept(held);
             var unused = context.after(held.delay(), again);
@@ -67,7 +67,7 @@ final class FreezePermit {
                 || (at.phase() == Phase.INTENDING && frozen)
                 || (frozen && (at.phase() == Phase.DECIDING_ABORT || at.phase() == Phase.THAWING));
         if (unserved && !frozen) {
-            context.limits().froze();
+            context.throttle().froze();
             frozen = true;
         }
         if (at.state() == MigrationState.FROZEN && deadline == null) {
@@ -98,7 +98,7 @@ final class FreezePermit {
         }
         if (frozen) {
             frozen = false;
-            context.limits().thawed();
+            context.throttle().thawed();
         }
     }
 

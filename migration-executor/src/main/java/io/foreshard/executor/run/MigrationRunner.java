@@ -71,7 +71,7 @@ public final class MigrationRunner implements AutoCloseable {
     private final Cache<String, Long> ended =
             Caffeine.newBuilder().maximumSize(ENDED_REMEMBERED).build();
     private final ControlPlane plane;
-    private final MigrationThrottle limits;
+    private final MigrationThrottle throttle;
     private final ConflictResolver conflicts;
     private final ScheduledThreadPoolExecutor timer = DaemonThreads.timer(2, DaemonThreads.named("executor-timer"));
     private final RunnerContext context;
@@ -80,17 +80,17 @@ public final class MigrationRunner implements AutoCloseable {
             RunSettings settings,
             ControlPlane plane,
             Map<PartitionId, AsyncPartitionStore> stores,
-            MigrationThrottle limits,
+            MigrationThrottle throttle,
             MigrationObserver observer) {
         this.plane = plane;
-        this.limits = limits;
+        this.throttle = throttle;
         this.conflicts = new ConflictResolver(plane, new ForeignShadows(plane.controls(), stores), this::endCooldown);
         timer.setRemoveOnCancelPolicy(true);
         InstantSource clock = InstantSource.system();
         this.context = new RunnerContext(
                 new MigrationProtocol(settings.limits()),
-                new EffectRunner(plane, stores, limits, observer, clock),
-                limits,
+                new EffectRunner(plane, stores, throttle, observer, clock),
+                throttle,
                 observer,
                 settings,
                 plane.lease()::isHeld,
@@ -111,12 +111,12 @@ public final class MigrationRunner implements AutoCloseable {
 
     /** Returns how many more migrations may start now. */
     public int free() {
-        return resting() >= MAX_RESTING ? 0 : limits.migrations() - working.get();
+        return resting() >= MAX_RESTING ? 0 : throttle.migrations() - working.get();
     }
 
     /** Returns whether another migration may start between these partitions, neither of which may take all places. */
     public boolean isFree(PartitionId source, PartitionId target) {
-        int most = limits.migrationsPerPartition();
+        int most = throttle.migrationsPerPartition();
         return workingByPartition.getOrDefault(source, 0) < most && workingByPartition.getOrDefault(target, 0) < most;
     }
 
@@ -142,7 +142,7 @@ public final class MigrationRunner implements AutoCloseable {
     }
 
     public int frozen() {
-        return limits.frozen();
+        return throttle.frozen();
     }
 
     /** Returns the migrations that this executor runs. */
@@ -164,7 +164,7 @@ public final class MigrationRunner implements AutoCloseable {
 
     /** Aborts the migrations that operators have cancelled. Call it a few times per second, since a migration may be taken over after its cancellation. */
     public void cancelAsAsked() {
-        limits.cancelled().forEach((item, cancellation) -> {
+        throttle.cancelled().forEach((item, cancellation) -> {
             RunningMigration own = running.get(item);
             if (own != null) {
                 own.cancel(cancellation);
@@ -202,7 +202,7 @@ public final class MigrationRunner implements AutoCloseable {
         }
         boolean addsShadow = Probation.isRequestId(record.migrationId()) && !running.containsKey(record.item());
         Optional<StartResult> refusal =
-                addsShadow ? ShadowRules.refusalOfAnother(list(), limits.bytesPerSecond()) : Optional.empty();
+                addsShadow ? ShadowRules.refusalOfAnother(list(), throttle.bytesPerSecond()) : Optional.empty();
         refusal.ifPresentOrElse(result, () -> begin(record, heldBy, result));
     }
 
@@ -312,7 +312,7 @@ public final class MigrationRunner implements AutoCloseable {
     }
 
     boolean isAllPaused() {
-        return limits.isAllPaused();
+        return throttle.isAllPaused();
     }
 
     /** Returns the time at or before which a cooldown must have begun to be over now. */

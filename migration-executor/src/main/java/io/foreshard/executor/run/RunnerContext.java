@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 record RunnerContext(
         MigrationProtocol protocol,
         EffectRunner effects,
-        MigrationThrottle limits,
+        MigrationThrottle throttle,
         MigrationObserver observer,
         RunSettings settings,
         BooleanSupplier leaseHeld,

@@ -159,7 +159,7 @@ final class RunningMigration {
     synchronized boolean isDeletionPaused() {
         return migration != null
                 && migration.phase() == Phase.DELETING
-                && context.limits().isPaused(migration);
+                && context.throttle().isPaused(migration);
     }
 
     synchronized boolean hasEnded() {
@@ -258,7 +258,7 @@ final class RunningMigration {
         held = at != null
                 && at.phase() == Phase.INTENDING
                 && !freeze.isHeld()
-                && context.limits().isHeld(at.record().item());
+                && context.throttle().isHeld(at.record().item());
         if ((held || before) && !ended) {
             // Once more after the end of the hold: the item may freeze only then.
             wake = context.after(HELD_POLL, this::wake);
@@ -292,7 +292,7 @@ final class RunningMigration {
 
     private void dispatch(Effect effect, Migration at) {
         Duration backoff = jittered(retries.backoff(at));
-        Optional<MigrationThrottle.Hold> hold = context.limits().copyHold(effect, at);
+        Optional<MigrationThrottle.Hold> hold = context.throttle().copyHold(effect, at);
         hold.ifPresent(this::note);
         Duration delay = hold.map(MigrationThrottle.Hold::delay)
                 .filter(copying -> copying.compareTo(backoff) > 0)
@@ -361,7 +361,7 @@ final class RunningMigration {
         }
         // Copying rows takes longer for a larger customer, so only executor.migrationDeadline limits it.
         Callbacks.whenDone(
-                context.limits()
+                context.throttle()
                         .pacedRows(effect, this::note, reporter::addRowBytes)
                         .map(copy -> context.effects().perform(copy, at))
                         .orElseGet(() -> context.effects()

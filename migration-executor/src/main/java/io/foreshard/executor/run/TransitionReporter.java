@@ -48,7 +48,7 @@ final class TransitionReporter {
 
     void note(MigrationThrottle.Hold hold) {
         if (hold.by().isPresent() && !heldBy.equals(hold.by())) {
-            context.limits().held(hold.by().get());
+            context.throttle().held(hold.by().get());
             heldBy = hold.by();
         }
     }

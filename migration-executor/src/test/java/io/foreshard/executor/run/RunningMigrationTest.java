@@ -110,9 +110,9 @@ class RunningMigrationTest {
         RunningMigration migration = readyToFreeze(context);
         atSource.ready.complete(true);
         atTarget.ready.complete(true);
-        assertEquals(0, context.limits().frozen());
+        assertEquals(0, context.throttle().frozen());
         atSource.lull.complete(true);
-        assertEquals(1, context.limits().frozen());
+        assertEquals(1, context.throttle().frozen());
         migration.halt();
         assertEquals(List.of(true, true), List.of(atSource.closed, atTarget.closed));
     }

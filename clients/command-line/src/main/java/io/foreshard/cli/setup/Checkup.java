@@ -232,7 +232,7 @@ public abstract class Checkup extends DeploymentCommand {
             examination.requireUsable();
         }
         setup.initialize(store, rule);
-        if (examination.trust() != StoreVerdict.CURRENT && examination.trust() != StoreVerdict.RESTARTED) {
+        if (examination.verdict() != StoreVerdict.CURRENT && examination.verdict() != StoreVerdict.RESTARTED) {
             out().println("WARNING partition " + store.id()
                     + ": it is older or newer than etcd assumes; run foreshard reconcile");
         }

@@ -11,7 +11,7 @@ package io.foreshard.core.access;
  */
 record Floor(
         long item,
-        ItemVersion stamp,
+        ItemVersion itemVersion,
         long atMillis,
         boolean closed,
         long change,
@@ -21,7 +21,7 @@ record Floor(
     boolean admitsFill(ItemVersion read, long token) {
         boolean nothingSince = change <= token;
         boolean allSinceIsKnown = knownSinceChange <= token;
-        return !read.mayPrecede(stamp) && (nothingSince || (allSinceIsKnown && !closesTo(read)));
+        return !read.mayPrecede(itemVersion) && (nothingSince || (allSinceIsKnown && !closesTo(read)));
     }
 
     boolean admitsCopy(ItemVersion copied, long readAtMillis) {
@@ -30,11 +30,11 @@ record Floor(
     }
 
     boolean supersedes(ItemVersion copied, long readAtMillis) {
-        return copied.mayPrecede(stamp) || (readAtMillis < atMillis && closesTo(copied));
+        return copied.mayPrecede(itemVersion) || (readAtMillis < atMillis && closesTo(copied));
     }
 
     private boolean closesTo(ItemVersion other) {
-        return closed && other.epoch() <= stamp.epoch();
+        return closed && other.epoch() <= itemVersion.epoch();
     }
 
     /** Unless the home has just answered it, this state may be the older one. All that was read until now is then in doubt. */
@@ -47,9 +47,9 @@ record Floor(
 
     /** An echo of what is known changes nothing: it spoils no fill under way, and reopens nothing. */
     Floor raised(ItemVersion to, long nowMillis, boolean closing, long token, long nextChange) {
-        int order = to.compareTo(stamp);
+        int order = to.compareTo(itemVersion);
         boolean fresh = change <= token;
-        if (to.mayPrecede(stamp) && stamp.mayPrecede(to)) {
+        if (to.mayPrecede(itemVersion) && itemVersion.mayPrecede(to)) {
             return ofOtherLife(to, nowMillis, closing, fresh, nextChange);
         }
         long forgotten = fresh && order >= 0 ? Long.MIN_VALUE : forgottenUntilMillis;
@@ -59,6 +59,6 @@ record Floor(
         }
         return forgotten == forgottenUntilMillis
                 ? this
-                : new Floor(item, stamp, atMillis, closed, change, knownSinceChange, forgotten);
+                : new Floor(item, itemVersion, atMillis, closed, change, knownSinceChange, forgotten);
     }
 }

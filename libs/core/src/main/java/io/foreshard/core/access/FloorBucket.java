@@ -47,15 +47,15 @@ final class FloorBucket {
     }
 
     /** @return this if nothing is new */
-    FloorBucket changed(long item, ItemVersion stamp, long nowMillis, boolean closed, long token, int room) {
+    FloorBucket changed(long item, ItemVersion itemVersion, long nowMillis, boolean closed, long token, int room) {
         for (int i = 0; i < floors.length; i++) {
             if (floors[i].item() == item) {
-                return replaced(i, floors[i].raised(stamp, nowMillis, closed, token, changes + 1));
+                return replaced(i, floors[i].raised(itemVersion, nowMillis, closed, token, changes + 1));
             }
         }
         // What is above all that may have been known makes up for what was forgotten.
         long forgotten = hasForgottenNothingSince(token) ? Long.MIN_VALUE : forgottenUntilMillis;
-        Floor added = new Floor(item, stamp, nowMillis, closed, changes + 1, forgottenAtChange, forgotten);
+        Floor added = new Floor(item, itemVersion, nowMillis, closed, changes + 1, forgottenAtChange, forgotten);
         return floors.length < room ? with(added) : insteadOfOldest(added);
     }
 

@@ -45,12 +45,12 @@ public final class Floors {
     }
 
     /** The item was written: from now on nothing below this state is served. */
-    public void raise(long item, ItemVersion stamp, long nowMillis) {
+    public void raise(long item, ItemVersion itemVersion, long nowMillis) {
         Floor floor = buckets.get(place(item)).find(item);
-        if (floor != null && !floor.stamp().mayPrecede(stamp)) {
+        if (floor != null && !floor.itemVersion().mayPrecede(itemVersion)) {
             return; // most are known: every cache hit reports its state
         }
-        change(item, stamp, nowMillis, false, NO_TOKEN);
+        change(item, itemVersion, nowMillis, false, NO_TOKEN);
     }
 
     /**
@@ -59,53 +59,56 @@ public final class Floors {
      *
      * @param token taken before the home was asked
      */
-    public void confirm(long item, ItemVersion stamp, long nowMillis, long token) {
-        change(item, stamp, nowMillis, false, token);
+    public void confirm(long item, ItemVersion itemVersion, long nowMillis, long token) {
+        change(item, itemVersion, nowMillis, false, token);
     }
 
     /**
      * The home at this epoch is about to change: its change log vouches no longer, so what was read before now is not to
      * be used, whatever its version.
      */
-    public void close(long item, ItemVersion stamp, long nowMillis) {
-        change(item, stamp, nowMillis, true, NO_TOKEN);
+    public void close(long item, ItemVersion itemVersion, long nowMillis) {
+        change(item, itemVersion, nowMillis, true, NO_TOKEN);
     }
 
     /** Whether what was read at the home after the token was taken may be kept. */
-    public boolean admitsFill(long item, ItemVersion stamp, long token) {
+    public boolean admitsFill(long item, ItemVersion itemVersion, long token) {
         FloorBucket bucket = buckets.get(place(item));
         Floor floor = bucket.find(item);
-        return floor == null ? bucket.hasForgottenNothingSince(token) : floor.admitsFill(stamp, token);
+        return floor == null ? bucket.hasForgottenNothingSince(token) : floor.admitsFill(itemVersion, token);
     }
 
     /** Whether a copy that another process read from the home at {@code asOfMillis} may be used. */
-    public boolean admitsCopy(long item, ItemVersion stamp, long asOfMillis) {
+    public boolean admitsCopy(long item, ItemVersion itemVersion, long asOfMillis) {
         FloorBucket bucket = buckets.get(place(item));
         long readAtMillis = asOfMillis - clockSkewMillis;
         Floor floor = bucket.find(item);
-        return floor == null ? readAtMillis >= bucket.forgottenUntilMillis() : floor.admitsCopy(stamp, readAtMillis);
+        return floor == null
+                ? readAtMillis >= bucket.forgottenUntilMillis()
+                : floor.admitsCopy(itemVersion, readAtMillis);
     }
 
     /** Whether a copy is known to be outdated. Unlike {@link #admitsCopy}, this does not count what was forgotten against it. */
-    public boolean supersedes(long item, ItemVersion stamp, long asOfMillis) {
+    public boolean supersedes(long item, ItemVersion itemVersion, long asOfMillis) {
         Floor floor = buckets.get(place(item)).find(item);
-        return floor != null && floor.supersedes(stamp, asOfMillis - clockSkewMillis);
+        return floor != null && floor.supersedes(itemVersion, asOfMillis - clockSkewMillis);
     }
 
     /** Evicts the keys that have had no record, or a closed home, since before this time. Most have ended, and would otherwise fill all buckets. */
     public void evictEnded(long beforeMillis) {
         Predicate<Floor> hasEnded = floor -> floor.atMillis() < beforeMillis
-                && (floor.closed() || !ForgettingRules.hasRecord(floor.stamp().version()));
+                && (floor.closed()
+                        || !ForgettingRules.hasRecord(floor.itemVersion().version()));
         for (int place = 0; place < buckets.length(); place++) {
             buckets.updateAndGet(place, bucket -> bucket.without(hasEnded));
         }
     }
 
-    private void change(long item, ItemVersion stamp, long nowMillis, boolean closed, long token) {
+    private void change(long item, ItemVersion itemVersion, long nowMillis, boolean closed, long token) {
         int place = place(item);
         while (true) {
             FloorBucket current = buckets.get(place);
-            FloorBucket next = current.changed(item, stamp, nowMillis, closed, token, inBucket);
+            FloorBucket next = current.changed(item, itemVersion, nowMillis, closed, token, inBucket);
             if (next == current || buckets.compareAndSet(place, current, next)) {
                 return;
             }

@@ -11,7 +11,7 @@ public record ItemVersion(long epoch, long version) implements Comparable<ItemVe
 
     public ItemVersion {
         if (epoch < 0 || version < 0) {
-            throw new IllegalArgumentException("stamp (" + epoch + ", " + version + "): expected no negative number");
+            throw new IllegalArgumentException("version (" + epoch + ", " + version + "): expected no negative number");
         }
     }
 

@@ -79,7 +79,7 @@ public final class DemandForecaster {
     public void close(DemandSeries series, long upTo, ClosedWindow.Judge judge) {
         long lastActive = series.history.lastActiveBefore(series.next);
         long nextActive = series.history.nextActive(series.next);
-        EmptyWindowStretches silence = new EmptyWindowStretches(series, clock, options.slotsPerDay());
+        EmptyWindowStretches emptyStretches = new EmptyWindowStretches(series, clock, options.slotsPerDay());
         while (series.next < upTo) {
             series.advanceTo(series.next - 1);
             long closedBefore = series.closedWindows;
@@ -93,7 +93,7 @@ public final class DemandForecaster {
                 skipSilence(series, empty);
             } else if (fits.isIdle(series)) {
                 int age = (int) (series.next - lastActive - 1);
-                closeEmpty(series, silence.stretch(age, Math.min(empty, SCORED_EMPTY_WINDOWS - age)), judge);
+                closeEmpty(series, emptyStretches.stretch(age, Math.min(empty, SCORED_EMPTY_WINDOWS - age)), judge);
             } else {
                 closeOne(series, 0, judge);
             }

@@ -87,7 +87,7 @@ final class AdaptiveDecider implements PlacementDecider {
             if (asked) {
                 item.need.moved(now.toEpochMilli());
             }
-            took.ifPresent(intake.experience(item)::bookMove);
+            took.ifPresent(intake.statistics(item)::bookMove);
             item.virtual.moved(item.homeIndex(), now.toEpochMilli(), intake.prices(item));
         }
     }
@@ -173,7 +173,7 @@ final class AdaptiveDecider implements PlacementDecider {
         AccessCosts prices = intake.prices(item);
         HorizonPlan plan = anticipate(item, now.toEpochMilli());
         if (trigger == MoveTrigger.RUN && !item.run.endsWithSingleRead()) {
-            RuleStatistics shared = intake.experience(item);
+            RuleStatistics shared = intake.statistics(item);
             int learned = item.learned.decide(item.virtual, item.run, plan, prices, shared);
             long known = item.run.lastMillis() + RunIntake.delayMillis(item.run.lastMillis(), now.toEpochMilli());
             item.virtual.move(Rule.LEARNED, learned, known, prices, shared);

@@ -23,19 +23,19 @@ public final class PlacementExplainer {
         if (pending.isPresent()) {
             Instant deadline = Instant.ofEpochMilli(item.moves.pendingUntil());
             return item.moves.isOnProbation()
-                    ? standing(item, Cause.PROBATION, pending.get(), "a copy waits there to be used", deadline)
-                    : standing(item, Cause.MOVING, pending.get(), "the planner has asked for the move", deadline);
+                    ? explanation(item, Cause.PROBATION, pending.get(), "a copy waits there to be used", deadline)
+                    : explanation(item, Cause.MOVING, pending.get(), "the planner has asked for the move", deadline);
         }
         ItemPlacement copy = ItemPlacement.fromBytes(item.toBytes());
         copy.reasons.reset();
         for (PlacementDecision decision : decider.onTick(copy, now)) {
             if (decision instanceof PlacementDecision.Move move) {
-                return standing(item, Cause.DUE, move.target(), move.reason(), null);
+                return explanation(item, Cause.DUE, move.target(), move.reason(), null);
             }
             if (decision instanceof PlacementDecision.Stay stay) {
                 boolean ends = stay.cause() == Cause.COOLDOWN || stay.cause() == Cause.RETRY;
                 Instant until = ends ? Instant.ofEpochMilli(item.moves.coolUntil()) : null;
-                return standing(item, stay.cause(), stay.wanted(), stay.reason(), until);
+                return explanation(item, stay.cause(), stay.wanted(), stay.reason(), until);
             }
         }
         return withoutWish(item, now);
@@ -46,19 +46,19 @@ public final class PlacementExplainer {
         Optional<String> refusal = gate.constraints().refusalOf(item.item());
         if (refusal.isPresent()) {
             Cause cause = gate.constraints().isInControlGroup(item.item()) ? Cause.CONTROL_GROUP : Cause.POLICY;
-            return standing(item, cause, null, refusal.get(), null);
+            return explanation(item, cause, null, refusal.get(), null);
         }
         Region latest = item.run.known() ? item.regions.region(item.run.region()) : item.homeRegion();
         if (latest.equals(item.homeRegion())) {
-            return standing(item, Cause.NO_DEMAND, null, "its latest accesses came from its own region", null);
+            return explanation(item, Cause.NO_DEMAND, null, "its latest accesses came from its own region", null);
         }
         return gate.obstacle(item, latest, now)
                 .filter(obstacle -> obstacle.cause() == Cause.POLICY
                         || obstacle.cause() == Cause.NO_ROOM
                         || obstacle.cause() == Cause.NAMED_ITEMS
                         || obstacle.cause() == Cause.COPIES)
-                .map(obstacle -> standing(item, obstacle.cause(), latest, obstacle.text(), null))
-                .orElseGet(() -> standing(
+                .map(obstacle -> explanation(item, obstacle.cause(), latest, obstacle.text(), null))
+                .orElseGet(() -> explanation(
                         item,
                         Cause.NO_DEMAND,
                         null,
@@ -66,7 +66,7 @@ public final class PlacementExplainer {
                         null));
     }
 
-    private PlacementExplanation standing(
+    private PlacementExplanation explanation(
             ItemPlacement item, Cause cause, @Nullable Region wanted, String reason, @Nullable Instant until) {
         return new PlacementExplanation(cause, wanted, reason, until, item.score, gate.scoreThreshold(item));
     }

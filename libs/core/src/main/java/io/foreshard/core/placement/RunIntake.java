@@ -113,7 +113,7 @@ record RunIntake(RegionPrices configured, double moveCostPerMiB, Population popu
         }
         item.virtual.endRun(length, turnMillis, prices(item));
         // Short runs end first, so even a few of a contended item would hide the visits that still last.
-        if (item.virtual.teaches(experience(item)) && !item.virtual.isContended()) {
+        if (item.virtual.teaches(statistics(item)) && !item.virtual.isContended()) {
             population.dwell.add(main, length, Population.RUN_FADE);
         }
     }
@@ -164,13 +164,13 @@ record RunIntake(RegionPrices configured, double moveCostPerMiB, Population popu
         if (increment.before() == 0 ? single : afterSingle) {
             population.singleReads.book(increment);
         }
-        item.learned.book(increment, prices, experience(item));
+        item.learned.book(increment, prices, statistics(item));
         if (single) {
-            item.virtual.bookSingleRead(increment, prices, experience(item));
+            item.virtual.bookSingleRead(increment, prices, statistics(item));
         } else if (afterSingle) {
-            item.virtual.bookAfterSingleRead(increment, prices, experience(item));
+            item.virtual.bookAfterSingleRead(increment, prices, statistics(item));
         } else {
-            item.virtual.book(increment, prices, experience(item));
+            item.virtual.book(increment, prices, statistics(item));
         }
     }
 
@@ -181,18 +181,18 @@ record RunIntake(RegionPrices configured, double moveCostPerMiB, Population popu
      * it rises they do not grow, so one expensive move can outweigh all that cheap ones have gained.
      */
     void reclassify(ItemPlacement item) {
-        RuleStatistics former = experience(item);
+        RuleStatistics former = statistics(item);
         double formerMove = item.price.moveOfClass(configured);
         if (item.price.reclassify(configured, item.prices(configured, moveCostPerMiB))) {
             double weight = Math.min(1, (1 + item.price.moveOfClass(configured)) / (1 + formerMove));
-            experience(item).inherit(former, weight);
+            statistics(item).inherit(former, weight);
             item.learned.restart();
-            item.virtual.reprice(weight, prices(item), experience(item));
+            item.virtual.reprice(weight, prices(item), statistics(item));
         }
     }
 
     /** Returns what the items of a similar price have shown. */
-    RuleStatistics experience(ItemPlacement item) {
+    RuleStatistics statistics(ItemPlacement item) {
         return population.statisticsOf(item.price.priceClass());
     }
 
@@ -201,7 +201,7 @@ record RunIntake(RegionPrices configured, double moveCostPerMiB, Population popu
         return AccessCosts.of(
                         item.regions,
                         item.prices(configured, moveCostPerMiB),
-                        experience(item).moveMillis())
+                        statistics(item).moveMillis())
                 .freeFrom(region -> item.need.onlyReads(item.regions.region(region)));
     }
 }

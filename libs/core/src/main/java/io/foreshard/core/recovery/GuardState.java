@@ -56,7 +56,7 @@ public record GuardState(
     }
 
     GuardState following(RunningAudit running) {
-        boolean isBehind = hasGoneBack || running.trust() == StoreVerdict.BEHIND;
+        boolean isBehind = hasGoneBack || running.verdict() == StoreVerdict.BEHIND;
         return new GuardState(phase, verdict, etcdFailures, isBehind, Optional.of(running), changesBefore);
     }
 }

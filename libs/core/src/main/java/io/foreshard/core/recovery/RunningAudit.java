@@ -12,9 +12,9 @@ package io.foreshard.core.recovery;
  * always stands for a complete audit, so processes that never stop early can work beside those that do.
  *
  * @param proof with which the audit began
- * @param trust what the process has concluded so far
+ * @param verdict what the process has concluded so far
  */
-public record RunningAudit(StoreProof proof, StoreVerdict trust) {
+public record RunningAudit(StoreProof proof, StoreVerdict verdict) {
 
     /** Returns the audit after this process or another one has found that the store has gone back. */
     public RunningAudit afterSetback() {
@@ -27,7 +27,7 @@ public record RunningAudit(StoreProof proof, StoreVerdict trust) {
      * @param admitted the proof with which the process has opened the store
      */
     public boolean allowsServing(StoreProof admitted) {
-        return trust == StoreVerdict.RESTARTED && proof.equals(admitted);
+        return verdict == StoreVerdict.RESTARTED && proof.equals(admitted);
     }
 
     /**

@@ -28,7 +28,7 @@ class FloorsPropertyTest {
 
     private record Fill(long item, ItemVersion read, long token, long asOf) {}
 
-    private record Copy(ItemVersion stamp, long asOf) {}
+    private record Copy(ItemVersion itemVersion, long asOf) {}
 
     /** A handful of items, of which fewer are known. */
     private static final class World {
@@ -79,7 +79,7 @@ class FloorsPropertyTest {
             Copy held = local.get(fill.item());
             boolean admitted =
                     bug == Bug.FILL_WITHOUT_TOKEN || floors.admitsFill(fill.item(), fill.read(), fill.token());
-            boolean newer = held == null || held.stamp().isBelow(fill.read()) || bug == Bug.FILL_WITHOUT_TOKEN;
+            boolean newer = held == null || held.itemVersion().isBelow(fill.read()) || bug == Bug.FILL_WITHOUT_TOKEN;
             if (admitted && newer) {
                 local.put(fill.item(), new Copy(fill.read(), fill.asOf()));
             }
@@ -97,7 +97,7 @@ class FloorsPropertyTest {
             home.put(item, next);
             if (bug != Bug.OWN_WRITE_NOT_RAISED) {
                 floors.raise(item, next, now);
-                local.computeIfPresent(item, (i, held) -> held.stamp().isBelow(next) ? null : held);
+                local.computeIfPresent(item, (i, held) -> held.itemVersion().isBelow(next) ? null : held);
             }
             serve(item, next);
         }
@@ -114,20 +114,21 @@ class FloorsPropertyTest {
             Copy held = local.get(item);
             Copy shared = regional.get(item);
             if (held != null) {
-                serve(item, held.stamp());
+                serve(item, held.itemVersion());
             } else if (shared != null
-                    && (bug == Bug.COPY_WITHOUT_FLOOR || floors.admitsCopy(item, shared.stamp(), shared.asOf()))) {
-                floors.raise(item, shared.stamp(), now);
-                serve(item, shared.stamp());
+                    && (bug == Bug.COPY_WITHOUT_FLOOR
+                            || floors.admitsCopy(item, shared.itemVersion(), shared.asOf()))) {
+                floors.raise(item, shared.itemVersion(), now);
+                serve(item, shared.itemVersion());
             } else {
                 floors.confirm(item, current, now, floors.token(item));
                 serve(item, current);
             }
         }
 
-        private void serve(long item, ItemVersion stamp) {
-            wentBack |= stamp.isBelow(served.getOrDefault(item, new ItemVersion(0, 0)));
-            served.put(item, stamp);
+        private void serve(long item, ItemVersion itemVersion) {
+            wentBack |= itemVersion.isBelow(served.getOrDefault(item, new ItemVersion(0, 0)));
+            served.put(item, itemVersion);
         }
     }
 

@@ -152,12 +152,12 @@ public final class ServerChecks {
     private void requireTrusted(PartitionConfiguration partition, AsyncPartitionStore store) {
         Examination examination = Examination.of(servers.etcd(), partition, store);
         examination.requireUsable();
-        if (examination.trust() == StoreVerdict.AHEAD_OF_ETCD) {
+        if (examination.verdict() == StoreVerdict.AHEAD_OF_ETCD) {
             throw OperationException.refused("is newer than etcd, which was restored or lost; run foreshard reconcile");
         }
         // The services note a setback before they correct it, so the note is read last.
         boolean isUnnoticed =
-                examination.trust().needsAudit() && Auditor.hasLostMoves(servers.etcd(), store, examination);
+                examination.verdict().needsAudit() && Auditor.hasLostMoves(servers.etcd(), store, examination);
         Optional<StoreRollbacks.Setback> setback = isUnnoticed
                 ? Optional.of(examination.setback(Instant.now(), true))
                 : new StoreRollbacks(servers.etcd()).of(partition.id()).filter(StoreRollbacks.Setback::hasLostMoves);

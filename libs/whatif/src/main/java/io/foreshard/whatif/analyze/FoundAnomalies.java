@@ -48,8 +48,8 @@ final class FoundAnomalies implements ItemResults {
                 AnomalyRow.of(update.applyTo(known.first), known.sinceMillis, update.until(), update.ended()));
     }
 
-    void advance(OperatorTime moment) {
-        grouping.advance(moment, this::keep);
+    void advance(OperatorTime operatorTime) {
+        grouping.advance(operatorTime, this::keep);
     }
 
     private void keep(RegionAlarm alarm) {

@@ -44,7 +44,7 @@ final class LogAnalyzer {
     /** The items by the end of the window at which they are due. An item that has become due at another time is passed over. */
     private final NavigableMap<Long, List<ItemTable.Entry>> timers = new TreeMap<>();
 
-    private OperatorTime moment = new OperatorTime(Long.MIN_VALUE, Long.MIN_VALUE);
+    private OperatorTime operatorTime = new OperatorTime(Long.MIN_VALUE, Long.MIN_VALUE);
     private long offset;
 
     /** @param home where all items live; null if each lives where it is first used */
@@ -73,7 +73,7 @@ final class LogAnalyzer {
         ItemTable.Entry item = items.find(access.item()).orElseGet(() -> add(access, segments));
         item.dormant = false;
         evaluation.onAccesses(context(item), segments);
-        reschedule(item, evaluation.dueAfter(segments, item.due, moment));
+        reschedule(item, evaluation.dueAfter(segments, item.due, operatorTime));
     }
 
     /** Lets the clock run to a time, and looks at the items whose windows close on the way. */
@@ -86,7 +86,7 @@ final class LogAnalyzer {
                     onWindowEnd(item, windowEnd);
                 }
             }
-            anomalies.advance(moment);
+            anomalies.advance(operatorTime);
         }
         setClock(millis);
     }
@@ -102,7 +102,7 @@ final class LogAnalyzer {
             if (item.dormant) {
                 evaluation.closePassedWindows(context(item));
             }
-            return evaluation.outlook(context(item), moment.now());
+            return evaluation.outlook(context(item), operatorTime.now());
         });
     }
 
@@ -112,12 +112,12 @@ final class LogAnalyzer {
     }
 
     private void setClock(long millis) {
-        moment = new OperatorTime(millis - latenessMillis - 1, millis);
+        operatorTime = new OperatorTime(millis - latenessMillis - 1, millis);
     }
 
     private ItemTable.Entry add(Access first, List<AccessSegment> segments) {
         Home home = requireNonNull(homeByFirstUse.get(first.region()));
-        ItemTable.Entry item = items.add(first.item(), home, evaluation.dueAfter(segments, null, moment));
+        ItemTable.Entry item = items.add(first.item(), home, evaluation.dueAfter(segments, null, operatorTime));
         setTimer(item);
         return item;
     }
@@ -138,7 +138,7 @@ final class LogAnalyzer {
 
     /** After a long silence, an item can raise no anomaly until it is used again. The job still looks at it, but only to renew its score. */
     private boolean isLongSilent(ItemTable.Entry item) {
-        return moment.watermark() - item.due.lastAccessMillis() >= judgedSilenceMillis;
+        return operatorTime.watermark() - item.due.lastAccessMillis() >= judgedSilenceMillis;
     }
 
     private void reschedule(ItemTable.Entry item, Due due) {
@@ -154,6 +154,6 @@ final class LogAnalyzer {
     }
 
     private ItemContext context(ItemTable.Entry item) {
-        return new ItemContext(item.id, items.open(item), item.home, moment, anomalies);
+        return new ItemContext(item.id, items.open(item), item.home, operatorTime, anomalies);
     }
 }

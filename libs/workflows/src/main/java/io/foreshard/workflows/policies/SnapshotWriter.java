@@ -127,7 +127,7 @@ public final class SnapshotWriter {
         SnapshotSignal perform(SnapshotEffect effect) throws InterruptedException {
             if (effect instanceof SnapshotEffect.Examine) {
                 examination = Examination.of(etcd, Objects.requireNonNull(partitions.get(store.id())), store);
-                return new SnapshotSignal.Examined(examination.proof(), examination.trust());
+                return new SnapshotSignal.Examined(examination.proof(), examination.verdict());
             }
             if (effect instanceof SnapshotEffect.ReadPolicies) {
                 Encoded policies = readPolicies();

@@ -90,7 +90,7 @@ public final class Auditor {
     /** Fences what the store has missed, notes the setback in etcd, and returns the number of corrections. */
     static long fence(EtcdClient etcd, AsyncPartitionStore store, Examination examination, AuditControl control) {
         long corrections = new Auditor(etcd, store, examination, true, control).run();
-        if (examination.trust() == StoreVerdict.BEHIND) {
+        if (examination.verdict() == StoreVerdict.BEHIND) {
             new StoreRollbacks(etcd).note(store.id(), examination.setback(Instant.now(), false));
         }
         return corrections;

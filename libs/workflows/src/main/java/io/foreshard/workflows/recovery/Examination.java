@@ -32,7 +32,7 @@ public record Examination(PartitionConfiguration partition, StoreProof proof, Kn
         return new Examination(partition, proof, known);
     }
 
-    public StoreVerdict trust() {
+    public StoreVerdict verdict() {
         return StoreVerdict.of(partition.id(), address(), proof, known);
     }
 
@@ -61,7 +61,7 @@ public record Examination(PartitionConfiguration partition, StoreProof proof, Kn
         String accept =
                 "if it is to replace the partition, run foreshard reconcile --repair --accept " + partition.id();
         return Optional.ofNullable(
-                switch (trust()) {
+                switch (verdict()) {
                     case OTHER_PARTITION ->
                         "shares its database with partition "
                                 + proof.partition().orElseThrow()

@@ -104,7 +104,7 @@ public final class OnDemandGuard implements AutoCloseable {
                 examination.refusal().or(() -> hasLostMoves(examination) ? Optional.of(UNFENCED) : Optional.empty());
         if (refusal.isEmpty()) {
             gate.admit(examination.proof(), gate.changes());
-        } else if (tolerance == Tolerance.IF_NOT_ACCEPTED && examination.trust() != StoreVerdict.OTHER_PARTITION) {
+        } else if (tolerance == Tolerance.IF_NOT_ACCEPTED && examination.verdict() != StoreVerdict.OTHER_PARTITION) {
             tolerate(refusal.get());
         } else {
             gate.refuse(refusal.get());
@@ -113,7 +113,7 @@ public final class OnDemandGuard implements AutoCloseable {
 
     /** Only a service stamps a store after its audit. While none runs, the same proof would be audited at every look. */
     private boolean hasLostMoves(Examination examination) {
-        if (!examination.trust().needsAudit() || examination.proof().equals(audited)) {
+        if (!examination.verdict().needsAudit() || examination.proof().equals(audited)) {
             return false;
         }
         if (examiner.hasLostMoves(examination)) {

@@ -30,7 +30,7 @@ import java.util.function.Supplier;
  * @param threads repair different customers side by side
  */
 record PageRepair(
-        RepairEvidenceReader comparison,
+        RepairEvidenceReader evidenceReader,
         Supplier<Corrector> correctors,
         Set<Discrepancy.Kind> repairs,
         Predicate<Correction.Delete> isPaused,
@@ -53,7 +53,7 @@ record PageRepair(
         Set<String> open = customers;
         for (int pass = 1; pass <= MAX_PASSES && !open.isEmpty(); pass++) {
             Corrector corrector = correctors.get();
-            RepairEvidenceReader.Result result = comparison.compare(open);
+            RepairEvidenceReader.Result result = evidenceReader.compare(open);
             open = new TreeSet<>(result.changing());
             for (Outcome outcome : repair(result.faulty(), corrector)) {
                 outcome.repaired().forEach(listener::repaired);

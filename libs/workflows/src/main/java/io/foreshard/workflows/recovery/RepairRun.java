@@ -101,7 +101,7 @@ public final class RepairRun {
 
     private void examine(PartitionConfiguration partition, AsyncPartitionStore store, boolean isAccepted) {
         Examination examination = Examination.of(etcd, partition, store);
-        if (!isAccepted || examination.trust() == StoreVerdict.OTHER_PARTITION) {
+        if (!isAccepted || examination.verdict() == StoreVerdict.OTHER_PARTITION) {
             examination.requireUsable();
         }
         if (examination.proof().partition().isEmpty()) {
@@ -144,7 +144,7 @@ public final class RepairRun {
     /** Returns whether etcd is older than the stores. */
     public boolean isEtcdBehind() {
         return map.rule().filter(held -> held.epoch() >= rule.epoch()).isEmpty()
-                || examinations.values().stream().anyMatch(one -> one.trust() == StoreVerdict.AHEAD_OF_ETCD);
+                || examinations.values().stream().anyMatch(one -> one.verdict() == StoreVerdict.AHEAD_OF_ETCD);
     }
 
     /** Returns the stores that are known to have gone back, whether a service has noticed that or not. */
@@ -153,7 +153,7 @@ public final class RepairRun {
         examinations.forEach((id, examination) -> new StoreRollbacks(etcd)
                 .of(id)
                 .or(() -> Optional.of(examination.setback(Instant.now(), false))
-                        .filter(own -> examination.trust() == StoreVerdict.BEHIND
+                        .filter(own -> examination.verdict() == StoreVerdict.BEHIND
                                 || examination.refusal().isPresent()))
                 .ifPresent(setback -> all.put(id, setback)));
         return all;

@@ -129,7 +129,7 @@ public final class Stamper {
 
     /** A new stamp would hide that etcd has gone back. */
     private static void requireNotAhead(Examination examination) {
-        if (examination.trust() == StoreVerdict.AHEAD_OF_ETCD) {
+        if (examination.verdict() == StoreVerdict.AHEAD_OF_ETCD) {
             throw new ControlPlaneException(
                     ControlPlaneException.Code.BROKEN,
                     "partition " + examination.partition().id()
@@ -166,7 +166,7 @@ public final class Stamper {
         KnownStores confirmed = issuer;
         for (Examination examination : examined) {
             try {
-                if (examination.trust() == StoreVerdict.CURRENT
+                if (examination.verdict() == StoreVerdict.CURRENT
                         && servers.stamp(examination, issuer, clock.instant())) {
                     confirmed = confirmed.with(examination.partition().id(), examination.entryAt(issuer.issued()));
                 }

@@ -198,7 +198,7 @@ public final class StoreGuard implements AutoCloseable {
     }
 
     private void report(Examination examination) {
-        GateChange change = step(new GuardSignal.Examined(examination.proof(), examination.trust()));
+        GateChange change = step(new GuardSignal.Examined(examination.proof(), examination.verdict()));
         if (change instanceof GateChange.Refuse) {
             gate.refuse(examination.refusal().orElseThrow());
         } else {

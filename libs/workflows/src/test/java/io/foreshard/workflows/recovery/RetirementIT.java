@@ -359,7 +359,7 @@ class RetirementIT {
                 .update(known -> known.issuing("test", epoch).with(id, before.entryAt(epoch)));
         assertEquals(
                 StoreVerdict.BEHIND,
-                Examination.of(world.etcd, world.partition(id), world.store(id)).trust());
+                Examination.of(world.etcd, world.partition(id), world.store(id)).verdict());
         try (StoreGuard guard = new StoreGuard(world.partition(id), world.options(id), world.etcd)) {
             guard.runRound();
         }
