@@ -28,9 +28,9 @@ final class ExpirySweep {
     private static final Duration PAUSE_BETWEEN_PASSES = Duration.ofSeconds(10);
 
     /** Where a few values keep expiring, or clients keep writing, a pass is always due. The limit bounds how long expired values pile up. */
-    private static final Backoff AFTER_MEAGRE_PASSES = Backoff.doubling(PAUSE_BETWEEN_PASSES, Duration.ofMinutes(5));
+    private static final Backoff AFTER_LOW_YIELD = Backoff.doubling(PAUSE_BETWEEN_PASSES, Duration.ofMinutes(5));
 
-    /** A pass that reads more records than this for each one that it erases or forgets is meagre. */
+    /** A pass that reads more records than this for each one that it erases or forgets has a low yield. */
     private static final int MAX_RECORDS_PER_ERASURE = 20;
 
     /** The mark of a store may miss a change. */
@@ -50,7 +50,7 @@ final class ExpirySweep {
     private boolean isInPass;
     private long readInPass;
     private long erasedInPass;
-    private long meagrePasses;
+    private long lowYieldPasses;
     private @Nullable String markOfPass;
 
     /**
@@ -111,9 +111,9 @@ final class ExpirySweep {
     }
 
     private void endPass(long nowNanos) {
-        boolean isMeagre = readInPass > erasedInPass * MAX_RECORDS_PER_ERASURE;
-        meagrePasses = isMeagre ? meagrePasses + 1 : 0;
-        Duration pause = isMeagre ? AFTER_MEAGRE_PASSES.after(meagrePasses) : PAUSE_BETWEEN_PASSES;
+        boolean hasLowYield = readInPass > erasedInPass * MAX_RECORDS_PER_ERASURE;
+        lowYieldPasses = hasLowYield ? lowYieldPasses + 1 : 0;
+        Duration pause = hasLowYield ? AFTER_LOW_YIELD.after(lowYieldPasses) : PAUSE_BETWEEN_PASSES;
         resumeAtNanos = nowNanos + pause.toNanos();
         readInPass = 0;
         erasedInPass = 0;

@@ -8,7 +8,7 @@ import io.foreshard.core.DefaultRule;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.keys.ClientKey;
 import io.foreshard.core.keys.KeyRules;
-import io.foreshard.core.recovery.SnapshotHead;
+import io.foreshard.core.recovery.PolicySnapshotHead;
 import io.foreshard.core.store.PartitionStore;
 import io.foreshard.core.store.Role;
 import io.foreshard.core.store.StoreException;
@@ -45,7 +45,7 @@ final class KeyRuleAgreement {
     private final KeyRuleRegister register;
     private final Collection<? extends PartitionStore> stores;
     private final DefaultRule rule;
-    private final LocalSnapshots snapshots;
+    private final LocalPolicySnapshots snapshots;
     private final LimitedLog mismatches = LimitedLog.oncePerOutage(LOG);
     private volatile boolean agreed = true;
     private boolean hasHeardEtcd;
@@ -55,7 +55,7 @@ final class KeyRuleAgreement {
             KeyRuleRegister register,
             Collection<? extends PartitionStore> stores,
             DefaultRule rule,
-            LocalSnapshots snapshots) {
+            LocalPolicySnapshots snapshots) {
         this.snapshots = snapshots;
         this.own = new KeyRules(configuration.sidecar().keyRules());
         this.configuration = configuration;
@@ -100,7 +100,7 @@ final class KeyRuleAgreement {
 
     /** Without a snapshot, only a sidecar that has no rules starts. */
     boolean mayStartWithoutEtcd() throws InterruptedException {
-        List<SnapshotHead> heads = snapshots.usable();
+        List<PolicySnapshotHead> heads = snapshots.usable();
         if (!heads.stream().allMatch(head -> head.hasKeyRules(own))) {
             mismatches.warn(
                     "sidecar.keyRules is {}, but the stores of this region have other rules; restore those, or wait for etcd",
@@ -110,11 +110,11 @@ final class KeyRuleAgreement {
         return !heads.isEmpty() || own.equals(KeyRules.NONE);
     }
 
-    private boolean tryToJoin(String sidecar, SessionLease lease, boolean patient) throws InterruptedException {
+    private boolean tryToJoin(String sidecar, SessionLease lease, boolean waitsForOthers) throws InterruptedException {
         KeyRuleRegister.Registered seen = register.read();
         if (!seen.rules().equals(own)) {
             Set<String> running = register.sidecars();
-            if (!running.isEmpty() && patient) {
+            if (!running.isEmpty() && waitsForOthers) {
                 return false;
             }
             Optional<String> obstacle = running.isEmpty()
@@ -131,7 +131,7 @@ final class KeyRuleAgreement {
         }
         // An etcd that is full still answers reads, but grants no lease and takes no write. That must not keep a
         // sidecar with the right rules from starting.
-        if (!patient && seen.rules().equals(own)) {
+        if (!waitsForOthers && seen.rules().equals(own)) {
             return true;
         }
         return lease.isHeld() && register.join(seen, own, sidecar, lease);
@@ -196,7 +196,7 @@ final class KeyRuleAgreement {
     }
 
     /** Refuses all keys if a store has got other rules. Only etcd lifts that, since a second store may just be behind. */
-    synchronized void compareWithSnapshot(SnapshotHead head) {
+    synchronized void compareWithSnapshot(PolicySnapshotHead head) {
         if (agreed && !hasHeardEtcd && !head.hasKeyRules(own)) {
             LOG.error("sidecar.keyRules is {}, but the stores have got other rules; all keys are refused", own.rules());
             agreed = false;

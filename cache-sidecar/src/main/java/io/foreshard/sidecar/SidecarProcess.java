@@ -14,7 +14,7 @@ import io.foreshard.controlplane.client.ControlPlaneException;
 import io.foreshard.controlplane.client.EtcdClient;
 import io.foreshard.controlplane.client.SessionLease;
 import io.foreshard.controlplane.controls.ListeningAddress;
-import io.foreshard.controlplane.controls.PolicyReceipts;
+import io.foreshard.controlplane.controls.PolicyAcks;
 import io.foreshard.controlplane.controls.PolicyRegister;
 import io.foreshard.controlplane.members.Election;
 import io.foreshard.controlplane.members.KeyRuleRegister;
@@ -71,8 +71,8 @@ import io.foreshard.workflows.homes.AbandonedAssignments;
 import io.foreshard.workflows.homes.CustomerAssignments;
 import io.foreshard.workflows.homes.SignUps;
 import io.foreshard.workflows.policies.PolicyFollower;
+import io.foreshard.workflows.policies.PolicySnapshotWriter;
 import io.foreshard.workflows.policies.PolicyTopic;
-import io.foreshard.workflows.policies.SnapshotWriter;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -193,7 +193,7 @@ final class SidecarProcess implements Service {
         metrics.watch(region, lease);
         Set<PartitionId> reached =
                 FirstContact.initialize(partitions, map.rule().orElseThrow(), etcdAnswers, timeout);
-        var snapshots = new LocalSnapshots(partitions, new SnapshotWriter(etcd, configuration), supervisor);
+        var snapshots = new LocalPolicySnapshots(partitions, new PolicySnapshotWriter(etcd, configuration), supervisor);
         keyRules = new KeyRuleAgreement(
                 configuration,
                 new KeyRuleRegister(etcd, StartOptions.ofSidecar(configuration)),
@@ -253,7 +253,7 @@ final class SidecarProcess implements Service {
         // No cache is used until the policies are known, so the first clients would wait for every item.
         // The sidecar therefore waits up to three seconds for them before it is ready.
         snapshots.awaitPolicies(
-                follower, policies, keyRules, etcdAnswers ? LocalSnapshots.SERVERS_TIMEOUT : Duration.ZERO);
+                follower, policies, keyRules, etcdAnswers ? LocalPolicySnapshots.SERVERS_TIMEOUT : Duration.ZERO);
         listeners.server().acceptClients();
         supervisor.start(Task.every("secrets", SECRETS_EVERY, listeners::refreshSecrets)
                 .after(SECRETS_EVERY)
@@ -411,8 +411,8 @@ final class SidecarProcess implements Service {
                 .orElse(2);
     }
 
-    private PolicyFollower followPolicies(RegionPolicies policies, SessionLease lease, LocalSnapshots snapshots) {
-        var self = new PolicyReceipts.Signer(
+    private PolicyFollower followPolicies(RegionPolicies policies, SessionLease lease, LocalPolicySnapshots snapshots) {
+        var self = new PolicyAcks.Participant(
                 name(), ListeningAddress.onThisHost(listeners.server().address()));
         var topic = new PolicyTopic(configuration.kafka(), region);
         var follower = resources.add(new PolicyFollower(etcd, lease, topic, self, policies::apply));

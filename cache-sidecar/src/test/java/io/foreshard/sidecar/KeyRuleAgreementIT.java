@@ -14,7 +14,7 @@ import io.foreshard.controlplane.client.ControlPlaneException;
 import io.foreshard.controlplane.client.EtcdClient;
 import io.foreshard.controlplane.client.SessionLease;
 import io.foreshard.controlplane.controls.ListeningAddress;
-import io.foreshard.controlplane.controls.PolicyReceipts;
+import io.foreshard.controlplane.controls.PolicyAcks;
 import io.foreshard.controlplane.controls.PolicyRegister;
 import io.foreshard.controlplane.members.KeyRuleRegister;
 import io.foreshard.controlplane.shardmap.ShardMap;
@@ -32,9 +32,9 @@ import io.foreshard.schemas.codec.Topic;
 import io.foreshard.servers.Await;
 import io.foreshard.sidecar.policy.RegionPolicies;
 import io.foreshard.workflows.policies.PolicyFollower;
+import io.foreshard.workflows.policies.PolicySnapshotLease;
+import io.foreshard.workflows.policies.PolicySnapshotWriter;
 import io.foreshard.workflows.policies.PolicyTopic;
-import io.foreshard.workflows.policies.SnapshotLoan;
-import io.foreshard.workflows.policies.SnapshotWriter;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -114,7 +114,7 @@ class KeyRuleAgreementIT {
             }
             assertFalse(startsWithoutEtcd(world, etcd, MORE));
             assertFalse(startsWithoutEtcd(world, etcd, List.of()));
-            assertLoanLastsUntilFirstReceipt(world, etcd);
+            assertReadLeaseLastsUntilFirstAck(world, etcd);
             try (SidecarProcess alone = startCutOff(world, silent, SESSIONS);
                     RawConnection client = SidecarWorld.connect(alone)) {
                 assertEquals("+OK\r\n", client.call("MSET", "sess:anna", "v", "utah-1:cart", "w"));
@@ -140,13 +140,14 @@ class KeyRuleAgreementIT {
         try (EtcdClient etcd = EtcdClient.connect(
                         ConfiguredEtcd.options(world.configuration().etcd(), SidecarWorld.EU));
                 var store = (AsyncPartitionStore) world.store(SidecarWorld.US_1)) {
-            assertTrue(new SnapshotWriter(etcd, world.configuration()).update(store, SnapshotWriter.IfAbsent.CREATE));
+            assertTrue(new PolicySnapshotWriter(etcd, world.configuration())
+                    .update(store, PolicySnapshotWriter.IfAbsent.CREATE));
         }
         world.usStore.stop();
     }
 
     /** The parts of a sidecar that decide how it starts. */
-    private record Starting(LocalSnapshots snapshots, KeyRuleAgreement keyRules) {}
+    private record Starting(LocalPolicySnapshots snapshots, KeyRuleAgreement keyRules) {}
 
     private static Starting starting(SidecarWorld world, EtcdClient etcd, List<String> rules, Resources resources)
             throws Exception {
@@ -155,7 +156,7 @@ class KeyRuleAgreementIT {
         var supervisor =
                 new Supervisor(resources, Ticker.SYSTEM, List.of(StoreException.class, ControlPlaneException.class));
         var stores = new SidecarStores(configuration, SidecarWorld.EU, etcd, resources, supervisor);
-        var snapshots = new LocalSnapshots(stores, new SnapshotWriter(etcd, configuration), supervisor);
+        var snapshots = new LocalPolicySnapshots(stores, new PolicySnapshotWriter(etcd, configuration), supervisor);
         Await.atMost(Duration.ofSeconds(60))
                 .until("the store vouches", () -> !snapshots.usable().isEmpty());
         DefaultRule rule = new ShardMap(etcd).rule().orElseThrow();
@@ -169,15 +170,15 @@ class KeyRuleAgreementIT {
         }
     }
 
-    /** A sidecar without a lease can read etcd and still be unknown there, so only its loan makes changes wait for it. */
-    private static void assertLoanLastsUntilFirstReceipt(SidecarWorld world, EtcdClient etcd) throws Exception {
+    /** A sidecar without a lease can read etcd and still be unknown there, so only its read lease makes changes wait for it. */
+    private static void assertReadLeaseLastsUntilFirstAck(SidecarWorld world, EtcdClient etcd) throws Exception {
         try (Resources resources = new Resources()) {
             var store = resources.add((AsyncPartitionStore) world.store(SidecarWorld.EU_1));
             var neverHeld = resources.add(new SessionLease(etcd, Duration.ofMinutes(1), Duration.ZERO));
             var topic = new PolicyTopic(world.configuration().kafka(), SidecarWorld.EU);
-            var signer = new PolicyReceipts.Signer(
+            var participant = new PolicyAcks.Participant(
                     "unknown", new ListeningAddress("web-1", "127.0.0.1", world.postgres.port()));
-            var follower = resources.add(new PolicyFollower(etcd, neverHeld, topic, signer, applied -> {}));
+            var follower = resources.add(new PolicyFollower(etcd, neverHeld, topic, participant, applied -> {}));
             var policies =
                     new RegionPolicies(SidecarWorld.EU, world.configuration().controlGroup(), Optional.empty());
             Starting sidecar = starting(world, etcd, SESSIONS, resources);
@@ -185,11 +186,11 @@ class KeyRuleAgreementIT {
 
             follower.followEtcd();
 
-            Thread.sleep(3_000); // Less than seven of its ten seconds are then left of any earlier loan.
+            Thread.sleep(3_000); // Less than seven of its ten seconds are then left of any earlier read lease.
             Await.atMost(Duration.ofSeconds(60))
                     .until(
                             "a further loan",
-                            () -> store.stamps().snapshot().remainingLoan().toSeconds() >= 8);
+                            () -> store.stamps().snapshot().remainingLease().toSeconds() >= 8);
         }
     }
 
@@ -230,11 +231,12 @@ class KeyRuleAgreementIT {
             throws InterruptedException {
         setInEtcd(etcd, policy);
         try (var store = (AsyncPartitionStore) world.store(SidecarWorld.EU_1)) {
-            assertTrue(new SnapshotWriter(etcd, world.configuration()).update(store, SnapshotWriter.IfAbsent.SKIP));
+            assertTrue(new PolicySnapshotWriter(etcd, world.configuration())
+                    .update(store, PolicySnapshotWriter.IfAbsent.SKIP));
         }
     }
 
-    private static SnapshotLoan.Content awaitSnapshot(SidecarWorld world) throws Exception {
+    private static PolicySnapshotLease.Content awaitSnapshot(SidecarWorld world) throws Exception {
         try (var store = (AsyncPartitionStore) world.store(SidecarWorld.EU_1)) {
             String server = store.stamps().prove().server();
             SidecarWorld.await(
@@ -245,7 +247,7 @@ class KeyRuleAgreementIT {
                             .head()
                             .filter(head -> head.server().equals(server))
                             .isPresent());
-            return new SnapshotLoan(store, Ticker.SYSTEM).read();
+            return new PolicySnapshotLease(store, Ticker.SYSTEM).read();
         }
     }
 

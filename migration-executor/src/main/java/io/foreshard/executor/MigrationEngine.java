@@ -124,11 +124,11 @@ final class MigrationEngine {
         metrics.watch(orphans);
         recoveryTask = supervisor.start(orphans.task());
         supervisor.start(sweeper.task());
-        var setbacks = new StoreRollbackWatch(
+        var rollbacks = new StoreRollbackWatch(
                 stores.byPartition().keySet(),
                 partition -> new StoreRollbacks(session.client()).of(partition).isPresent());
-        metrics.watch(setbacks);
-        supervisor.start(setbacks.task());
+        metrics.watch(rollbacks);
+        supervisor.start(rollbacks.task());
         var etcdSize = new EtcdSizeWatch(new EtcdCheck(session.client()));
         metrics.watch(etcdSize);
         supervisor.start(etcdSize.task());

@@ -2,7 +2,7 @@ package io.foreshard.executor;
 
 import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.configuration.policies.PoliciesInForce;
-import io.foreshard.controlplane.controls.PolicyReceipts;
+import io.foreshard.controlplane.controls.PolicyAcks;
 import io.foreshard.controlplane.members.Election;
 import io.foreshard.core.keys.KeyRules;
 import io.foreshard.core.policy.AllowedHomes;
@@ -20,10 +20,10 @@ import io.foreshard.executor.publish.ObstaclePublisher;
 import io.foreshard.executor.publish.Outbox;
 import io.foreshard.executor.publish.ShardMapPublisher;
 import io.foreshard.executor.publish.StatusPublisher;
-import io.foreshard.executor.residency.DemandedMigrations;
 import io.foreshard.executor.residency.Destinations;
 import io.foreshard.executor.residency.ExecutorPolicies;
-import io.foreshard.executor.residency.FencePolicies;
+import io.foreshard.executor.residency.FencePolicyUpdater;
+import io.foreshard.executor.residency.MandatoryMigrations;
 import io.foreshard.executor.residency.PartitionRebalancer;
 import io.foreshard.executor.residency.PolicyEnforcer;
 import io.foreshard.executor.residency.RetirementRounds;
@@ -34,9 +34,9 @@ import io.foreshard.runtime.Supervisor;
 import io.foreshard.schemas.codec.SchemaDirectory;
 import io.foreshard.schemas.codec.Topic;
 import io.foreshard.workflows.policies.PolicyFollower;
+import io.foreshard.workflows.policies.PolicySnapshotUpdater;
+import io.foreshard.workflows.policies.PolicySnapshotWriter;
 import io.foreshard.workflows.policies.PolicyTopic;
-import io.foreshard.workflows.policies.SnapshotKeeper;
-import io.foreshard.workflows.policies.SnapshotWriter;
 import io.foreshard.workflows.recovery.StoreGuard;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
@@ -125,11 +125,12 @@ final class StartUp {
         PoliciesInForce policies = obeyed.inForce();
         var topic = new PolicyTopic(configuration.kafka(), self.region());
         var follower = resources.add(new PolicyFollower(
-                session.client(), session.plane().lease(), topic, PolicyReceipts.Signer.executor(self.id()), obeyed));
+                session.client(), session.plane().lease(), topic, PolicyAcks.Participant.executor(self.id()), obeyed));
         keepSnapshots(follower);
         follower.start(supervisor);
         DeadLetterPublisher deadLetterPublisher = new DeadLetterPublisher(self.id(), outbox, engine.metrics());
-        BooleanSupplier ready = () -> follower.hasSigned() && engine.stores().areProbed();
+        BooleanSupplier ready =
+                () -> follower.hasAcknowledged() && engine.stores().areProbed();
         CustomerRequests customers =
                 resources.add(new CustomerRequests(session.client(), engine.reporter(), configuration.timeScale()));
         var starter = new RequestStarter(policies, engine.stores(), engine.throttle(), engine.runner(), customers);
@@ -143,10 +144,10 @@ final class StartUp {
 
     /** This covers the stores of a region whose sidecars have stopped. */
     private void keepSnapshots(PolicyFollower follower) {
-        var writer = new SnapshotWriter(session.client(), configuration);
+        var writer = new PolicySnapshotWriter(session.client(), configuration);
         for (StoreGuard guard : engine.stores().guards()) {
-            supervisor.start(new SnapshotKeeper(writer, follower, guard, supervisor.ticker())
-                    .task(SnapshotWriter.IfAbsent.SKIP));
+            supervisor.start(new PolicySnapshotUpdater(writer, follower, guard, supervisor.ticker())
+                    .task(PolicySnapshotWriter.IfAbsent.SKIP));
         }
     }
 
@@ -158,7 +159,7 @@ final class StartUp {
         engine.stores()
                 .byPartition()
                 .forEach((id, store) -> store.tables().ifPresent(tables -> {
-                    var fences = new FencePolicies(
+                    var fences = new FencePolicyUpdater(
                             id, tables, homes, obeyed::all, session::rule, enforcing, supervisor.ticker());
                     obeyed.watch(fences);
                     supervisor.start(fences.task());
@@ -178,7 +179,7 @@ final class StartUp {
     /** Starts the elected tasks that demand migrations. */
     private void relocate(Destinations destinations, Election enforcing, SchemaDirectory schemas) {
         var events = new EventSource(configuration.kafka(), self.region(), schemas);
-        Supplier<DemandedMigrations> demands = () -> new DemandedMigrations(
+        Supplier<MandatoryMigrations> demands = () -> new MandatoryMigrations(
                 session.plane().map(),
                 outbox,
                 () -> engine.throttle().migrations() * session.executors(),

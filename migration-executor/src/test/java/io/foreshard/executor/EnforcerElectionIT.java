@@ -6,8 +6,8 @@ import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.controlplane.members.Election;
 import io.foreshard.core.policy.OperatorPolicy;
 import io.foreshard.executor.publish.Outbox;
-import io.foreshard.executor.residency.DemandedMigrations;
 import io.foreshard.executor.residency.Destinations;
+import io.foreshard.executor.residency.MandatoryMigrations;
 import io.foreshard.executor.residency.PolicyEnforcer;
 import io.foreshard.runtime.Resources;
 import io.foreshard.runtime.Supervisor;
@@ -76,7 +76,7 @@ class EnforcerElectionIT {
         return known ? Optional.of(Set.of()) : Optional.empty();
     }
 
-    private static DemandedMigrations noMigrations() {
+    private static MandatoryMigrations noMigrations() {
         throw new AssertionError("nothing has to move without a policy");
     }
 }

@@ -17,27 +17,27 @@ import io.foreshard.controlplane.client.Json;
 import io.foreshard.controlplane.client.Ops;
 import io.foreshard.controlplane.client.SessionLease;
 import io.foreshard.controlplane.controls.ListeningAddress;
-import io.foreshard.controlplane.controls.PolicyReceipts;
+import io.foreshard.controlplane.controls.PolicyAcks;
 import io.foreshard.controlplane.controls.PolicyRegister;
-import io.foreshard.controlplane.controls.SnapshotReceipts;
+import io.foreshard.controlplane.controls.SnapshotAcks;
 import io.foreshard.controlplane.members.KeyRuleRegister;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.keys.KeyRules;
 import io.foreshard.core.policy.OperatorPolicy;
 import io.foreshard.core.policy.PolicyVersions;
-import io.foreshard.core.recovery.SnapshotHead;
+import io.foreshard.core.recovery.PolicySnapshotHead;
 import io.foreshard.operations.Servers;
 import io.foreshard.partitions.AsyncPartitionStore;
-import io.foreshard.partitions.SnapshotSlot;
+import io.foreshard.partitions.PolicySnapshotSlot;
 import io.foreshard.runtime.Ticker;
 import io.foreshard.schemas.PlacementPolicy;
 import io.foreshard.schemas.codec.Topic;
 import io.foreshard.servers.PortLease;
 import io.foreshard.servers.Server;
 import io.foreshard.workflows.policies.PolicyFollower;
+import io.foreshard.workflows.policies.PolicySnapshotLease;
+import io.foreshard.workflows.policies.PolicySnapshotWriter;
 import io.foreshard.workflows.policies.PolicyTopic;
-import io.foreshard.workflows.policies.SnapshotLoan;
-import io.foreshard.workflows.policies.SnapshotWriter;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -273,7 +273,7 @@ class PolicyCommandIT {
             follower.followTopic();
             follower.followEtcd();
             assertEquals(List.of(), applied);
-            assertFalse(follower.hasSigned());
+            assertFalse(follower.hasAcknowledged());
             assertTrue(run("policy", "list").err().contains("policy 'lost' was set and is not in Kafka any more"));
             Outcome audit = run("policy", "violations");
             assertEquals(3, audit.code());
@@ -323,8 +323,8 @@ class PolicyCommandIT {
             assertTrue(members.join(members.read(), KeyRules.NONE, "us-east-7", lease));
             assertMissing("sidecar us-east-7 has confirmed no policies");
             long revision = new PolicyRegister(client).revision();
-            assertTrue(new PolicyReceipts(client)
-                    .sign(new PolicyReceipts.Receipt(sidecar(), lease.id().orElseThrow(), revision, Set.of())));
+            assertTrue(new PolicyAcks(client)
+                    .acknowledge(new PolicyAcks.Ack(sidecar(), lease.id().orElseThrow(), revision, Set.of())));
             assertEquals(1, run("policy", "forget", "web-1").code(), "it holds its lease");
         }
         assertMissing("run: foreshard policy forget web-1");
@@ -337,27 +337,27 @@ class PolicyCommandIT {
         succeed("policy", "set", "late", "--customers", "early-*", "--exclude");
         try (Servers reached = new Servers(configuration, TestServers.EU)) {
             AsyncPartitionStore store = reached.store(new PartitionId("ap-1"));
-            var writer = new SnapshotWriter(reached.etcd(), configuration);
-            var loan = new SnapshotLoan(store, Ticker.SYSTEM);
+            var writer = new PolicySnapshotWriter(reached.etcd(), configuration);
+            var readLease = new PolicySnapshotLease(store, Ticker.SYSTEM);
             assertEquals(Optional.empty(), store.stamps().snapshot().head(), "only a sidecar creates it");
-            assertTrue(writer.update(store, SnapshotWriter.IfAbsent.CREATE));
-            SnapshotHead first = loan.read().head();
-            assertTrue(writer.update(store, SnapshotWriter.IfAbsent.CREATE));
-            assertEquals(first, loan.read().head(), "nothing has changed");
+            assertTrue(writer.update(store, PolicySnapshotWriter.IfAbsent.CREATE));
+            PolicySnapshotHead first = readLease.read().head();
+            assertTrue(writer.update(store, PolicySnapshotWriter.IfAbsent.CREATE));
+            assertEquals(first, readLease.read().head(), "nothing has changed");
 
-            new SnapshotReceipts(reached.etcd()).forget(store.id()); // as an etcd does that is restored
-            store.stamps().snapshot().lend(Duration.ofSeconds(3));
+            new SnapshotAcks(reached.etcd()).forget(store.id()); // as an etcd does that is restored
+            store.stamps().snapshot().extendLease(Duration.ofSeconds(3));
             succeed("policy", "set", "late", "--customers", "later-*", "--exclude");
-            assertEquals(Duration.ZERO, store.stamps().snapshot().remainingLoan());
+            assertEquals(Duration.ZERO, store.stamps().snapshot().remainingLease());
             assertEquals(
                     "later-*",
-                    Objects.requireNonNull(
-                                    PolicyJson.parseAll(loan.read().policies()).get("late"))
+                    Objects.requireNonNull(PolicyJson.parseAll(readLease.read().policies())
+                                    .get("late"))
                             .getCustomerPattern());
 
             EtcdClient etcd = reached.etcd();
-            assertSnapshotHidesNoLostPolicy(etcd, loan.read().policies());
-            assertSidecarThatJoinsDuringLoanIsMissing(etcd, store);
+            assertSnapshotHidesNoLostPolicy(etcd, readLease.read().policies());
+            assertSidecarThatJoinsDuringReadLeaseIsMissing(etcd, store);
 
             servers.ap.stop();
             try {
@@ -380,7 +380,7 @@ class PolicyCommandIT {
             follower.followTopic();
             follower.followEtcd();
             assertTrue(follower.lacksPolicies());
-            assertFalse(follower.hasSigned());
+            assertFalse(follower.hasAcknowledged());
         } finally {
             etcd.change("remove the name", List.of(), Ops.delete(name));
         }
@@ -397,11 +397,11 @@ class PolicyCommandIT {
         assertTrue(strict.out().contains("missing: " + line), strict::toString);
     }
 
-    private void assertSidecarThatJoinsDuringLoanIsMissing(EtcdClient etcd, AsyncPartitionStore store) {
+    private void assertSidecarThatJoinsDuringReadLeaseIsMissing(EtcdClient etcd, AsyncPartitionStore store) {
         try (SessionLease lease = lease(etcd)) {
-            SnapshotSlot slot = store.stamps().snapshot();
-            Optional<SnapshotHead> before = slot.head();
-            slot.lend(Duration.ofSeconds(10));
+            PolicySnapshotSlot slot = store.stamps().snapshot();
+            Optional<PolicySnapshotHead> before = slot.head();
+            slot.extendLease(Duration.ofSeconds(10));
             var change = CompletableFuture.runAsync(() -> assertMissing("sidecar ap-south-9 has confirmed no"));
             TestClient.await(
                     "the new snapshot",
@@ -449,8 +449,8 @@ class PolicyCommandIT {
         return new SessionLease(client, Duration.ofMinutes(1), Duration.ZERO).start();
     }
 
-    private PolicyReceipts.Signer sidecar() {
-        return new PolicyReceipts.Signer("us-east-7", new ListeningAddress("web-1", "127.0.0.1", servers.ap.port()));
+    private PolicyAcks.Participant sidecar() {
+        return new PolicyAcks.Participant("us-east-7", new ListeningAddress("web-1", "127.0.0.1", servers.ap.port()));
     }
 
     private PolicyFollower follower(EtcdClient client, SessionLease lease, List<Set<OperatorPolicy>> applied) {

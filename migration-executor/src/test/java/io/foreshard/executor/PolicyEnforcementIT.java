@@ -7,7 +7,7 @@ import io.foreshard.cli.Foreshard;
 import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.controlplane.client.SessionLease;
 import io.foreshard.controlplane.controls.ListeningAddress;
-import io.foreshard.controlplane.controls.PolicyReceipts;
+import io.foreshard.controlplane.controls.PolicyAcks;
 import io.foreshard.controlplane.controls.PolicyRegister;
 import io.foreshard.controlplane.migrations.ParkedRecords;
 import io.foreshard.core.ControlGroup;
@@ -199,7 +199,7 @@ class PolicyEnforcementIT {
                 .findFirst()
                 .orElseThrow();
         try (SessionLease lease = new SessionLease(client.etcd(), SOON, Duration.ZERO).start()) {
-            signAsSidecar(lease);
+            acknowledgeAsSidecar(lease);
             assertEquals(
                     3,
                     run("policy", "set", "italy", "--customers", "it-*", "--regions", "eu-west", "--timeout", "5")
@@ -207,19 +207,19 @@ class PolicyEnforcementIT {
             awaitLines("policy italy: all 0 items", 1);
             client.put(created, "by the old policies");
 
-            signAsSidecar(lease);
+            acknowledgeAsSidecar(lease);
 
             TestClient.await(
                     "its move", SOON, () -> client.home(created).partition().equals(EU));
         }
     }
 
-    private void signAsSidecar(SessionLease lease) {
+    private void acknowledgeAsSidecar(SessionLease lease) {
         var sidecar =
-                new PolicyReceipts.Signer("us-east-7", new ListeningAddress("web-1", "127.0.0.1", servers.ap.port()));
+                new PolicyAcks.Participant("us-east-7", new ListeningAddress("web-1", "127.0.0.1", servers.ap.port()));
         long revision = new PolicyRegister(client.etcd()).revision();
-        assertTrue(new PolicyReceipts(client.etcd())
-                .sign(new PolicyReceipts.Receipt(sidecar, lease.id().orElseThrow(), revision, Set.of())));
+        assertTrue(new PolicyAcks(client.etcd())
+                .acknowledge(new PolicyAcks.Ack(sidecar, lease.id().orElseThrow(), revision, Set.of())));
     }
 
     private void awaitAllAt(PartitionId home) {

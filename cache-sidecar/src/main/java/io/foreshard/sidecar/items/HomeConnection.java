@@ -39,7 +39,7 @@ final class HomeConnection implements AutoCloseable {
     private static final String SEE_LOG = "see the sidecar's log";
 
     /** Writes that share a call are limited to this size by {@link HomeRequest.Write#size}, because the first of them waits for the last. */
-    private static final long PROMPT_BATCH_BYTES = 32 << 10;
+    private static final long INTERACTIVE_BATCH_BYTES = 32 << 10;
 
     private static final long PIPELINE_BATCH_BYTES = WriteSequence.MAX_BATCH_BYTES;
 
@@ -47,7 +47,7 @@ final class HomeConnection implements AutoCloseable {
     private final HomeRouter homes;
     private final RouterSettings settings;
     private final BatchWorkerPool<List<HomeRequest.Read>> reads;
-    private final BatchWorkerPool<HomeRequest.Write> prompt;
+    private final BatchWorkerPool<HomeRequest.Write> interactive;
     private final BatchWorkerPool<HomeRequest.Write> pipelined;
     private final Reachability reachability;
 
@@ -66,7 +66,8 @@ final class HomeConnection implements AutoCloseable {
         this.reads = new BatchWorkerPool<>(
                 "read-" + name, settings.readers(), settings.maxQueued(), GROUPS_PER_BATCH, this::readGroups);
         int forPipelines = Math.max(1, settings.writers() / 3);
-        this.prompt = writes("write-" + name, Math.max(1, settings.writers() - forPipelines), PROMPT_BATCH_BYTES);
+        this.interactive =
+                writes("write-" + name, Math.max(1, settings.writers() - forPipelines), INTERACTIVE_BATCH_BYTES);
         this.pipelined = writes("write-more-" + name, forPipelines, PIPELINE_BATCH_BYTES);
         reachability.onDown(this::abandonAll);
     }
@@ -80,7 +81,7 @@ final class HomeConnection implements AutoCloseable {
     private void abandonAll() {
         inFlight.values().forEach(batch -> batch.forEach(request -> homes.giveUp(request, Routing.Reason.UNKNOWN, "")));
         reads.drain().forEach(group -> group.forEach(homes::onHomeDown));
-        prompt.drain().forEach(homes::onHomeDown);
+        interactive.drain().forEach(homes::onHomeDown);
         pipelined.drain().forEach(homes::onHomeDown);
     }
 
@@ -95,13 +96,13 @@ final class HomeConnection implements AutoCloseable {
     void write(HomeRequest.Write write) {
         if (reachability.isDown()) {
             homes.onHomeDown(write);
-        } else if (write.isPrompt() ? !prompt.offer(write) : !pipelined.offer(write)) {
+        } else if (write.isInteractive() ? !interactive.offer(write) : !pipelined.offer(write)) {
             queueIsFull(write);
         }
     }
 
     int depth() {
-        return reads.depth() + prompt.depth() + pipelined.depth();
+        return reads.depth() + interactive.depth() + pipelined.depth();
     }
 
     Reachability reachability() {
@@ -114,7 +115,7 @@ final class HomeConnection implements AutoCloseable {
      */
     private void queueIsFull(HomeRequest<?> request) {
         String full = "too many operations are waiting for it";
-        boolean canWait = request instanceof HomeRequest.Write write && !write.isPrompt();
+        boolean canWait = request instanceof HomeRequest.Write write && !write.isInteractive();
         if (request.attempts() == 0 && !canWait) {
             homes.giveUp(request, Routing.Reason.OVERLOADED, full);
         } else {
@@ -279,7 +280,7 @@ final class HomeConnection implements AutoCloseable {
     @Override
     public void close() {
         reads.close();
-        prompt.close();
+        interactive.close();
         pipelined.close();
     }
 }

@@ -35,7 +35,7 @@ abstract class HomeRequest<R> {
     private long answeredNanos;
     private int attempts;
     private boolean hasLeftRegion;
-    private volatile boolean isAbroad;
+    private volatile boolean isRemote;
     private boolean isHandedOver;
     private boolean isGivenUp;
 
@@ -69,7 +69,7 @@ abstract class HomeRequest<R> {
         private static final long STEP_BYTES = 1 << 10;
 
         private final List<Step> steps;
-        private final boolean prompt;
+        private final boolean interactive;
         private volatile int done;
 
         volatile WriteAttempts earlierAttempts = WriteAttempts.ALL_ANSWERED;
@@ -80,11 +80,11 @@ abstract class HomeRequest<R> {
         /** Calls that failed with it among their writes. */
         int failedCalls;
 
-        /** @param prompt whether its client waits for nothing else: it is not held up by pipelines of others */
-        Write(Key key, List<Step> steps, boolean prompt) {
+        /** @param interactive whether its client waits for nothing else: it is not held up by pipelines of others */
+        Write(Key key, List<Step> steps, boolean interactive) {
             super(key);
             this.steps = List.copyOf(steps);
-            this.prompt = prompt;
+            this.interactive = interactive;
             Callbacks.whenDone(result(), (all, failure) -> {
                 if (failure != null) {
                     remaining().forEach(step -> step.written().completeExceptionally(failure));
@@ -95,7 +95,7 @@ abstract class HomeRequest<R> {
         /** The operation ids move with the item, so a write that the former home has done is not done again. */
         @Override
         Optional<HomeRequest<List<Step>>> repetition() {
-            Write again = new Write(key(), remaining(), prompt);
+            Write again = new Write(key(), remaining(), interactive);
             again.earlierAttempts = WriteAttempts.SOME_UNANSWERED;
             return again.steps.isEmpty() ? Optional.empty() : Optional.of(again);
         }
@@ -110,8 +110,8 @@ abstract class HomeRequest<R> {
             return earlierAttempts == WriteAttempts.SOME_UNANSWERED;
         }
 
-        boolean isPrompt() {
-            return prompt;
+        boolean isInteractive() {
+            return interactive;
         }
 
         /** Whether it is repeated alone: perhaps the others failed because of it, and once may be chance. */
@@ -212,21 +212,21 @@ abstract class HomeRequest<R> {
     boolean leaveRegion() {
         boolean isFirst = !hasLeftRegion;
         hasLeftRegion = true;
-        isAbroad = true;
+        isRemote = true;
         return isFirst;
     }
 
     synchronized void enterRegion() {
-        isAbroad = false;
+        isRemote = false;
     }
 
-    boolean isAbroad() {
-        return isAbroad;
+    boolean isRemote() {
+        return isRemote;
     }
 
     /** Returns a request that takes the place of this one, whose thread may be blocked in a call. It is empty if this one has ended or come back. */
     synchronized Optional<HomeRequest<R>> handOver() {
-        Optional<HomeRequest<R>> next = isGivenUp || !isAbroad || result.isDone() ? Optional.empty() : repetition();
+        Optional<HomeRequest<R>> next = isGivenUp || !isRemote || result.isDone() ? Optional.empty() : repetition();
         next.ifPresent(successor -> {
             isHandedOver = true;
             successor.startedNanos = startedNanos;

@@ -117,7 +117,7 @@ public final class HomeRouter implements AutoCloseable {
     /** Writes at the home. If the result succeeds, the write was applied exactly once. If the outcome is unknown, the failure says so. */
     public CompletableFuture<WriteResult> write(Key key, Mutation mutation) {
         HomeRequest.Step step = HomeRequest.Step.of(mutation);
-        write(new HomeRequest.Write(key, List.of(step), /* prompt= */ true));
+        write(new HomeRequest.Write(key, List.of(step), /* interactive= */ true));
         return step.written();
     }
 
@@ -414,7 +414,7 @@ public final class HomeRouter implements AutoCloseable {
     void onHomeDown(HomeRequest<?> request) {
         Runnable fail = () ->
                 unlessElsewhere(request, request.nextAttempt(), () -> giveUp(request, Routing.Reason.UNREACHABLE, ""));
-        if (request instanceof HomeRequest.Write write && !write.isPrompt()) {
+        if (request instanceof HomeRequest.Write write && !write.isInteractive()) {
             // A failure sends the pipeline's next write, so failing on this thread would recurse.
             onTimer(request, 0, fail);
         } else {

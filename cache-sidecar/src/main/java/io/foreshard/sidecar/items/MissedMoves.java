@@ -60,7 +60,7 @@ final class MissedMoves {
         sentAtNanos.forEach((request, sent) -> {
             if (now - sent < TIMEOUT.toNanos()) {
                 scheduleSweep();
-            } else if (sentAtNanos.remove(request) != null && request.isAbroad()) {
+            } else if (sentAtNanos.remove(request) != null && request.isRemote()) {
                 bringBack(request);
             }
         });
@@ -74,7 +74,7 @@ final class MissedMoves {
 
     /** A store may have named the home that has failed, and the item may have moved on from there. */
     void unlessHere(HomeRequest<?> request, Runnable otherwise) {
-        if (!request.isAbroad()) {
+        if (!request.isRemote()) {
             otherwise.run();
             return;
         }

@@ -60,7 +60,7 @@ public final class WriteSequence {
         if (steps.isEmpty()) {
             return;
         }
-        HomeRequest.Write batch = new HomeRequest.Write(key, steps, /* prompt= */ false);
+        HomeRequest.Write batch = new HomeRequest.Write(key, steps, /* interactive= */ false);
         if (failure instanceof HomeException given && given.foundHomeChanging()) {
             // They have waited for the same move. If each batch waited in full, the client would time out.
             batch.startClockAt(steps.get(steps.size() - 1).createdNanos());

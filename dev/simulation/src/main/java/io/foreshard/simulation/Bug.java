@@ -124,23 +124,23 @@ enum Bug {
     IN_FORCE_IGNORES_STORES,
     /** New key rules are used although a store vouches for others. */
     KEY_RULES_IGNORE_STORES,
-    /** A snapshot is written before etcd has a receipt that covers it. */
+    /** A snapshot is written before etcd has an acknowledgement that covers it. */
     SNAPSHOT_WRITTEN_UNANNOUNCED,
     /** A late writer replaces a snapshot that it has not seen. */
     SNAPSHOT_REPLACED_UNCOMPARED,
-    /** A writer goes by a receipt that is older than the policies and key rules that it copies. */
+    /** A writer goes by an acknowledgement that is older than the policies and key rules that it copies. */
     RECEIPT_READ_BEFORE_POLICIES,
-    /** A receipt is signed while a sidecar may still go by the earlier snapshot. */
+    /** An acknowledgement is written while a sidecar may still go by the earlier snapshot. */
     LOAN_NOT_AWAITED,
-    /** A sidecar goes by a snapshot after its loan has ended. */
+    /** A sidecar goes by a snapshot after its read lease has ended. */
     LOAN_NEVER_ENDS,
-    /** A writer believes a restored store that no loan is running. */
+    /** A writer believes a restored store that no read lease is running. */
     RESTORE_FORGETS_LOAN,
-    /** A store gets its first receipt before it has shown that it takes writes. */
+    /** A store gets its first acknowledgement before it has shown that it takes writes. */
     READ_ONLY_STORE_GETS_RECEIPT,
-    /** A store that has lost everything counts as up to date, although its receipt holds changes back. */
+    /** A store that has lost everything counts as up to date, although its acknowledgement holds changes back. */
     EMPTIED_STORE_PASSES,
-    /** A sidecar stops renewing its loan when it has read etcd, and not when etcd has its receipt. */
+    /** A sidecar stops renewing its read lease when it has read etcd, and not when etcd has its acknowledgement. */
     LOAN_ENDS_BEFORE_RECEIPT,
     /** A sidecar that goes by a snapshot overlooks that etcd names a policy which it does not have. */
     SNAPSHOT_HIDES_LOST_POLICY,

@@ -123,7 +123,7 @@ final class EffectCalls extends Actor {
     private void holding(PartitionId partition, Consumer<Holding> then) {
         StoreServer to = cluster.store(partition);
         Supplier<Holding> answer = () -> Holding.of(to.store.inspect(attempt.item, PartitionStore.NO_OPERATIONS));
-        if (world.endsWithRollback) {
+        if (world.endsWithItemRollback) {
             ask(to.node, "holding", answer, then);
         } else {
             then.accept(answer.get());

@@ -312,7 +312,7 @@ final class Invariants {
     }
 
     void obeyed(StoreServer at, ItemId item, StoreCommand command, CommandOutcome outcome) {
-        if (cluster.world.endsWithSetback && cluster.world.hasRolledBack) {
+        if (cluster.world.endsWithStoreRollback && cluster.world.hasRolledBack) {
             return; // the store has forgotten fences that are remembered here
         }
         Place place = new Place(at, item);

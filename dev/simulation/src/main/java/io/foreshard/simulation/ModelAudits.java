@@ -56,7 +56,7 @@ final class ModelAudits {
     private final StoreStamp stampOfBackup;
     private StoreStamp stamp;
     private int incarnation;
-    private boolean isSetbackNoted;
+    private boolean isRollbackNoted;
 
     ModelAudits(World world, PartitionId partition, Subject store) {
         this.world = world;
@@ -214,39 +214,39 @@ final class ModelAudits {
                 report(new GuardSignal.Proved(proof()));
             }
             boolean continues = state.phase() == GuardState.Phase.AUDITING;
-            isWarned |= continues && isSetbackNoted && gate.isOpen();
-            if (admission.watchesForSetback(state, gate) && readNote()) {
-                report(new GuardSignal.SetbackFound());
+            isWarned |= continues && isRollbackNoted && gate.isOpen();
+            if (admission.watchesForRollback(state, gate) && readNote()) {
+                report(new GuardSignal.RollbackFound());
             }
             return continues;
         }
 
         private boolean readNote() {
-            return isSetbackNoted && !world.has(Bug.AUDIT_IGNORES_NOTED_SETBACK);
+            return isRollbackNoted && !world.has(Bug.AUDIT_IGNORES_NOTED_SETBACK);
         }
 
         private boolean correctSome() {
             if (!store.correctSome()) {
                 return false;
             }
-            isSetbackNoted = true;
+            isRollbackNoted = true;
             isWarned = true;
             if (!world.has(Bug.AUDIT_SERVES_AFTER_FINDING)) {
-                report(new GuardSignal.SetbackFound());
+                report(new GuardSignal.RollbackFound());
             }
             return true;
         }
 
         private void endPart() {
             if (!auditsSinceStamp) {
-                isSetbackNoted |= examined.epoch() < CONFIRMED_EPOCH;
+                isRollbackNoted |= examined.epoch() < CONFIRMED_EPOCH;
                 report(new GuardSignal.AuditEnded());
                 return;
             }
             auditsSinceStamp = false;
             report(new GuardSignal.AuditedSinceStamp(readNote()));
             if (gate.isOpen()) {
-                isWarned |= isSetbackNoted;
+                isWarned |= isRollbackNoted;
                 store.requireNoSecondHome();
             }
         }

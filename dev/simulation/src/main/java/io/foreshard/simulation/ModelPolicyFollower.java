@@ -1,17 +1,17 @@
 package io.foreshard.simulation;
 
-import static io.foreshard.simulation.ModelPolicyServers.LOAN_STEPS;
+import static io.foreshard.simulation.ModelPolicyServers.READ_LEASE_STEPS;
 import static io.foreshard.simulation.ModelSnapshotStore.PARTITION;
 
-import io.foreshard.core.policy.LoanProtocol;
 import io.foreshard.core.policy.PolicyKnowledge;
 import io.foreshard.core.policy.PolicyKnowledge.SnapshotUse;
 import io.foreshard.core.policy.PolicyVersions;
 import io.foreshard.core.policy.PublishedPolicies;
+import io.foreshard.core.policy.ReadLeaseProtocol;
 import io.foreshard.core.policy.SnapshotEffect;
 import io.foreshard.core.policy.SnapshotSignal;
 import io.foreshard.core.policy.StoredPolicies;
-import io.foreshard.core.recovery.SnapshotHead;
+import io.foreshard.core.recovery.PolicySnapshotHead;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -20,7 +20,7 @@ import java.util.function.Consumer;
 
 /**
  * One life of a sidecar or an executor. Its tasks report the answers of etcd, the topic and the store to the shipped {@link PolicyKnowledge}, and perform the
- * shipped {@link LoanProtocol}. Each link to a server fails and returns by itself. Mutable; belongs to one thread.
+ * shipped {@link ReadLeaseProtocol}. Each link to a server fails and returns by itself. Mutable; belongs to one thread.
  */
 final class ModelPolicyFollower {
 
@@ -33,14 +33,14 @@ final class ModelPolicyFollower {
     private PolicyKnowledge knowledge;
     private boolean reachesEtcd;
     private boolean reachesTopic;
-    private long loanValidUntil;
+    private long readLeaseValidUntil;
 
     // The invariants go by the following record of what has happened, so that they do not depend on the knowledge that
     // they check.
     private boolean hasHeardTopic;
     private Optional<Set<String>> firstNamesOfEtcd = Optional.empty();
-    private Optional<SnapshotHead> obeyedSnapshot = Optional.empty();
-    private long loanRoundCoversUntil;
+    private Optional<PolicySnapshotHead> obeyedSnapshot = Optional.empty();
+    private long readLeaseRoundCoversUntil;
 
     ModelPolicyFollower(ModelPolicyServers servers, ModelSnapshotStore store) {
         this.servers = servers;
@@ -66,21 +66,21 @@ final class ModelPolicyFollower {
 
     /** Returns the policies by which the process places data at present. */
     Optional<PolicyVersions> trustedPolicies() {
-        return knowledge.isTrusted(this::hasValidLoan) ? knowledge.policies() : Optional.empty();
+        return knowledge.isTrusted(this::hasValidReadLease) ? knowledge.policies() : Optional.empty();
     }
 
     /**
-     * Returns whether a change has to wait for this process. One that has heard a server and has no receipt is exempt, but only while its task for the loan fails
+     * Returns whether a change has to wait for this process. One that has heard a server and has no acknowledgement is exempt, but only while its task for the read lease fails
      * or stalls.
      */
     boolean mustObeyChanges() {
         boolean hasHeardServer = hasHeardTopic || firstNamesOfEtcd.isPresent();
-        return servers.processReceipt.isPresent() || !hasHeardServer || servers.now < loanRoundCoversUntil;
+        return servers.processAck.isPresent() || !hasHeardServer || servers.now < readLeaseRoundCoversUntil;
     }
 
-    /** Returns the snapshot on which the process relies under a loan. */
-    Optional<SnapshotHead> borrowedSnapshot() {
-        return obeyedSnapshot.filter(head -> hasValidLoan());
+    /** Returns the snapshot on which the process relies under a read lease. */
+    Optional<PolicySnapshotHead> leasedSnapshot() {
+        return obeyedSnapshot.filter(head -> hasValidReadLease());
     }
 
     /** A name that etcd gets later may precede its record in the topic, so only those of the first answer have to be known. */
@@ -97,8 +97,8 @@ final class ModelPolicyFollower {
         }
     }
 
-    private boolean hasValidLoan() {
-        return servers.now < loanValidUntil;
+    private boolean hasValidReadLease() {
+        return servers.now < readLeaseValidUntil;
     }
 
     private final class EtcdTask extends Stepper {
@@ -120,15 +120,15 @@ final class ModelPolicyFollower {
         private void passOn() {
             call(() -> {
                 take(servers.store(knowledge.fromServers(), knowledge.hasReadTopic()));
-                knowledge.revisionToSign().ifPresent(revision -> then(() -> call(() -> sign(revision))));
+                knowledge.revisionToSign().ifPresent(revision -> then(() -> call(() -> acknowledge(revision))));
             });
         }
 
-        private void sign(long revision) {
-            if (revision == servers.stored.revision() && !servers.processReceipt.equals(OptionalLong.of(revision))) {
+        private void acknowledge(long revision) {
+            if (revision == servers.stored.revision() && !servers.processAck.equals(OptionalLong.of(revision))) {
                 servers.log(() -> "the process confirms revision " + revision);
                 requireAllNames(knowledge.policies().orElseThrow(), "a process that lacks a policy confirms nothing");
-                servers.processReceipt = OptionalLong.of(revision);
+                servers.processAck = OptionalLong.of(revision);
                 knowledge = knowledge.afterSigning();
             }
         }
@@ -187,13 +187,13 @@ final class ModelPolicyFollower {
     private final class SnapshotTask extends Stepper {
 
         private Optional<SnapshotUse> use = Optional.empty();
-        private Optional<SnapshotHead> head = Optional.empty();
+        private Optional<PolicySnapshotHead> head = Optional.empty();
         private PolicyVersions body = PolicyVersions.NONE;
         private long requestedAt;
 
         SnapshotTask() {
             super(ModelPolicyFollower.this.servers);
-            sleep(dice.between(0, LOAN_STEPS / 3));
+            sleep(dice.between(0, READ_LEASE_STEPS / 3));
         }
 
         @Override
@@ -201,35 +201,35 @@ final class ModelPolicyFollower {
             if (use.isEmpty()) {
                 use = Optional.of(knowledge.neededSnapshotUse());
                 if (use.get() == SnapshotUse.STAND_IN) {
-                    proceed(LoanProtocol.read(PARTITION), this::obey);
+                    proceed(ReadLeaseProtocol.read(PARTITION), this::obey);
                 }
-            } else if (use.get() == SnapshotUse.LOAN) {
-                renewIfNeeded(servers.now + LOAN_STEPS);
+            } else if (use.get() == SnapshotUse.READ_LEASE) {
+                renewIfNeeded(servers.now + READ_LEASE_STEPS);
             }
         }
 
         private void renewIfNeeded(long roundCoversUntil) {
-            if (!knowledge.needsLoan()) {
-                loanRoundCoversUntil = roundCoversUntil;
+            if (!knowledge.needsReadLease()) {
+                readLeaseRoundCoversUntil = roundCoversUntil;
                 return;
             }
-            proceed(LoanProtocol.borrow(PARTITION), borrowed -> {
-                knowledge = knowledge.relyingOnLoan();
+            proceed(ReadLeaseProtocol.lease(PARTITION), borrowed -> {
+                knowledge = knowledge.relyingOnReadLease();
                 obey(borrowed);
-                loanValidUntil = world.has(Bug.LOAN_NEVER_ENDS) ? Long.MAX_VALUE : requestedAt + LOAN_STEPS;
-                loanRoundCoversUntil = roundCoversUntil;
+                readLeaseValidUntil = world.has(Bug.LOAN_NEVER_ENDS) ? Long.MAX_VALUE : requestedAt + READ_LEASE_STEPS;
+                readLeaseRoundCoversUntil = roundCoversUntil;
             });
         }
 
-        private void obey(SnapshotHead snapshot) {
+        private void obey(PolicySnapshotHead snapshot) {
             servers.log(() -> "the sidecar goes by " + snapshot + " as " + use.orElseThrow());
             knowledge = knowledge.afterSnapshotRead(body);
             obeyedSnapshot = Optional.of(snapshot);
         }
 
-        private void proceed(LoanProtocol.Reading reading, Consumer<SnapshotHead> onSuccess) {
+        private void proceed(ReadLeaseProtocol.Reading reading, Consumer<PolicySnapshotHead> onSuccess) {
             perform(reading.effect().orElseThrow())
-                    .map(signal -> LoanProtocol.step(reading, signal))
+                    .map(signal -> ReadLeaseProtocol.step(reading, signal))
                     .filter(next -> next.objection().isEmpty())
                     .ifPresent(next -> then(
                             next.effect().isPresent()
@@ -247,17 +247,17 @@ final class ModelPolicyFollower {
                 body = store.body();
                 return Optional.of(SnapshotSignal.doneIf(head.equals(Optional.of(read.head()))));
             }
-            if (effect instanceof SnapshotEffect.Lend) {
+            if (effect instanceof SnapshotEffect.ExtendLease) {
                 requestedAt = servers.now;
             }
             return store.perform(effect);
         }
 
-        private Optional<SnapshotHead> shownHead() {
+        private Optional<PolicySnapshotHead> shownHead() {
             return world.has(Bug.RESTORED_SNAPSHOT_USED)
                     ? store.head()
-                            .map(held ->
-                                    new SnapshotHead(held.serial(), store.server(), held.policies(), held.keyRules()))
+                            .map(held -> new PolicySnapshotHead(
+                                    held.serial(), store.server(), held.policies(), held.keyRules()))
                     : store.head();
         }
     }

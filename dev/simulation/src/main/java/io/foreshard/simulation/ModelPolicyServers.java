@@ -2,14 +2,14 @@ package io.foreshard.simulation;
 
 import io.foreshard.core.keys.KeyRule;
 import io.foreshard.core.keys.KeyRules;
-import io.foreshard.core.policy.LoanProtocol;
 import io.foreshard.core.policy.PolicyVersion;
 import io.foreshard.core.policy.PolicyVersions;
 import io.foreshard.core.policy.PublishedPolicies;
+import io.foreshard.core.policy.ReadLeaseProtocol;
 import io.foreshard.core.policy.SnapshotEffect;
 import io.foreshard.core.policy.SnapshotSignal;
 import io.foreshard.core.policy.StoredPolicies;
-import io.foreshard.core.recovery.SnapshotReceipt;
+import io.foreshard.core.recovery.SnapshotAck;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -24,7 +24,7 @@ import java.util.function.Supplier;
 final class ModelPolicyServers {
 
     static final Duration STEP = Duration.ofMillis(100);
-    static final long LOAN_STEPS = LoanProtocol.PERIOD.dividedBy(STEP);
+    static final long READ_LEASE_STEPS = ReadLeaseProtocol.PERIOD.dividedBy(STEP);
 
     private static final List<KeyRules> KEY_RULES =
             List.of(KeyRules.NONE, new KeyRules(List.of(KeyRule.parse("sess:{customer}"))));
@@ -37,11 +37,11 @@ final class ModelPolicyServers {
 
     StoredPolicies stored = StoredPolicies.NOTHING;
     long keyRuleRevision = 1;
-    Optional<SnapshotReceipt> storeReceipt = Optional.empty();
-    long highestStoreReceipt;
+    Optional<SnapshotAck> storeAck = Optional.empty();
+    long highestStoreAck;
 
     /** The revision that the following process has confirmed. */
-    OptionalLong processReceipt = OptionalLong.empty();
+    OptionalLong processAck = OptionalLong.empty();
 
     private final List<Consumer<PublishedPolicies>> topic = new ArrayList<>();
 
@@ -74,12 +74,13 @@ final class ModelPolicyServers {
         return stored;
     }
 
-    SnapshotSignal sign(SnapshotEffect.Sign sign) {
-        boolean isLatest = sign.policyRevision() == stored.revision() && sign.keyRuleRevision() == keyRuleRevision;
+    SnapshotSignal acknowledge(SnapshotEffect.Acknowledge acknowledge) {
+        boolean isLatest =
+                acknowledge.policyRevision() == stored.revision() && acknowledge.keyRuleRevision() == keyRuleRevision;
         if (isLatest) {
-            storeReceipt = Optional.of(sign.receipt());
-            highestStoreReceipt = Math.max(highestStoreReceipt, sign.receipt().revision());
-            log(() -> "etcd has " + sign.receipt());
+            storeAck = Optional.of(acknowledge.ack());
+            highestStoreAck = Math.max(highestStoreAck, acknowledge.ack().revision());
+            log(() -> "etcd has " + acknowledge.ack());
         }
         return SnapshotSignal.doneIf(isLatest);
     }

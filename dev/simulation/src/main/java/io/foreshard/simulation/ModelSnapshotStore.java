@@ -6,13 +6,13 @@ import io.foreshard.core.PartitionId;
 import io.foreshard.core.policy.PolicyVersions;
 import io.foreshard.core.policy.SnapshotEffect;
 import io.foreshard.core.policy.SnapshotSignal;
-import io.foreshard.core.recovery.SnapshotHead;
+import io.foreshard.core.recovery.PolicySnapshotHead;
 import io.foreshard.core.recovery.StoreProof;
 import io.foreshard.core.recovery.StoreStamp;
 import java.time.Instant;
 import java.util.Optional;
 
-/** The stamp, the snapshot and the loan of one store. The store can be restored or emptied, and may begin read-only. Mutable; belongs to one thread. */
+/** The stamp, the snapshot and the read lease of one store. The store can be restored or emptied, and may begin read-only. Mutable; belongs to one thread. */
 final class ModelSnapshotStore {
 
     static final PartitionId PARTITION = new PartitionId("store");
@@ -28,7 +28,7 @@ final class ModelSnapshotStore {
     private Slot slot = EMPTY;
     private Slot backup = EMPTY;
 
-    private record Slot(Optional<SnapshotHead> head, PolicyVersions body, long lentUntil) {}
+    private record Slot(Optional<PolicySnapshotHead> head, PolicyVersions body, long lentUntil) {}
 
     ModelSnapshotStore(ModelPolicyServers servers) {
         this.servers = servers;
@@ -71,7 +71,7 @@ final class ModelSnapshotStore {
                 Optional.of(stamp).filter(any -> isInitialized));
     }
 
-    Optional<SnapshotHead> head() {
+    Optional<PolicySnapshotHead> head() {
         return slot.head();
     }
 
@@ -87,14 +87,15 @@ final class ModelSnapshotStore {
         if (effect instanceof SnapshotEffect.ReadHead) {
             return Optional.of(new SnapshotSignal.HeadRead(slot.head()));
         }
-        if (effect instanceof SnapshotEffect.ReadLoan) {
+        if (effect instanceof SnapshotEffect.ReadRemainingLease) {
             long remaining = Math.max(0, slot.lentUntil() - servers.now);
-            return Optional.of(new SnapshotSignal.LoanRead(STEP.multipliedBy(remaining)));
+            return Optional.of(new SnapshotSignal.RemainingLeaseRead(STEP.multipliedBy(remaining)));
         }
         if (isReadOnly) {
             return Optional.empty();
         }
-        long until = servers.now + ((SnapshotEffect.Lend) effect).period().dividedBy(STEP);
+        long until =
+                servers.now + ((SnapshotEffect.ExtendLease) effect).period().dividedBy(STEP);
         slot = new Slot(slot.head(), slot.body(), Math.max(slot.lentUntil(), until));
         return Optional.of(new SnapshotSignal.Done());
     }

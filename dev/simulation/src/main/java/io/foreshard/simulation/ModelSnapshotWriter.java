@@ -9,7 +9,7 @@ import io.foreshard.core.policy.SnapshotSignal;
 import io.foreshard.core.policy.SnapshotUpdate;
 import io.foreshard.core.policy.SnapshotUpdate.Phase;
 import io.foreshard.core.recovery.KnownStores;
-import io.foreshard.core.recovery.SnapshotReceipt;
+import io.foreshard.core.recovery.SnapshotAck;
 import io.foreshard.core.recovery.StoreVerdict;
 import java.time.Duration;
 import java.util.Optional;
@@ -21,7 +21,7 @@ final class ModelSnapshotWriter extends Stepper {
     private final ModelSnapshotStore store;
     private final boolean mayCreate;
     private PolicyVersions body = PolicyVersions.NONE;
-    private Optional<SnapshotReceipt> receiptAtStart = Optional.empty();
+    private Optional<SnapshotAck> ackAtStart = Optional.empty();
     private long revisionAtStart;
 
     ModelSnapshotWriter(ModelPolicyServers servers, ModelSnapshotStore store, boolean mayCreate) {
@@ -33,7 +33,7 @@ final class ModelSnapshotWriter extends Stepper {
 
     @Override
     void begin() {
-        receiptAtStart = servers.storeReceipt;
+        ackAtStart = servers.storeAck;
         revisionAtStart = servers.stored.revision();
         proceed(SnapshotProtocol.begin(PARTITION, mayCreate));
     }
@@ -47,22 +47,22 @@ final class ModelSnapshotWriter extends Stepper {
                     if (next.effect().isPresent()) {
                         then(() -> proceed(next));
                     } else if (next.phase() == Phase.DONE) {
-                        requireReceiptCaughtUp();
+                        requireAckCaughtUp();
                     }
                 });
-        if (store.isReadOnly() && servers.storeReceipt.isPresent()) {
+        if (store.isReadOnly() && servers.storeAck.isPresent()) {
             throw new Violation(
                     "a read-only store gets no receipt that it cannot earn",
-                    servers.storeReceipt.get().toString());
+                    servers.storeAck.get().toString());
         }
     }
 
     /** Otherwise a change would wait for this store, and no task would report a failure. */
-    private void requireReceiptCaughtUp() {
-        if (receiptAtStart.isPresent() && servers.highestStoreReceipt < revisionAtStart) {
+    private void requireAckCaughtUp() {
+        if (ackAtStart.isPresent() && servers.highestStoreAck < revisionAtStart) {
             throw new Violation(
                     "a store that is reported as up to date has confirmed the policies",
-                    servers.storeReceipt + " at revision " + revisionAtStart + " with " + store.proof());
+                    servers.storeAck + " at revision " + revisionAtStart + " with " + store.proof());
         }
     }
 
@@ -82,11 +82,11 @@ final class ModelSnapshotWriter extends Stepper {
         if (effect instanceof SnapshotEffect.ReadKeyRules) {
             return Optional.of(new SnapshotSignal.KeyRulesRead(servers.keyRuleFingerprint(), servers.keyRuleRevision));
         }
-        if (effect instanceof SnapshotEffect.ReadReceipt) {
-            return Optional.of(new SnapshotSignal.ReceiptRead(servers.storeReceipt));
+        if (effect instanceof SnapshotEffect.ReadAck) {
+            return Optional.of(new SnapshotSignal.AckRead(servers.storeAck));
         }
-        if (effect instanceof SnapshotEffect.Sign sign) {
-            return Optional.of(servers.sign(sign));
+        if (effect instanceof SnapshotEffect.Acknowledge acknowledge) {
+            return Optional.of(servers.acknowledge(acknowledge));
         }
         if (effect instanceof SnapshotEffect.Replace replace) {
             return store.replace(replace, body);
@@ -104,14 +104,13 @@ final class ModelSnapshotWriter extends Stepper {
             return store.replace(new SnapshotEffect.Replace(store.head(), replace.next()), body);
         }
         return switch (phase) {
-            case RULING_OUT_RECEIPT ->
-                under(Bug.EMPTIED_STORE_PASSES, new SnapshotSignal.ReceiptRead(Optional.empty()));
-            case READING_RECEIPT ->
-                under(Bug.RECEIPT_READ_BEFORE_POLICIES, new SnapshotSignal.ReceiptRead(receiptAtStart));
+            case RULING_OUT_ACK -> under(Bug.EMPTIED_STORE_PASSES, new SnapshotSignal.AckRead(Optional.empty()));
+            case READING_ACK -> under(Bug.RECEIPT_READ_BEFORE_POLICIES, new SnapshotSignal.AckRead(ackAtStart));
             case PROBING -> under(Bug.READ_ONLY_STORE_GETS_RECEIPT, new SnapshotSignal.Done());
             case ANNOUNCING -> under(Bug.SNAPSHOT_WRITTEN_UNANNOUNCED, new SnapshotSignal.Done());
-            case ASSUMING_LOAN -> under(Bug.RESTORE_FORGETS_LOAN, new SnapshotSignal.Done());
-            case READING_LOAN -> under(Bug.LOAN_NOT_AWAITED, new SnapshotSignal.LoanRead(Duration.ZERO));
+            case ASSUMING_READ_LEASE -> under(Bug.RESTORE_FORGETS_LOAN, new SnapshotSignal.Done());
+            case READING_REMAINING_LEASE ->
+                under(Bug.LOAN_NOT_AWAITED, new SnapshotSignal.RemainingLeaseRead(Duration.ZERO));
             default -> Optional.empty();
         };
     }

@@ -79,7 +79,7 @@ final class ModelSnapshots {
             servers.loseTopic();
         } else if (dice.chance(0.003)) {
             // The process has stopped in good order, or an operator has had it forgotten.
-            servers.processReceipt = OptionalLong.empty();
+            servers.processAck = OptionalLong.empty();
             follower = new ModelPolicyFollower(servers, store);
         }
     }
@@ -100,13 +100,13 @@ final class ModelSnapshots {
         }
     }
 
-    /** A revision is in force as soon as no receipt holds it back. */
+    /** A revision is in force as soon as no acknowledgement holds it back. */
     private void confirm() {
         long revision = servers.stored.revision();
         boolean awaitsStore =
-                servers.storeReceipt.filter(held -> held.holdsBack(revision)).isPresent()
+                servers.storeAck.filter(held -> held.holdsBack(revision)).isPresent()
                         && !world.has(Bug.IN_FORCE_IGNORES_STORES);
-        if (revision > inForce.revision() && !awaitsStore && servers.processReceipt.orElse(revision) == revision) {
+        if (revision > inForce.revision() && !awaitsStore && servers.processAck.orElse(revision) == revision) {
             inForce = servers.stored;
             servers.log(() -> "revision " + revision + " is in force");
         }
@@ -126,16 +126,16 @@ final class ModelSnapshots {
     }
 
     private void requireSameKeyRules() {
-        follower.borrowedSnapshot().ifPresent(head -> {
+        follower.leasedSnapshot().ifPresent(head -> {
             if (!head.keyRules().equals(servers.keyRuleFingerprint()) && areKeyRulesInUse()) {
                 throw new Violation(
-                        "no two sidecars serve with different key rules", head + " with " + servers.storeReceipt);
+                        "no two sidecars serve with different key rules", head + " with " + servers.storeAck);
             }
         });
     }
 
     private boolean areKeyRulesInUse() {
-        return servers.storeReceipt
+        return servers.storeAck
                         .filter(held -> held.holdsBack(servers.keyRules()))
                         .isEmpty()
                 || world.has(Bug.KEY_RULES_IGNORE_STORES);

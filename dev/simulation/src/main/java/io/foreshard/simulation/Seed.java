@@ -43,14 +43,14 @@ final class Seed {
             ModelSnapshots.run(world, world.separateDice());
         }
         cluster.start();
-        Rollback rollback = new Rollback(cluster);
-        Setback setback = new Setback(cluster);
-        if (world.endsWithSetback) {
-            cluster.invariants.add(setback::requireNoAlarm);
+        ItemRollback rollback = new ItemRollback(cluster);
+        WholeStoreRollback storeRollback = new WholeStoreRollback(cluster);
+        if (world.endsWithStoreRollback) {
+            cluster.invariants.add(storeRollback::requireNoAlarm);
         }
         runUntil(world, cluster, world.backUpMicros(TURMOIL_MICROS));
         rollback.backUp();
-        setback.backUp();
+        storeRollback.backUp();
         runUntil(world, cluster, TURMOIL_MICROS);
         cluster.calm();
         // Otherwise nothing would be left for a retirement that meets a restore.
@@ -66,10 +66,10 @@ final class Seed {
             throw new Violation("every migration ends, and nothing stays frozen for ever", cluster.unfinished());
         }
         cluster.invariants.checkEnd();
-        if (world.endsWithRollback) {
+        if (world.endsWithItemRollback) {
             rollback.run();
-        } else if (world.endsWithSetback) {
-            setback.run();
+        } else if (world.endsWithStoreRollback) {
+            storeRollback.run();
         }
     }
 

@@ -29,7 +29,7 @@ abstract class Stepper {
             next = this::begin;
             present.run();
             if (servers.dice.chance(STALL_CHANCE)) {
-                sleep(servers.dice.between(0, 3 * ModelPolicyServers.LOAN_STEPS));
+                sleep(servers.dice.between(0, 3 * ModelPolicyServers.READ_LEASE_STEPS));
             }
         }
     }

@@ -22,11 +22,11 @@ final class World {
     /** In half of the seeds that park, one executor is of an earlier release and does not know of parked records. */
     final boolean hasEarlierRelease;
 
-    /** Two of five seeds end with a {@link Rollback}. */
-    final boolean endsWithRollback;
+    /** Two of five seeds end with a {@link ItemRollback}. */
+    final boolean endsWithItemRollback;
 
-    /** Another one ends with a {@link Setback}. */
-    final boolean endsWithSetback;
+    /** Another one ends with a {@link WholeStoreRollback}. */
+    final boolean endsWithStoreRollback;
 
     /** In every seventh seed, processes are often late with the steps of a handover that a later handover can overtake. */
     final boolean hasSlowHandovers;
@@ -61,8 +61,9 @@ final class World {
         this.hasPolicies = seed % 4 == 0;
         this.parks = seed % 3 != 1;
         this.hasEarlierRelease = seed % 3 == 2;
-        this.endsWithRollback = seed % 5 < 2;
-        this.endsWithSetback = seed % 5 == 2 && bug.map(Setback.BUGS::contains).orElse(true);
+        this.endsWithItemRollback = seed % 5 < 2;
+        this.endsWithStoreRollback =
+                seed % 5 == 2 && bug.map(WholeStoreRollback.BUGS::contains).orElse(true);
         this.hasSlowHandovers = seed % 7 == 0;
         this.handsOverDuringFreeze = seed % 7 == 1;
         this.refreshes = bug.map(Bug.REFRESH_WITHOUT_TOKEN::equals).orElse(true);
@@ -75,7 +76,7 @@ final class World {
         this.profile = Profile.draw(dice);
     }
 
-    /** Returns when the backup for the {@link Rollback} is taken. It draws from other dice, so that it changes nothing else of the seed. */
+    /** Returns when the backup for the {@link ItemRollback} is taken. It draws from other dice, so that it changes nothing else of the seed. */
     long backUpMicros(long maxMicros) {
         return separateDice().between(0, maxMicros);
     }

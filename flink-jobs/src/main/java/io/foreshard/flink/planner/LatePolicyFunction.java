@@ -24,7 +24,7 @@ final class LatePolicyFunction extends BroadcastProcessFunction<MigrationRequest
 
     private final PlannerSettings settings;
 
-    private transient OperatorDemands demands;
+    private transient PlacementConstraintsState demands;
 
     LatePolicyFunction(PlannerSettings settings) {
         this.settings = settings;
@@ -32,7 +32,7 @@ final class LatePolicyFunction extends BroadcastProcessFunction<MigrationRequest
 
     @Override
     public void initializeState(FunctionInitializationContext context) throws Exception {
-        demands = new OperatorDemands(settings, context.getOperatorStateStore());
+        demands = new PlacementConstraintsState(settings, context.getOperatorStateStore());
     }
 
     @Override

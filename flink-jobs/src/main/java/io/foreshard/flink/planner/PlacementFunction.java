@@ -62,7 +62,7 @@ final class PlacementFunction
     private final int cacheCapacity;
 
     private transient PopulationState population;
-    private transient OperatorDemands demands;
+    private transient PlacementConstraintsState demands;
     private transient StateCache cache;
     private transient CustomerItems items;
     private transient PlacementDecider decider;
@@ -91,7 +91,7 @@ final class PlacementFunction
     @Override
     public void initializeState(FunctionInitializationContext context) throws Exception {
         population = new PopulationState(getRuntimeContext().getTaskInfo(), context.getOperatorStateStore());
-        demands = new OperatorDemands(settings, context.getOperatorStateStore());
+        demands = new PlacementConstraintsState(settings, context.getOperatorStateStore());
         erasures = new ErasureMemory(context.getOperatorStateStore());
         upgrade = new UpgradePass(context, "advice-reviewed");
         restored = context.isRestored();

@@ -87,7 +87,7 @@ public final class PlannerGraph {
                         wiring.unbuffered(timed(migrations, "migrations")),
                         wiring.unbuffered(wrapped(Queries.read(wiring), "queries")));
         return records.keyBy(PlannerRecord::customerId, Types.STRING)
-                .connect(demands.broadcast(OperatorDemands.POLICIES, OperatorDemands.STATUSES))
+                .connect(demands.broadcast(PlacementConstraintsState.POLICIES, PlacementConstraintsState.STATUSES))
                 .process(
                         new PlacementFunction(settings, System.currentTimeMillis(), StateCache.CAPACITY),
                         RecordType.ofRecord(MigrationRequest.class))
@@ -109,7 +109,8 @@ public final class PlannerGraph {
 
     private SingleOutputStreamOperator<MigrationRequest> allowed(
             DataStream<MigrationRequest> admitted, DataStream<PlannerRecord> policies) {
-        return admitted.connect(policies.broadcast(OperatorDemands.POLICIES, OperatorDemands.STATUSES))
+        return admitted.connect(
+                        policies.broadcast(PlacementConstraintsState.POLICIES, PlacementConstraintsState.STATUSES))
                 .process(new LatePolicyFunction(settings), RecordType.ofRecord(MigrationRequest.class))
                 .name("late policies")
                 .uid("late-policies")

@@ -40,7 +40,8 @@ class LatePolicyFunctionHarnessTest {
                 .orElseThrow()
                 .name();
         var harness = new TwoInputStreamOperatorTestHarness<>(new CoBroadcastWithNonKeyedOperator<>(
-                new LatePolicyFunction(settings), List.of(OperatorDemands.POLICIES, OperatorDemands.STATUSES)));
+                new LatePolicyFunction(settings),
+                List.of(PlacementConstraintsState.POLICIES, PlacementConstraintsState.STATUSES)));
         try {
             harness.setup(RecordType.ofRecord(MigrationRequest.class).createSerializer(new SerializerConfigImpl()));
             harness.open();

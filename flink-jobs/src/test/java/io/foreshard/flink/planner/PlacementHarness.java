@@ -54,7 +54,7 @@ public final class PlacementHarness implements AutoCloseable {
         PlannerSettings given = PlannerSettings.of(TestConfiguration.with(all));
         var operator = new CoBroadcastWithKeyedOperator<>(
                 new PlacementFunction(given, submitted.toEpochMilli(), cacheCapacity),
-                List.of(OperatorDemands.POLICIES, OperatorDemands.STATUSES));
+                List.of(PlacementConstraintsState.POLICIES, PlacementConstraintsState.STATUSES));
         harness = new KeyedBroadcastOperatorTestHarness<>(
                 operator, PlannerRecord::customerId, BasicTypeInfo.STRING_TYPE_INFO, 1, 1, 0);
         harness.setStateBackend(backend);

@@ -17,5 +17,5 @@ public interface Stamps {
      */
     boolean write(StoreProof seen, StoreStamp stamp);
 
-    SnapshotSlot snapshot();
+    PolicySnapshotSlot snapshot();
 }

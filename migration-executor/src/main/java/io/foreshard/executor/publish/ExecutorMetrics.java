@@ -213,10 +213,10 @@ public final class ExecutorMetrics {
     }
 
     /** Shows which stores have gone back and are not reconciled yet. */
-    public void watch(StoreRollbackWatch setbacks) {
+    public void watch(StoreRollbackWatch rollbacks) {
         String text = "1 if a partition has gone back to an earlier state and is not reconciled yet";
-        for (PartitionId partition : setbacks.partitions()) {
-            gauge("partition.gone.back", text, () -> setbacks.gauge(partition), "partition", partition.name());
+        for (PartitionId partition : rollbacks.partitions()) {
+            gauge("partition.gone.back", text, () -> rollbacks.gauge(partition), "partition", partition.name());
         }
     }
 

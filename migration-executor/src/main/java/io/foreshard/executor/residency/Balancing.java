@@ -56,7 +56,7 @@ final class Balancing {
 
     private final Destinations destinations;
     private final EtcdClient etcd;
-    private final Supplier<DemandedMigrations> migrations;
+    private final Supplier<MandatoryMigrations> migrations;
     private final BooleanSupplier elected;
     private final Ticker ticker;
     private final PartitionConfiguration partition;
@@ -69,7 +69,7 @@ final class Balancing {
     Balancing(
             Destinations destinations,
             EtcdClient etcd,
-            Supplier<DemandedMigrations> migrations,
+            Supplier<MandatoryMigrations> migrations,
             BooleanSupplier elected,
             Ticker ticker,
             PartitionConfiguration partition) {

@@ -47,7 +47,7 @@ final class Evacuation {
     private final Destinations destinations;
     private final RetirementRounds retirements;
     private final EtcdClient etcd;
-    private final Supplier<DemandedMigrations> migrations;
+    private final Supplier<MandatoryMigrations> migrations;
     private final BooleanSupplier elected;
     private final Ticker ticker;
     private final PartitionId partition;
@@ -65,7 +65,7 @@ final class Evacuation {
             Destinations destinations,
             RetirementRounds retirements,
             EtcdClient etcd,
-            Supplier<DemandedMigrations> migrations,
+            Supplier<MandatoryMigrations> migrations,
             BooleanSupplier elected,
             Ticker ticker,
             PartitionId partition) {

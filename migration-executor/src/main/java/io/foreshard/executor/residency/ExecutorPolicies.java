@@ -2,8 +2,8 @@ package io.foreshard.executor.residency;
 
 import io.foreshard.configuration.policies.PoliciesInForce;
 import io.foreshard.core.policy.OperatorPolicy;
-import io.foreshard.workflows.policies.PolicyFence;
 import io.foreshard.workflows.policies.PolicyFollower;
+import io.foreshard.workflows.policies.TableGroupFence;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
 public final class ExecutorPolicies implements PolicyFollower.Listener {
 
     private final PoliciesInForce inForce = new PoliciesInForce();
-    private final List<FencePolicies> fences = new CopyOnWriteArrayList<>();
+    private final List<FencePolicyUpdater> fences = new CopyOnWriteArrayList<>();
     private volatile Optional<Set<OperatorPolicy>> all = Optional.empty();
 
     public PoliciesInForce inForce() {
@@ -26,7 +26,7 @@ public final class ExecutorPolicies implements PolicyFollower.Listener {
         return all;
     }
 
-    public void watch(FencePolicies ofPartition) {
+    public void watch(FencePolicyUpdater ofPartition) {
         fences.add(ofPartition);
     }
 
@@ -40,7 +40,7 @@ public final class ExecutorPolicies implements PolicyFollower.Listener {
     public Set<String> fencesWith(Set<OperatorPolicy> policies) {
         return fences.stream()
                 .flatMap(ofPartition -> ofPartition.fencesWith(policies))
-                .map(PolicyFence::name)
+                .map(TableGroupFence::name)
                 .collect(Collectors.toSet());
     }
 }

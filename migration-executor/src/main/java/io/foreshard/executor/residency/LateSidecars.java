@@ -1,7 +1,7 @@
 package io.foreshard.executor.residency;
 
 import io.foreshard.controlplane.client.EtcdClient;
-import io.foreshard.controlplane.controls.PolicyReceipts;
+import io.foreshard.controlplane.controls.PolicyAcks;
 import io.foreshard.controlplane.controls.PolicyRegister;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -14,13 +14,13 @@ import java.util.stream.Stream;
 final class LateSidecars {
 
     private final PolicyRegister register;
-    private final PolicyReceipts receipts;
+    private final PolicyAcks acks;
     private long revision;
     private Set<String> late = Set.of();
 
     LateSidecars(EtcdClient etcd) {
         this.register = new PolicyRegister(etcd);
-        this.receipts = new PolicyReceipts(etcd);
+        this.acks = new PolicyAcks(etcd);
     }
 
     /** Returns whether one may have done so since the last call. It takes one small request while none is late. */
@@ -37,10 +37,10 @@ final class LateSidecars {
     }
 
     private Set<String> behind(long latest) {
-        PolicyReceipts.Roll roll = receipts.roll();
+        PolicyAcks.Roll roll = acks.roll();
         return Stream.concat(roll.leased().stream(), roll.lapsed().stream())
-                .filter(receipt -> !receipt.signer().isExecutor() && receipt.revision() != latest)
-                .map(receipt -> receipt.signer().describe())
+                .filter(ack -> !ack.participant().isExecutor() && ack.revision() != latest)
+                .map(ack -> ack.participant().describe())
                 .collect(Collectors.toSet());
     }
 }

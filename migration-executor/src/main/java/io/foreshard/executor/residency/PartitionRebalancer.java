@@ -30,7 +30,7 @@ public final class PartitionRebalancer {
     private final Destinations destinations;
     private final RetirementRounds retirements;
     private final EtcdClient etcd;
-    private final Supplier<DemandedMigrations> migrations;
+    private final Supplier<MandatoryMigrations> migrations;
     private final Leadership election;
     private final Ticker ticker;
     private final Map<PartitionId, Evacuation> evacuations = new HashMap<>();
@@ -41,7 +41,7 @@ public final class PartitionRebalancer {
             Destinations destinations,
             RetirementRounds retirements,
             EtcdClient etcd,
-            Supplier<DemandedMigrations> migrations,
+            Supplier<MandatoryMigrations> migrations,
             Leadership election,
             Ticker ticker) {
         this.destinations = destinations;

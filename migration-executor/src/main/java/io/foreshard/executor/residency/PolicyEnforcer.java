@@ -55,7 +55,7 @@ public final class PolicyEnforcer {
     private final EtcdClient etcd;
     private final Policies policies;
     private final Destinations destinations;
-    private final Supplier<DemandedMigrations> demands;
+    private final Supplier<MandatoryMigrations> demands;
     private final OldCopySweeper sweeper;
     private final ExecutorMetrics metrics;
     private final Leadership election;
@@ -83,7 +83,7 @@ public final class PolicyEnforcer {
     public PolicyEnforcer(
             Destinations destinations,
             EtcdClient etcd,
-            Supplier<DemandedMigrations> demands,
+            Supplier<MandatoryMigrations> demands,
             OldCopySweeper sweeper,
             ExecutorMetrics metrics,
             Leadership election,

@@ -56,7 +56,7 @@ final class RelocationRunner implements AutoCloseable {
         void handOver(Relocation.Wanted move);
     }
 
-    /** The migrations of one round, as {@link DemandedMigrations} describes them. Thread-safe. */
+    /** The migrations of one round, as {@link MandatoryMigrations} describes them. Thread-safe. */
     interface Migrations extends AutoCloseable {
 
         boolean awaitEvents() throws InterruptedException;

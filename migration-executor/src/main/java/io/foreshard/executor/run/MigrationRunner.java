@@ -175,7 +175,7 @@ public final class MigrationRunner implements AutoCloseable {
     /** Aborts, hurries or cleans up the migrations that conflict with the policies. Call it about once per second. */
     public void comply(PolicyCompliance compliance) {
         for (RunningMigration own : running.values()) {
-            own.migration().flatMap(compliance::demanded).ifPresent(own::accept);
+            own.migration().flatMap(compliance::requiredAction).ifPresent(own::accept);
         }
     }
 

@@ -89,7 +89,7 @@ final class ViolationsCommand extends DeploymentCommand {
         }
     }
 
-    /** Nobody can look into the memory of a process, so its receipt has to stand for that. */
+    /** Nobody can look into the memory of a process, so its acknowledgement has to stand for that. */
     private static List<String> unconfirmed(EtcdClient etcd) throws InterruptedException {
         try {
             return PolicyConfirmation.lagging(etcd).stream()

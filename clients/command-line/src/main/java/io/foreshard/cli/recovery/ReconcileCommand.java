@@ -131,9 +131,9 @@ public final class ReconcileCommand extends DeploymentCommand {
 
     /** Returns whether nothing is left to do. */
     private boolean reconcile(RepairRun repairRun, Set<PartitionId> partitions) {
-        Map<PartitionId, StoreRollbacks.Setback> setbacks = repairRun.setbacks();
-        setbacks.forEach(
-                (partition, setback) -> out().println("Partition " + partition + " " + setback.describe() + "."));
+        Map<PartitionId, StoreRollbacks.Rollback> rollbacks = repairRun.rollbacks();
+        rollbacks.forEach(
+                (partition, rollback) -> out().println("Partition " + partition + " " + rollback.describe() + "."));
         boolean isEtcdBehind = repairRun.isEtcdBehind();
         if (isEtcdBehind) {
             out().println("etcd is older than the stores, so it was restored or lost.");
@@ -142,14 +142,14 @@ public final class ReconcileCommand extends DeploymentCommand {
         repairRun.compare(found);
         if (!yes) {
             out().println(found.summary());
-            if (!found.hasLeft(kinds()) && setbacks.isEmpty() && !isEtcdBehind && lost.isEmpty()) {
+            if (!found.hasLeft(kinds()) && rollbacks.isEmpty() && !isEtcdBehind && lost.isEmpty()) {
                 return true;
             }
             if (!isConfirmed(found)) {
                 return false;
             }
         }
-        return repair(repairRun, partitions, Sets.union(setbacks.keySet(), found.behind()));
+        return repair(repairRun, partitions, Sets.union(rollbacks.keySet(), found.behind()));
     }
 
     private boolean isConfirmed(ReconcileReport found) {

@@ -107,7 +107,7 @@ public record EtcdKeys(String prefix) {
     }
 
     /** Executors and sidecars record here that a store has gone back. */
-    public String setbacks() {
+    public String rollbacks() {
         return prefix + "/setback/";
     }
 
@@ -140,19 +140,19 @@ public record EtcdKeys(String prefix) {
         return prefix + "/policy-revision";
     }
 
-    /** Each executor and each sidecar writes its receipt under its lease. */
-    public String policyReceipts() {
+    /** Each executor and each sidecar writes its acknowledgement under its lease. */
+    public String policyAcks() {
         return prefix + "/policy-receipt/";
     }
 
-    /** These receipts say which policies and key rules each store has. Sidecars, executors and commands write them. */
-    public String snapshotReceipts() {
+    /** These acknowledgements say which policies and key rules each store has. Sidecars, executors and commands write them. */
+    public String snapshotAcks() {
         return prefix + "/snapshot-receipt/";
     }
 
-    /** These receipts outlive the lease of their sidecar. */
-    public String sidecarReceipts() {
-        return policyReceipts() + "sidecar/";
+    /** These acknowledgements outlive the lease of their sidecar. */
+    public String sidecarAcks() {
+        return policyAcks() + "sidecar/";
     }
 
     /** Is present once the stores forget keys that have ended. {@code foreshard init} writes it for a new deployment, and {@code start-forgetting} for others. */

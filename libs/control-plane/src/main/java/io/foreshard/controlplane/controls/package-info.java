@@ -1,5 +1,5 @@
 /**
- * What operators have ordered: pauses, holds, drains and policies, with the processes' receipts for the policies.
+ * What operators have ordered: pauses, holds, drains and policies, with the processes' acknowledgements for the policies.
  *
  * <p>This package is internal and may change in any release.
  */

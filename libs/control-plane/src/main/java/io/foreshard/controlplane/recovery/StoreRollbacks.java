@@ -19,7 +19,7 @@ public record StoreRollbacks(EtcdClient client) {
      * @param stateOf the time of the stamp that the store came back with, if it had one; writes before it are not lost
      * @param hasLostMoves whether the store had also missed changes of homes
      */
-    public record Setback(Instant noticed, Optional<Instant> stateOf, boolean hasLostMoves) {
+    public record Rollback(Instant noticed, Optional<Instant> stateOf, boolean hasLostMoves) {
 
         /** Continues a sentence that begins with the partition. */
         public String describe() {
@@ -30,21 +30,22 @@ public record StoreRollbacks(EtcdClient client) {
         }
     }
 
-    public Optional<Setback> of(PartitionId partition) {
+    public Optional<Rollback> of(PartitionId partition) {
         return client.find(key(partition)).map(StoreRollbacks::decode);
     }
 
-    /** Several processes notice the same setback. The first report stays, unless a later one knows of lost moves. */
-    public void note(PartitionId partition, Setback setback) {
+    /** Several processes notice the same rollback. The first report stays, unless a later one knows of lost moves. */
+    public void note(PartitionId partition, Rollback rollback) {
         if (of(partition)
-                .filter(known -> known.hasLostMoves() || !setback.hasLostMoves())
+                .filter(known -> known.hasLostMoves() || !rollback.hasLostMoves())
                 .isPresent()) {
             return;
         }
-        ObjectNode node =
-                Json.object().put("noticed", setback.noticed().toEpochMilli()).put("lostMoves", setback.hasLostMoves());
-        setback.stateOf().ifPresent(time -> node.put("stateOf", time.toEpochMilli()));
-        List<Cmp> compares = setback.hasLostMoves() ? List.of() : List.of(Ops.unchanged(key(partition), 0));
+        ObjectNode node = Json.object()
+                .put("noticed", rollback.noticed().toEpochMilli())
+                .put("lostMoves", rollback.hasLostMoves());
+        rollback.stateOf().ifPresent(time -> node.put("stateOf", time.toEpochMilli()));
+        List<Cmp> compares = rollback.hasLostMoves() ? List.of() : List.of(Ops.unchanged(key(partition), 0));
         client.change("note that " + partition + " has gone back", compares, Ops.put(key(partition), Json.bytes(node)));
     }
 
@@ -52,16 +53,16 @@ public record StoreRollbacks(EtcdClient client) {
         client.change("forget that " + partition + " has gone back", List.of(), Ops.delete(key(partition)));
     }
 
-    private static Setback decode(KeyValue stored) {
+    private static Rollback decode(KeyValue stored) {
         return Json.read(
                 stored,
-                node -> new Setback(
+                node -> new Rollback(
                         Json.instant(node, "noticed"),
                         Json.optionalInstant(node, "stateOf"),
                         node.path("lostMoves").asBoolean()));
     }
 
     private String key(PartitionId partition) {
-        return client.keys().setbacks() + partition;
+        return client.keys().rollbacks() + partition;
     }
 }

@@ -8,8 +8,8 @@ import io.foreshard.configuration.policies.PolicyJson;
 import io.foreshard.controlplane.client.EtcdClient;
 import io.foreshard.controlplane.client.Fixtures;
 import io.foreshard.controlplane.client.SessionLease;
-import io.foreshard.controlplane.controls.PolicyReceipts.Receipt;
-import io.foreshard.controlplane.controls.PolicyReceipts.Signer;
+import io.foreshard.controlplane.controls.PolicyAcks.Ack;
+import io.foreshard.controlplane.controls.PolicyAcks.Participant;
 import io.foreshard.controlplane.controls.PolicyRegister.Stored;
 import io.foreshard.core.policy.PolicyVersions;
 import io.foreshard.runtime.Resources;
@@ -57,20 +57,20 @@ class PolicyRegisterIT {
     }
 
     @Test
-    void only_the_latest_revision_is_signed_and_the_receipt_of_a_sidecar_outlives_its_lease() {
-        PolicyReceipts receipts = new PolicyReceipts(client);
+    void only_the_latest_revision_is_signed_and_the_ack_of_a_sidecar_outlives_its_lease() {
+        PolicyAcks acks = new PolicyAcks(client);
         SessionLease lease = resources.add(new SessionLease(client, Duration.ofMinutes(1), Duration.ZERO).start());
-        Signer sidecar = new Signer("us-7", new ListeningAddress("web-1", "127.0.0.1", etcd.port()));
+        Participant sidecar = new Participant("us-7", new ListeningAddress("web-1", "127.0.0.1", etcd.port()));
         long revision = register.store(Stored.NOTHING, policies(1), true).revision();
-        Receipt receipt = new Receipt(sidecar, lease.require(), revision, Set.of());
+        Ack ack = new Ack(sidecar, lease.require(), revision, Set.of());
 
-        assertFalse(receipts.sign(new Receipt(sidecar, lease.require(), revision - 1, Set.of())));
-        assertTrue(receipts.sign(receipt));
-        assertEquals(new PolicyReceipts.Roll(List.of(receipt), List.of(), List.of()), receipts.roll());
+        assertFalse(acks.acknowledge(new Ack(sidecar, lease.require(), revision - 1, Set.of())));
+        assertTrue(acks.acknowledge(ack));
+        assertEquals(new PolicyAcks.Roll(List.of(ack), List.of(), List.of()), acks.roll());
         lease.close();
-        receipts.forget(new Receipt(sidecar, receipt.lease() - 1, revision, Set.of()));
-        assertEquals(new PolicyReceipts.Roll(List.of(), List.of(receipt), List.of()), receipts.roll());
-        receipts.forget(receipt);
-        assertEquals(List.of(), receipts.roll().lapsed());
+        acks.forget(new Ack(sidecar, ack.lease() - 1, revision, Set.of()));
+        assertEquals(new PolicyAcks.Roll(List.of(), List.of(ack), List.of()), acks.roll());
+        acks.forget(ack);
+        assertEquals(List.of(), acks.roll().lapsed());
     }
 }

@@ -2,7 +2,7 @@ package io.foreshard.core.access;
 
 import io.foreshard.core.Home;
 import io.foreshard.core.PartitionId;
-import io.foreshard.core.recovery.SnapshotHead;
+import io.foreshard.core.recovery.PolicySnapshotHead;
 import io.foreshard.core.recovery.StoreProof;
 import io.foreshard.core.recovery.StoreVerdict;
 import io.foreshard.core.store.Holding;
@@ -35,7 +35,7 @@ public record HomeClaim(Home home, boolean isInherited, boolean hasData) {
      * @param examined the result of the process's latest comparison of the store with etcd
      */
     public static boolean isCredible(StoreProof admitted, Optional<StoreVerdict> examined) {
-        boolean showsRestarts = admitted.stamp().isPresent() && SnapshotHead.canBeKeptBy(admitted);
+        boolean showsRestarts = admitted.stamp().isPresent() && PolicySnapshotHead.canBeKeptBy(admitted);
         return !admitted.hasChangedServer() && (showsRestarts || examined.equals(Optional.of(StoreVerdict.CURRENT)));
     }
 

@@ -19,14 +19,14 @@ public record PolicyCompliance(
         AllowedHomes homes, Function<ItemId, Optional<OperatorPolicy>> policyOf, Predicate<PartitionId> evacuating) {
 
     /** The signal that makes it comply, or empty if it does. To be asked again: a signal may have come too early. */
-    public Optional<Signal> demanded(Migration at) {
+    public Optional<Signal> requiredAction(Migration at) {
         return policyOf.apply(at.record().item())
-                .flatMap(policy -> demanded(at, policy))
-                .or(() -> demandedByEvacuation(at));
+                .flatMap(policy -> requiredAction(at, policy))
+                .or(() -> requiredByEvacuation(at));
     }
 
     /** A cooldown would keep an old copy in the partition, or keep an item that has just arrived from leaving. */
-    private Optional<Signal> demandedByEvacuation(Migration at) {
+    private Optional<Signal> requiredByEvacuation(Migration at) {
         boolean arrives = evacuating.test(at.target());
         if (!arrives && !evacuating.test(at.source())) {
             return Optional.empty();
@@ -48,7 +48,7 @@ public record PolicyCompliance(
         return homes.topology().regionOf(at.source()).map(policy::allowsRegion).orElse(false);
     }
 
-    private Optional<Signal> demanded(Migration at, OperatorPolicy policy) {
+    private Optional<Signal> requiredAction(Migration at, OperatorPolicy policy) {
         boolean homeAllowed = homes.allows(policy, at.target());
         if (at.phase() == Phase.COOLING) {
             // With the cooldown ends the record, in whose place that of the next migration can come.

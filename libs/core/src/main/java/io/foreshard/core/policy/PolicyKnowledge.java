@@ -17,9 +17,9 @@ public final class PolicyKnowledge {
     /** Says what a starting sidecar needs of the snapshots in its region's stores. */
     public enum SnapshotUse {
         NONE,
-        /** The sidecar has reached etcd and signs a receipt, so it needs no loan. The snapshot only stands in for the topic. */
+        /** The sidecar has reached etcd and writes an acknowledgement, so it needs no read lease. The snapshot only stands in for the topic. */
         STAND_IN,
-        LOAN
+        READ_LEASE
     }
 
     /** Something that has happened since the process started. None of these is ever taken back. */
@@ -33,8 +33,8 @@ public final class PolicyKnowledge {
         CONFIRMED_BY_SERVER,
         /** The process has known every policy that etcd names. A later name may precede its record in the topic, and is no loss. */
         MATCHED_ETCD,
-        SIGNED,
-        USES_LOAN
+        ACKNOWLEDGED,
+        USES_READ_LEASE
     }
 
     private final boolean isExecutor;
@@ -114,9 +114,9 @@ public final class PolicyKnowledge {
         return reaching(Milestone.TOPIC_TRIED);
     }
 
-    /** Makes the {@linkplain #isTrusted trust} depend on a loan. It has to precede the first {@link #afterSnapshotRead}. */
-    public PolicyKnowledge relyingOnLoan() {
-        return reaching(Milestone.USES_LOAN);
+    /** Makes the {@linkplain #isTrusted trust} depend on a read lease. It has to precede the first {@link #afterSnapshotRead}. */
+    public PolicyKnowledge relyingOnReadLease() {
+        return reaching(Milestone.USES_READ_LEASE);
     }
 
     /** Lets the policies of a snapshot apply, or newer ones, without waiting for a silent server. */
@@ -128,9 +128,9 @@ public final class PolicyKnowledge {
                 isExecutor, stored, fromServers, newest.with(snapshot), plus(Milestone.POLICIES_APPLY));
     }
 
-    /** Notes that etcd has taken a receipt of this process. Changes wait for the process from then on. */
+    /** Notes that etcd has taken an acknowledgement of this process. Changes wait for the process from then on. */
     public PolicyKnowledge afterSigning() {
-        return reaching(Milestone.SIGNED);
+        return reaching(Milestone.ACKNOWLEDGED);
     }
 
     /** Returns the policies that the process has to obey, or empty while it does not know them. */
@@ -141,27 +141,27 @@ public final class PolicyKnowledge {
     /**
      * Returns whether a sidecar may create and cache data by the policies that apply. It takes constant time, since a sidecar asks for every request.
      *
-     * @param hasValidLoan is asked only while the policies rest on a snapshot alone
+     * @param hasValidReadLease is asked only while the policies rest on a snapshot alone
      */
-    public boolean isTrusted(BooleanSupplier hasValidLoan) {
-        boolean restsOnLoan = has(Milestone.USES_LOAN) && !has(Milestone.CONFIRMED_BY_SERVER);
-        return !lacksPolicies() && (!restsOnLoan || hasValidLoan.getAsBoolean());
+    public boolean isTrusted(BooleanSupplier hasValidReadLease) {
+        boolean restsOnReadLease = has(Milestone.USES_READ_LEASE) && !has(Milestone.CONFIRMED_BY_SERVER);
+        return !lacksPolicies() && (!restsOnReadLease || hasValidReadLease.getAsBoolean());
     }
 
     /** Returns what a sidecar needs of the snapshots, once etcd and the topic have had their time to answer. */
     public SnapshotUse neededSnapshotUse() {
         if (!has(Milestone.ETCD_READ)) {
-            return SnapshotUse.LOAN;
+            return SnapshotUse.READ_LEASE;
         }
         return has(Milestone.POLICIES_APPLY) ? SnapshotUse.NONE : SnapshotUse.STAND_IN;
     }
 
-    /** Returns whether a sidecar that has started without etcd renews its loans. Until its first receipt, only those make a change wait for it. */
-    public boolean needsLoan() {
-        return !has(Milestone.SIGNED) || !has(Milestone.CONFIRMED_BY_SERVER);
+    /** Returns whether a sidecar that has started without etcd renews its read leases. Until its first acknowledgement, only those make a change wait for it. */
+    public boolean needsReadLease() {
+        return !has(Milestone.ACKNOWLEDGED) || !has(Milestone.CONFIRMED_BY_SERVER);
     }
 
-    /** Returns the revision that the process may confirm with a receipt, or empty if it does not obey all policies of one. */
+    /** Returns the revision that the process may confirm with an acknowledgement, or empty if it does not obey all policies of one. */
     public OptionalLong revisionToSign() {
         return has(Milestone.ETCD_READ) && has(Milestone.POLICIES_APPLY) && !lacksPolicies()
                 ? OptionalLong.of(stored.revision())

@@ -1,27 +1,27 @@
 package io.foreshard.core.policy;
 
 import io.foreshard.core.PartitionId;
+import io.foreshard.core.policy.SnapshotSignal.AckRead;
 import io.foreshard.core.policy.SnapshotSignal.Conflict;
 import io.foreshard.core.policy.SnapshotSignal.Done;
 import io.foreshard.core.policy.SnapshotSignal.Examined;
 import io.foreshard.core.policy.SnapshotSignal.HeadRead;
 import io.foreshard.core.policy.SnapshotSignal.KeyRulesRead;
-import io.foreshard.core.policy.SnapshotSignal.LoanRead;
 import io.foreshard.core.policy.SnapshotSignal.PoliciesRead;
 import io.foreshard.core.policy.SnapshotSignal.Proved;
-import io.foreshard.core.policy.SnapshotSignal.ReceiptRead;
+import io.foreshard.core.policy.SnapshotSignal.RemainingLeaseRead;
 import io.foreshard.core.policy.SnapshotUpdate.Phase;
-import io.foreshard.core.recovery.SnapshotHead;
+import io.foreshard.core.recovery.PolicySnapshotHead;
 import java.util.List;
 import java.util.Optional;
 
 /**
  * Copies the policies and key rules from etcd into a store. It reads the store before etcd, and replaces only what it has read, so any number of processes may
- * do this at once without putting an older snapshot back. It reads the receipt last, so that it sees every writer of earlier policies or key rules.
+ * do this at once without putting an older snapshot back. It reads the acknowledgement last, so that it sees every writer of earlier policies or key rules.
  *
- * <p>etcd gets the receipt for a store before the store gets its first snapshot, so no change overlooks a snapshot. etcd knows nothing of a sidecar that has
- * started without it, so that sidecar records a {@linkplain LoanProtocol loan} in the store with each reading, and a change waits for its end. A store that has
- * restarted may have forgotten a loan, so the protocol assumes one.
+ * <p>etcd gets the acknowledgement for a store before the store gets its first snapshot, so no change overlooks a snapshot. etcd knows nothing of a sidecar that has
+ * started without it, so that sidecar records a {@linkplain ReadLeaseProtocol read lease} in the store with each reading, and a change waits for its end. A store that has
+ * restarted may have forgotten a read lease, so the protocol assumes one.
  *
  * <p>A driver performs {@link SnapshotUpdate#effect} and passes the answer to {@link #step}, until there is no effect. It may stop after any step. Stateless.
  */
@@ -47,29 +47,29 @@ public final class SnapshotProtocol {
     private static Phase nextPhase(SnapshotUpdate update, SnapshotSignal signal) {
         return switch (update.phase()) {
             case EXAMINING ->
-                SnapshotHead.canBeKeptBy(signal.as(Examined.class).proof())
+                PolicySnapshotHead.canBeKeptBy(signal.as(Examined.class).proof())
                         ? Phase.READING_HEAD
-                        : Phase.RULING_OUT_RECEIPT;
-            case RULING_OUT_RECEIPT -> hasReceipt(signal) ? Phase.UNABLE_TO_KEEP : Phase.DONE;
+                        : Phase.RULING_OUT_ACK;
+            case RULING_OUT_ACK -> hasAck(signal) ? Phase.UNABLE_TO_KEEP : Phase.DONE;
             case READING_HEAD ->
                 signal.as(HeadRead.class).head().isPresent() || update.mayCreate()
                         ? copyIfUsable(update)
-                        : Phase.SEARCHING_RECEIPT;
-            case SEARCHING_RECEIPT -> hasReceipt(signal) ? copyIfUsable(update) : Phase.DONE;
+                        : Phase.SEARCHING_ACK;
+            case SEARCHING_ACK -> hasAck(signal) ? copyIfUsable(update) : Phase.DONE;
             case READING_POLICIES ->
                 signal.as(PoliciesRead.class).stored().hasAllPolicies() ? Phase.READING_KEY_RULES : Phase.INTERRUPTED;
-            case READING_KEY_RULES -> after(signal, KeyRulesRead.class, Phase.READING_RECEIPT);
-            case READING_RECEIPT -> hasReceipt(signal) ? announceIfNeeded(update) : Phase.PROBING;
+            case READING_KEY_RULES -> after(signal, KeyRulesRead.class, Phase.READING_ACK);
+            case READING_ACK -> hasAck(signal) ? announceIfNeeded(update) : Phase.PROBING;
             case PROBING -> after(signal, Done.class, announceIfNeeded(update));
-            case ANNOUNCING -> unlessConflict(signal, assumeLoanIfNeeded(update));
-            case ASSUMING_LOAN -> after(signal, Done.class, replaceIfNeeded(update));
-            case REPLACING -> unlessConflict(signal, awaitLoanIfNeeded(update));
-            case READING_LOAN -> after(signal, LoanRead.class, Phase.CONFIRMING_SERVER);
+            case ANNOUNCING -> unlessConflict(signal, assumeReadLeaseIfNeeded(update));
+            case ASSUMING_READ_LEASE -> after(signal, Done.class, replaceIfNeeded(update));
+            case REPLACING -> unlessConflict(signal, awaitReadLeaseIfNeeded(update));
+            case READING_REMAINING_LEASE -> after(signal, RemainingLeaseRead.class, Phase.CONFIRMING_SERVER);
             case CONFIRMING_SERVER ->
                 signal.as(Proved.class).proof().server().equals(server(update))
-                        ? Phase.AWAITING_LOAN
+                        ? Phase.AWAITING_READ_LEASE
                         : Phase.INTERRUPTED;
-            case AWAITING_LOAN -> after(signal, Done.class, Phase.SIGNING);
+            case AWAITING_READ_LEASE -> after(signal, Done.class, Phase.SIGNING);
             case SIGNING -> unlessConflict(signal, Phase.DONE);
             case DONE, INTERRUPTED, REFUSED, UNABLE_TO_KEEP ->
                 throw new IllegalStateException(update.phase() + " does not expect " + signal);
@@ -82,23 +82,23 @@ public final class SnapshotProtocol {
 
     private static Phase announceIfNeeded(SnapshotUpdate update) {
         boolean isRecorded = isCurrent(update) && update.recorded().equals(Optional.of(update.announced()));
-        return isRecorded ? assumeLoanIfNeeded(update) : Phase.ANNOUNCING;
+        return isRecorded ? assumeReadLeaseIfNeeded(update) : Phase.ANNOUNCING;
     }
 
-    /** A backup or a standby lacks the latest loan, on which a sidecar may still rely. */
-    private static Phase assumeLoanIfNeeded(SnapshotUpdate update) {
-        boolean mayHaveForgottenLoan = update.seenHead()
+    /** A backup or a standby lacks the latest read lease, on which a sidecar may still rely. */
+    private static Phase assumeReadLeaseIfNeeded(SnapshotUpdate update) {
+        boolean mayHaveForgottenReadLease = update.seenHead()
                 .map(held -> !held.server().equals(server(update)))
                 .orElse(update.recorded().isPresent());
-        return mayHaveForgottenLoan ? Phase.ASSUMING_LOAN : replaceIfNeeded(update);
+        return mayHaveForgottenReadLease ? Phase.ASSUMING_READ_LEASE : replaceIfNeeded(update);
     }
 
     private static Phase replaceIfNeeded(SnapshotUpdate update) {
-        return isCurrent(update) ? awaitLoanIfNeeded(update) : Phase.REPLACING;
+        return isCurrent(update) ? awaitReadLeaseIfNeeded(update) : Phase.REPLACING;
     }
 
-    private static Phase awaitLoanIfNeeded(SnapshotUpdate update) {
-        return update.announced().equals(update.earned()) ? Phase.DONE : Phase.READING_LOAN;
+    private static Phase awaitReadLeaseIfNeeded(SnapshotUpdate update) {
+        return update.announced().equals(update.earned()) ? Phase.DONE : Phase.READING_REMAINING_LEASE;
     }
 
     /** Returns whether the snapshot can stay. Key rules can change back, so a write of the others may still be on its way. A new serial makes that fail. */
@@ -111,8 +111,8 @@ public final class SnapshotProtocol {
         return update.examined().proof().server();
     }
 
-    private static boolean hasReceipt(SnapshotSignal signal) {
-        return signal.as(ReceiptRead.class).receipt().isPresent();
+    private static boolean hasAck(SnapshotSignal signal) {
+        return signal.as(AckRead.class).ack().isPresent();
     }
 
     private static Phase unlessConflict(SnapshotSignal signal, Phase next) {

@@ -1,7 +1,7 @@
 package io.foreshard.core.policy;
 
-import io.foreshard.core.recovery.SnapshotHead;
-import io.foreshard.core.recovery.SnapshotReceipt;
+import io.foreshard.core.recovery.PolicySnapshotHead;
+import io.foreshard.core.recovery.SnapshotAck;
 import io.foreshard.core.recovery.StoreProof;
 import io.foreshard.core.recovery.StoreVerdict;
 import java.time.Duration;
@@ -31,17 +31,17 @@ public sealed interface SnapshotSignal {
 
     record Proved(StoreProof proof) implements SnapshotSignal {}
 
-    record HeadRead(Optional<SnapshotHead> head) implements SnapshotSignal {}
+    record HeadRead(Optional<PolicySnapshotHead> head) implements SnapshotSignal {}
 
-    record ReceiptRead(Optional<SnapshotReceipt> receipt) implements SnapshotSignal {}
+    record AckRead(Optional<SnapshotAck> ack) implements SnapshotSignal {}
 
-    /** @param digest of the versions, as {@link SnapshotHead#policies} has it */
+    /** @param digest of the versions, as {@link PolicySnapshotHead#policies} has it */
     record PoliciesRead(StoredPolicies stored, String digest) implements SnapshotSignal {}
 
     /** @param revision is 0 if etcd has no key rules */
     record KeyRulesRead(String fingerprint, long revision) implements SnapshotSignal {}
 
-    record LoanRead(Duration remaining) implements SnapshotSignal {}
+    record RemainingLeaseRead(Duration remaining) implements SnapshotSignal {}
 
     record Done() implements SnapshotSignal {}
 

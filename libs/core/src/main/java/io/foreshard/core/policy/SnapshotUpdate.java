@@ -1,14 +1,14 @@
 package io.foreshard.core.policy;
 
 import io.foreshard.core.PartitionId;
+import io.foreshard.core.policy.SnapshotSignal.AckRead;
 import io.foreshard.core.policy.SnapshotSignal.Examined;
 import io.foreshard.core.policy.SnapshotSignal.HeadRead;
 import io.foreshard.core.policy.SnapshotSignal.KeyRulesRead;
-import io.foreshard.core.policy.SnapshotSignal.LoanRead;
 import io.foreshard.core.policy.SnapshotSignal.PoliciesRead;
-import io.foreshard.core.policy.SnapshotSignal.ReceiptRead;
-import io.foreshard.core.recovery.SnapshotHead;
-import io.foreshard.core.recovery.SnapshotReceipt;
+import io.foreshard.core.policy.SnapshotSignal.RemainingLeaseRead;
+import io.foreshard.core.recovery.PolicySnapshotHead;
+import io.foreshard.core.recovery.SnapshotAck;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -27,30 +27,30 @@ public record SnapshotUpdate(PartitionId partition, boolean mayCreate, Phase pha
     public enum Phase {
         EXAMINING,
         /** The store can keep no snapshot, which is in order unless it has had one. */
-        RULING_OUT_RECEIPT,
+        RULING_OUT_ACK,
         READING_HEAD,
         /** The store has no snapshot, and gets one only if it has had one. */
-        SEARCHING_RECEIPT,
+        SEARCHING_ACK,
         READING_POLICIES,
         READING_KEY_RULES,
-        READING_RECEIPT,
-        /** A read-only store fails here, and gets no receipt that it cannot earn. */
+        READING_ACK,
+        /** A read-only store fails here, and gets no acknowledgement that it cannot earn. */
         PROBING,
         ANNOUNCING,
-        ASSUMING_LOAN,
+        ASSUMING_READ_LEASE,
         REPLACING,
-        READING_LOAN,
-        /** Another server need not know the loan, so its answer would not count. */
+        READING_REMAINING_LEASE,
+        /** Another server need not know the read lease, so its answer would not count. */
         CONFIRMING_SERVER,
-        AWAITING_LOAN,
+        AWAITING_READ_LEASE,
         SIGNING,
-        /** The store and its receipt are up to date, or it needs no snapshot. */
+        /** The store and its acknowledgement are up to date, or it needs no snapshot. */
         DONE,
         /** The pass has to be repeated, because something has changed meanwhile or etcd does not have all policies yet. */
         INTERRUPTED,
         /** The store is not the one of its partition. */
         REFUSED,
-        /** The store has a receipt, and is now empty or hides its incarnation. */
+        /** The store has an acknowledgement, and is now empty or hides its incarnation. */
         UNABLE_TO_KEEP
     }
 
@@ -64,26 +64,26 @@ public record SnapshotUpdate(PartitionId partition, boolean mayCreate, Phase pha
                 switch (phase) {
                     case EXAMINING -> new SnapshotEffect.Examine();
                     case READING_HEAD -> new SnapshotEffect.ReadHead();
-                    case RULING_OUT_RECEIPT, SEARCHING_RECEIPT, READING_RECEIPT -> new SnapshotEffect.ReadReceipt();
+                    case RULING_OUT_ACK, SEARCHING_ACK, READING_ACK -> new SnapshotEffect.ReadAck();
                     case READING_POLICIES -> new SnapshotEffect.ReadPolicies();
                     case READING_KEY_RULES -> new SnapshotEffect.ReadKeyRules();
-                    case PROBING -> new SnapshotEffect.Lend(Duration.ZERO);
+                    case PROBING -> new SnapshotEffect.ExtendLease(Duration.ZERO);
                     case ANNOUNCING -> signing(announced());
-                    case ASSUMING_LOAN -> new SnapshotEffect.Lend(LoanProtocol.PERIOD);
+                    case ASSUMING_READ_LEASE -> new SnapshotEffect.ExtendLease(ReadLeaseProtocol.PERIOD);
                     case REPLACING -> new SnapshotEffect.Replace(seenHead(), nextHead());
-                    case READING_LOAN -> new SnapshotEffect.ReadLoan();
+                    case READING_REMAINING_LEASE -> new SnapshotEffect.ReadRemainingLease();
                     case CONFIRMING_SERVER -> new SnapshotEffect.Prove();
-                    case AWAITING_LOAN ->
-                        new SnapshotEffect.Wait(
-                                Collections.min(List.of(latest(LoanRead.class).remaining(), LoanProtocol.PERIOD)));
+                    case AWAITING_READ_LEASE ->
+                        new SnapshotEffect.Wait(Collections.min(
+                                List.of(latest(RemainingLeaseRead.class).remaining(), ReadLeaseProtocol.PERIOD)));
                     case SIGNING -> signing(earned());
                     case DONE, INTERRUPTED, REFUSED, UNABLE_TO_KEEP -> null;
                 });
     }
 
-    private SnapshotEffect signing(SnapshotReceipt receipt) {
-        return new SnapshotEffect.Sign(
-                receipt, policyRevision(), latest(KeyRulesRead.class).revision());
+    private SnapshotEffect signing(SnapshotAck ack) {
+        return new SnapshotEffect.Acknowledge(
+                ack, policyRevision(), latest(KeyRulesRead.class).revision());
     }
 
     SnapshotUpdate informedBy(SnapshotSignal signal) {
@@ -100,36 +100,36 @@ public record SnapshotUpdate(PartitionId partition, boolean mayCreate, Phase pha
         return latest(Examined.class);
     }
 
-    Optional<SnapshotHead> seenHead() {
+    Optional<PolicySnapshotHead> seenHead() {
         return latest(HeadRead.class).head();
     }
 
-    Optional<SnapshotReceipt> recorded() {
-        return latest(ReceiptRead.class).receipt();
+    Optional<SnapshotAck> recorded() {
+        return latest(AckRead.class).ack();
     }
 
     /** Returns the head of the snapshot that the store should have. An etcd that has lost the key rules does not lift them. */
-    SnapshotHead nextHead() {
+    PolicySnapshotHead nextHead() {
         KeyRulesRead rules = latest(KeyRulesRead.class);
         String keyRules = seenHead()
                 .filter(held -> rules.revision() == 0)
-                .map(SnapshotHead::keyRules)
+                .map(PolicySnapshotHead::keyRules)
                 .orElse(rules.fingerprint());
-        return new SnapshotHead(
-                seenHead().map(SnapshotHead::serial).orElse(0L) + 1,
+        return new PolicySnapshotHead(
+                seenHead().map(PolicySnapshotHead::serial).orElse(0L) + 1,
                 examined().proof().server(),
                 latest(PoliciesRead.class).digest(),
                 keyRules);
     }
 
-    /** Returns the receipt that is true once the store has that snapshot and no loan of an earlier one runs. */
-    SnapshotReceipt earned() {
-        return new SnapshotReceipt(
+    /** Returns the acknowledgement that is true once the store has that snapshot and no read lease of an earlier one runs. */
+    SnapshotAck earned() {
+        return new SnapshotAck(
                 partition, policyRevision(), Optional.of(nextHead().keyRules()));
     }
 
-    /** Returns the receipt that is true until then. */
-    SnapshotReceipt announced() {
+    /** Returns the acknowledgement that is true until then. */
+    SnapshotAck announced() {
         return earned().beforeWrite(recorded(), seenHead());
     }
 

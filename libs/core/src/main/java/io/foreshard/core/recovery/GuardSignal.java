@@ -16,14 +16,14 @@ public sealed interface GuardSignal {
     record Proved(StoreProof proof) implements GuardSignal {}
 
     /** The audit is about to make its first correction, or has read in etcd that another process has made one. */
-    record SetbackFound() implements GuardSignal {}
+    record RollbackFound() implements GuardSignal {}
 
     /**
      * The audit has covered the changes since the store's stamp.
      *
-     * @param isSetbackNoted whether etcd had a setback of this store afterwards
+     * @param isRollbackNoted whether etcd had a rollback of this store afterwards
      */
-    record AuditedSinceStamp(boolean isSetbackNoted) implements GuardSignal {}
+    record AuditedSinceStamp(boolean isRollbackNoted) implements GuardSignal {}
 
     record AuditEnded() implements GuardSignal {}
 

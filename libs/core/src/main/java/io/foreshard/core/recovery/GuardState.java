@@ -50,7 +50,7 @@ public record GuardState(
         return new GuardState(phase, verdict, failures, hasGoneBack, audit, changesBefore);
     }
 
-    /** Takes a verdict. Only one that needs no audit ends the memory of a setback. */
+    /** Takes a verdict. Only one that needs no audit ends the memory of a rollback. */
     GuardState judging(StoreVerdict latest) {
         return new GuardState(phase, Optional.of(latest), 0, hasGoneBack && latest.needsAudit(), audit, changesBefore);
     }

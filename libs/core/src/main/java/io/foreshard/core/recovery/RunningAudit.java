@@ -4,7 +4,7 @@ package io.foreshard.core.recovery;
  * Decides whether a process continues its {@link StoreAudit}, and whether it may serve the store meanwhile. Immutable.
  *
  * <p>A sidecar closes a store that it is serving if the stamp is older than the confirmed one, if the proof is not the one with which it has admitted the
- * store, if the audit finds a lost move, or if etcd has a setback of this store. It closes the store before the first correction, and looks for a setback at
+ * store, if the audit finds a lost move, or if etcd has a rollback of this store. It closes the store before the first correction, and looks for a rollback at
  * every step, because it cannot find what another process has already corrected. Losing etcd again does not reopen such a store. Clients' writes do not
  * mislead the audit, which compares owner records, and each correction of an item compares what it replaces.
  *
@@ -17,7 +17,7 @@ package io.foreshard.core.recovery;
 public record RunningAudit(StoreProof proof, StoreVerdict verdict) {
 
     /** Returns the audit after this process or another one has found that the store has gone back. */
-    public RunningAudit afterSetback() {
+    public RunningAudit afterRollback() {
         return new RunningAudit(proof, StoreVerdict.BEHIND);
     }
 

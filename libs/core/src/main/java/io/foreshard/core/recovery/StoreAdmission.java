@@ -74,8 +74,8 @@ public record StoreAdmission(boolean servesDuringAudit) {
         throw unexpected(state, signal);
     }
 
-    /** Returns whether the audit has to look for a setback in etcd before its next step. It cannot find what another process has already corrected. */
-    public boolean watchesForSetback(GuardState state, GateState gate) {
+    /** Returns whether the audit has to look for a rollback in etcd before its next step. It cannot find what another process has already corrected. */
+    public boolean watchesForRollback(GuardState state, GateState gate) {
         return state.phase() == Phase.AUDITING && gate.isOpen();
     }
 
@@ -113,11 +113,11 @@ public record StoreAdmission(boolean servesDuringAudit) {
         if (signal instanceof GuardSignal.Proved proved) {
             return Step.to(audit.isSupersededBy(proved.proof()) ? state.enter(Phase.SUPERSEDED) : state);
         }
-        if (signal instanceof GuardSignal.SetbackFound) {
-            return closeUnlessAllowed(state, audit.afterSetback(), gate);
+        if (signal instanceof GuardSignal.RollbackFound) {
+            return closeUnlessAllowed(state, audit.afterRollback(), gate);
         }
         if (signal instanceof GuardSignal.AuditedSinceStamp audited) {
-            return mayOpenEarly(state, gate) && !audited.isSetbackNoted()
+            return mayOpenEarly(state, gate) && !audited.isRollbackNoted()
                     ? Step.admitting(state, audit.proof())
                     : Step.to(state);
         }

@@ -69,7 +69,7 @@ class PolicyComplianceTest {
             Migration at, @Nullable Set<Region> regions, @Nullable PartitionId pin) {
         OperatorPolicy policy = new OperatorPolicy("de", "de-*", "*", regions, pin, false, null, null);
         return new PolicyCompliance(HOMES, item -> Optional.of(policy), partition -> false)
-                .demanded(at)
+                .requiredAction(at)
                 .map(Signal::kind);
     }
 
@@ -107,7 +107,7 @@ class PolicyComplianceTest {
     void nothingArrivesAtOrRestsInAPartitionThatIsEvacuated() {
         PolicyCompliance compliance = new PolicyCompliance(HOMES, item -> Optional.empty(), EU_1::equals);
         Function<Migration, Optional<Signal.Kind>> demanded =
-                at -> compliance.demanded(at).map(Signal::kind);
+                at -> compliance.requiredAction(at).map(Signal::kind);
         assertEquals(
                 Optional.of(Signal.Kind.ABORT),
                 demanded.apply(at(MigrationState.REGISTERED, US_1, EU_1, Verdict.CONFIDENT)));

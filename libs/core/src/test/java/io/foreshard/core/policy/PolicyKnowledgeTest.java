@@ -19,7 +19,7 @@ class PolicyKnowledgeTest {
     private static final StoredPolicies COMPLETE = new StoredPolicies(NEW, Set.of("eu"), 7, true);
     private static final StoredPolicies NAMING_LOST = new StoredPolicies(NEW, Set.of("eu", "gone"), 7, true);
     private static final PolicyKnowledge SIDECAR = PolicyKnowledge.ofSidecar();
-    private static final PolicyKnowledge BORROWING = SIDECAR.relyingOnLoan().afterSnapshotRead(OLD);
+    private static final PolicyKnowledge LEASING = SIDECAR.relyingOnReadLease().afterSnapshotRead(OLD);
 
     private static PolicyVersions setting(PolicyVersions before, String name, String content) {
         return before.with(List.of(before.change(name, content, Instant.EPOCH)));
@@ -58,35 +58,35 @@ class PolicyKnowledgeTest {
     }
 
     @Test
-    void onlyASidecarWithoutEtcdBorrows() {
+    void onlyASidecarWithoutEtcdTakesAReadLease() {
         assertEquals(
-                SnapshotUse.LOAN, SIDECAR.afterEtcdFailure().afterTopicRead(NEW).neededSnapshotUse());
+                SnapshotUse.READ_LEASE,
+                SIDECAR.afterEtcdFailure().afterTopicRead(NEW).neededSnapshotUse());
         assertEquals(
                 SnapshotUse.NONE,
                 SIDECAR.afterEtcdRead(COMPLETE).afterTopicFailure().neededSnapshotUse());
     }
 
     @Test
-    void aSnapshotAloneCountsOnlyDuringItsLoan() {
-        assertEquals(Optional.of(OLD), BORROWING.policies());
-        assertTrue(BORROWING.isTrusted(() -> true));
-        assertFalse(BORROWING.isTrusted(() -> false));
-        assertTrue(BORROWING.afterTopicRead(NEW).isTrusted(() -> false));
+    void aSnapshotAloneCountsOnlyDuringItsReadLease() {
+        assertEquals(Optional.of(OLD), LEASING.policies());
+        assertTrue(LEASING.isTrusted(() -> true));
+        assertFalse(LEASING.isTrusted(() -> false));
+        assertTrue(LEASING.afterTopicRead(NEW).isTrusted(() -> false));
     }
 
     @Test
-    void theLoanIsRenewedUntilTheFirstReceipt() {
-        PolicyKnowledge withEtcd = BORROWING.afterEtcdRead(COMPLETE);
+    void theReadLeaseIsRenewedUntilTheFirstAck() {
+        PolicyKnowledge withEtcd = LEASING.afterEtcdRead(COMPLETE);
 
-        assertTrue(withEtcd.needsLoan());
-        assertFalse(withEtcd.afterSigning().needsLoan());
-        assertTrue(
-                BORROWING.afterEtcdRead(StoredPolicies.NOTHING).afterSigning().needsLoan());
+        assertTrue(withEtcd.needsReadLease());
+        assertFalse(withEtcd.afterSigning().needsReadLease());
+        assertTrue(LEASING.afterEtcdRead(StoredPolicies.NOTHING).afterSigning().needsReadLease());
     }
 
     @Test
     void theNewestVersionAppliesAndOnlyThoseOfServersArePassedOn() {
-        PolicyKnowledge knowledge = BORROWING.afterSnapshotRead(NEW).afterTopicRead(OLD);
+        PolicyKnowledge knowledge = LEASING.afterSnapshotRead(NEW).afterTopicRead(OLD);
 
         assertEquals(Optional.of(NEW), knowledge.afterSnapshotRead(OLD).policies());
         assertEquals(OLD, knowledge.fromServers());
@@ -95,8 +95,8 @@ class PolicyKnowledgeTest {
     @Test
     void aLostPolicyIsNoticedWhicheverServerAnswersFirst() {
         for (PolicyKnowledge knowledge : List.of(
-                BORROWING.afterEtcdRead(NAMING_LOST).afterTopicRead(NEW),
-                BORROWING.afterTopicRead(NEW).afterEtcdRead(NAMING_LOST))) {
+                LEASING.afterEtcdRead(NAMING_LOST).afterTopicRead(NEW),
+                LEASING.afterTopicRead(NEW).afterEtcdRead(NAMING_LOST))) {
             assertEquals(List.of("gone"), knowledge.lostPolicies());
             assertFalse(knowledge.isTrusted(() -> true));
             assertEquals(OptionalLong.empty(), knowledge.revisionToSign());
@@ -123,7 +123,7 @@ class PolicyKnowledgeTest {
 
     @Test
     void aLaterNameMayPrecedeItsRecord() {
-        PolicyKnowledge knowledge = BORROWING.afterEtcdRead(COMPLETE).afterEtcdRead(NAMING_LOST);
+        PolicyKnowledge knowledge = LEASING.afterEtcdRead(COMPLETE).afterEtcdRead(NAMING_LOST);
 
         assertFalse(knowledge.lacksPolicies());
         assertTrue(knowledge.isTrusted(() -> false));

@@ -4,13 +4,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.foreshard.core.PartitionId;
-import io.foreshard.core.policy.SnapshotEffect.Lend;
+import io.foreshard.core.policy.SnapshotEffect.Acknowledge;
+import io.foreshard.core.policy.SnapshotEffect.ExtendLease;
 import io.foreshard.core.policy.SnapshotEffect.Replace;
-import io.foreshard.core.policy.SnapshotEffect.Sign;
 import io.foreshard.core.policy.SnapshotEffect.Wait;
 import io.foreshard.core.policy.SnapshotUpdate.Phase;
-import io.foreshard.core.recovery.SnapshotHead;
-import io.foreshard.core.recovery.SnapshotReceipt;
+import io.foreshard.core.recovery.PolicySnapshotHead;
+import io.foreshard.core.recovery.SnapshotAck;
 import io.foreshard.core.recovery.StoreProof;
 import io.foreshard.core.recovery.StoreVerdict;
 import java.time.Duration;
@@ -24,26 +24,26 @@ class SnapshotProtocolTest {
 
     private static final PartitionId EU = new PartitionId("eu-1");
     private static final StoreProof PROOF = new StoreProof(Optional.of(EU), "db", "first", Optional.empty());
-    private static final SnapshotHead EARLIER = new SnapshotHead(1, PROOF.server(), "earlier", "rules");
-    private static final SnapshotHead LATEST = new SnapshotHead(2, PROOF.server(), "latest", "rules");
+    private static final PolicySnapshotHead EARLIER = new PolicySnapshotHead(1, PROOF.server(), "earlier", "rules");
+    private static final PolicySnapshotHead LATEST = new PolicySnapshotHead(2, PROOF.server(), "latest", "rules");
 
     private boolean mayCreate = true;
     private StoreProof examined = PROOF;
     private StoreProof provedLater = PROOF;
     private StoreVerdict verdict = StoreVerdict.CURRENT;
-    private Optional<SnapshotHead> head = Optional.of(EARLIER);
-    private Optional<SnapshotReceipt> receipt = Optional.of(receiptOf(6));
+    private Optional<PolicySnapshotHead> head = Optional.of(EARLIER);
+    private Optional<SnapshotAck> ack = Optional.of(ackOf(6));
     private StoredPolicies stored = new StoredPolicies(PolicyVersions.NONE, Set.of(), 7, true);
     private SnapshotSignal.KeyRulesRead keyRules = new SnapshotSignal.KeyRulesRead("rules", 3);
-    private Duration remainingLoan = Duration.ofSeconds(4);
+    private Duration remainingLease = Duration.ofSeconds(4);
     private Set<Phase> conflicts = Set.of();
 
-    private static SnapshotReceipt receiptOf(long revision) {
-        return new SnapshotReceipt(EU, revision, Optional.of("rules"));
+    private static SnapshotAck ackOf(long revision) {
+        return new SnapshotAck(EU, revision, Optional.of("rules"));
     }
 
-    private static Sign signing(long revision) {
-        return new Sign(receiptOf(revision), 7, 3);
+    private static Acknowledge signing(long revision) {
+        return new Acknowledge(ackOf(revision), 7, 3);
     }
 
     /** Runs a pass, and compares its end and those of its effects that are no readings. */
@@ -65,39 +65,39 @@ class SnapshotProtocolTest {
         return switch (phase) {
             case EXAMINING -> new SnapshotSignal.Examined(examined, verdict);
             case READING_HEAD -> new SnapshotSignal.HeadRead(head);
-            case RULING_OUT_RECEIPT, SEARCHING_RECEIPT, READING_RECEIPT -> new SnapshotSignal.ReceiptRead(receipt);
+            case RULING_OUT_ACK, SEARCHING_ACK, READING_ACK -> new SnapshotSignal.AckRead(ack);
             case READING_POLICIES -> new SnapshotSignal.PoliciesRead(stored, "latest");
             case READING_KEY_RULES -> keyRules;
-            case READING_LOAN -> new SnapshotSignal.LoanRead(remainingLoan);
+            case READING_REMAINING_LEASE -> new SnapshotSignal.RemainingLeaseRead(remainingLease);
             case CONFIRMING_SERVER -> new SnapshotSignal.Proved(provedLater);
             default -> SnapshotSignal.doneIf(!conflicts.contains(phase));
         };
     }
 
     @Test
-    void aFirstSnapshotFollowsAProbeAndItsReceipt() {
+    void aFirstSnapshotFollowsAProbeAndItsAck() {
         head = Optional.empty();
-        receipt = Optional.empty();
+        ack = Optional.empty();
 
-        var first = new SnapshotHead(1, PROOF.server(), "latest", "rules");
-        assertPass(Phase.DONE, new Lend(Duration.ZERO), signing(7), new Replace(head, first));
+        var first = new PolicySnapshotHead(1, PROOF.server(), "latest", "rules");
+        assertPass(Phase.DONE, new ExtendLease(Duration.ZERO), signing(7), new Replace(head, first));
 
         mayCreate = false;
         assertPass(Phase.DONE);
     }
 
     @Test
-    void aChangeIsConfirmedAfterTheLoanAndWaitsForOnePeriodAtMost() {
-        assertPass(Phase.DONE, signing(6), new Replace(head, LATEST), new Wait(remainingLoan), signing(7));
+    void aChangeIsConfirmedAfterTheReadLeaseAndWaitsForOnePeriodAtMost() {
+        assertPass(Phase.DONE, signing(6), new Replace(head, LATEST), new Wait(remainingLease), signing(7));
 
-        remainingLoan = Duration.ofHours(1);
-        assertPass(Phase.DONE, signing(6), new Replace(head, LATEST), new Wait(LoanProtocol.PERIOD), signing(7));
+        remainingLease = Duration.ofHours(1);
+        assertPass(Phase.DONE, signing(6), new Replace(head, LATEST), new Wait(ReadLeaseProtocol.PERIOD), signing(7));
     }
 
     @Test
     void aCurrentStoreIsNotWritten() {
         head = Optional.of(LATEST);
-        receipt = Optional.of(receiptOf(7));
+        ack = Optional.of(ackOf(7));
         assertPass(Phase.DONE);
 
         keyRules = new SnapshotSignal.KeyRulesRead("those of an etcd that has lost its data", 0);
@@ -105,15 +105,15 @@ class SnapshotProtocolTest {
     }
 
     @Test
-    void aRestoredStoreIsAssumedToHaveForgottenALoan() {
-        head = Optional.of(new SnapshotHead(1, "former db", "latest", "rules"));
-        receipt = Optional.of(receiptOf(7));
+    void aRestoredStoreIsAssumedToHaveForgottenAReadLease() {
+        head = Optional.of(new PolicySnapshotHead(1, "former db", "latest", "rules"));
+        ack = Optional.of(ackOf(7));
 
-        assertPass(Phase.DONE, signing(7), new Lend(LoanProtocol.PERIOD), new Replace(head, LATEST));
+        assertPass(Phase.DONE, signing(7), new ExtendLease(ReadLeaseProtocol.PERIOD), new Replace(head, LATEST));
     }
 
     @Test
-    void aConflictOrAnotherServerEndsThePassBeforeItsReceipt() {
+    void aConflictOrAnotherServerEndsThePassBeforeItsAck() {
         provedLater = new StoreProof(Optional.of(EU), "db", "second", Optional.empty());
         assertPass(Phase.INTERRUPTED, signing(6), new Replace(head, LATEST));
 
@@ -142,11 +142,11 @@ class SnapshotProtocolTest {
     }
 
     @Test
-    void anEmptyStoreIsInOrderOnlyWithoutAReceipt() {
+    void anEmptyStoreIsInOrderOnlyWithoutAAck() {
         examined = new StoreProof(Optional.empty(), "db", "first", Optional.empty());
         assertPass(Phase.UNABLE_TO_KEEP);
 
-        receipt = Optional.empty();
+        ack = Optional.empty();
         assertPass(Phase.DONE);
     }
 

@@ -15,13 +15,13 @@ class SnapshotRulesTest {
     private static boolean vouches(String incarnation, String stampedBy, String snapshotOf, PartitionId expected) {
         var stamp = new StoreStamp("d", 7, Instant.EPOCH, stampedBy + " ");
         var proof = new StoreProof(Optional.of(EU), "", incarnation, Optional.of(stamp));
-        return new SnapshotHead(1, snapshotOf + " ", "p", "a")
+        return new PolicySnapshotHead(1, snapshotOf + " ", "p", "a")
                 .objection(expected, proof)
                 .isEmpty();
     }
 
-    private static SnapshotReceipt receipt(long revision, String keyRules) {
-        return new SnapshotReceipt(EU, revision, Optional.of(keyRules));
+    private static SnapshotAck ack(long revision, String keyRules) {
+        return new SnapshotAck(EU, revision, Optional.of(keyRules));
     }
 
     @Test
@@ -34,14 +34,13 @@ class SnapshotRulesTest {
     }
 
     @Test
-    void before_a_write_the_receipt_claims_only_what_also_holds_if_that_fails() {
-        SnapshotReceipt earned = receipt(9, "a");
-        Optional<SnapshotHead> held = Optional.of(new SnapshotHead(1, "s", "p", "a"));
+    void before_a_write_the_ack_claims_only_what_also_holds_if_that_fails() {
+        SnapshotAck earned = ack(9, "a");
+        Optional<PolicySnapshotHead> held = Optional.of(new PolicySnapshotHead(1, "s", "p", "a"));
 
         assertEquals(earned, earned.beforeWrite(Optional.empty(), Optional.empty()));
-        assertEquals(receipt(5, "a"), earned.beforeWrite(Optional.of(receipt(5, "a")), held));
-        assertEquals(receipt(0, "a"), earned.beforeWrite(Optional.empty(), held));
-        assertEquals(
-                new SnapshotReceipt(EU, 9, Optional.empty()), receipt(9, "b").beforeWrite(Optional.of(earned), held));
+        assertEquals(ack(5, "a"), earned.beforeWrite(Optional.of(ack(5, "a")), held));
+        assertEquals(ack(0, "a"), earned.beforeWrite(Optional.empty(), held));
+        assertEquals(new SnapshotAck(EU, 9, Optional.empty()), ack(9, "b").beforeWrite(Optional.of(earned), held));
     }
 }

@@ -12,7 +12,7 @@ import io.foreshard.core.recovery.GuardSignal.Begin;
 import io.foreshard.core.recovery.GuardSignal.EtcdFailed;
 import io.foreshard.core.recovery.GuardSignal.Examined;
 import io.foreshard.core.recovery.GuardSignal.Proved;
-import io.foreshard.core.recovery.GuardSignal.SetbackFound;
+import io.foreshard.core.recovery.GuardSignal.RollbackFound;
 import io.foreshard.core.recovery.GuardSignal.Stamped;
 import io.foreshard.core.recovery.GuardState.Phase;
 import io.foreshard.core.recovery.StoreAdmission.GateChange;
@@ -91,13 +91,13 @@ class StoreAdmissionTest {
     }
 
     @Test
-    void aStoreThatWasAdmittedWithoutEtcdIsServedUntilASetback() {
+    void aStoreThatWasAdmittedWithoutEtcdIsServedUntilARollback() {
         loseEtcdTwice();
         report(new Proved(RESTARTED), new Begin(), NEEDS_AUDIT);
         assertTrue(gate.isOpen());
-        assertTrue(admission.watchesForSetback(state, gate));
+        assertTrue(admission.watchesForRollback(state, gate));
 
-        report(new SetbackFound());
+        report(new RollbackFound());
         assertFalse(gate.isOpen());
         assertFalse(admission.mayOpenEarly(state, gate));
 
@@ -116,7 +116,7 @@ class StoreAdmissionTest {
     }
 
     @Test
-    void aStoreOpensEarlyUnlessAnotherProcessHasFoundASetback() {
+    void aStoreOpensEarlyUnlessAnotherProcessHasFoundARollback() {
         report(new Begin(), NEEDS_AUDIT, new AuditedSinceStamp(true));
         assertFalse(gate.isOpen());
 

@@ -4,9 +4,9 @@ import io.foreshard.configuration.policies.PoliciesInForce;
 import io.foreshard.configuration.policies.PolicyJson;
 import io.foreshard.controlplane.client.ControlPlaneException;
 import io.foreshard.controlplane.client.EtcdClient;
-import io.foreshard.controlplane.controls.PolicyReceipts;
-import io.foreshard.controlplane.controls.PolicyReceipts.Receipt;
-import io.foreshard.controlplane.controls.PolicyReceipts.Roll;
+import io.foreshard.controlplane.controls.PolicyAcks;
+import io.foreshard.controlplane.controls.PolicyAcks.Ack;
+import io.foreshard.controlplane.controls.PolicyAcks.Roll;
 import io.foreshard.controlplane.controls.PolicyRegister;
 import io.foreshard.controlplane.shardmap.ShardMap;
 import io.foreshard.core.policy.AllowedHomes;
@@ -14,7 +14,7 @@ import io.foreshard.core.policy.PolicySet;
 import io.foreshard.core.store.StoreException;
 import io.foreshard.operations.Servers;
 import io.foreshard.runtime.ClosedPorts;
-import io.foreshard.workflows.policies.PolicyFence;
+import io.foreshard.workflows.policies.TableGroupFence;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,13 +30,13 @@ public final class PolicyConfirmation {
     private static final Duration CATCHING_UP = Duration.ofSeconds(5);
 
     private final Servers servers;
-    private final PolicyReceipts receipts;
-    private final SnapshotConfirmation snapshots;
+    private final PolicyAcks acks;
+    private final PolicySnapshotConfirmation snapshots;
 
     public PolicyConfirmation(Servers servers) {
         this.servers = servers;
-        this.receipts = new PolicyReceipts(servers.etcd());
-        this.snapshots = new SnapshotConfirmation(servers);
+        this.acks = new PolicyAcks(servers.etcd());
+        this.snapshots = new PolicySnapshotConfirmation(servers);
     }
 
     /**
@@ -80,16 +80,16 @@ public final class PolicyConfirmation {
 
     /** Executors get some time to write the snapshots first, because this host need not reach the stores. */
     private List<String> missingSnapshots(long revision, long helpFromNanos) throws InterruptedException {
-        if (executorsIn(receipts.roll()).isEmpty()) {
+        if (executorsIn(acks.roll()).isEmpty()) {
             snapshots.findUnrecorded();
             return snapshots.write(revision);
         }
         return System.nanoTime() - helpFromNanos < 0 ? snapshots.missing(revision) : snapshots.write(revision);
     }
 
-    private static List<Receipt> executorsIn(Roll roll) {
+    private static List<Ack> executorsIn(Roll roll) {
         return roll.leased().stream()
-                .filter(receipt -> receipt.signer().isExecutor())
+                .filter(ack -> ack.participant().isExecutor())
                 .toList();
     }
 
@@ -97,11 +97,11 @@ public final class PolicyConfirmation {
     private Unconfirmed attempt(long revision, long helpFromNanos) throws InterruptedException {
         try {
             List<String> stores = missingSnapshots(revision, helpFromNanos);
-            Roll roll = receipts.roll();
-            roll.lapsed().stream().filter(PolicyConfirmation::hasEnded).forEach(receipts::forget);
+            Roll roll = acks.roll();
+            roll.lapsed().stream().filter(PolicyConfirmation::hasEnded).forEach(acks::forget);
             List<String> missing = new ArrayList<>(missingProcesses(roll, revision));
-            List<Receipt> executors = executorsIn(roll);
-            List<PolicyFence> fences = fences();
+            List<Ack> executors = executorsIn(roll);
+            List<TableGroupFence> fences = fences();
             executors.forEach(executor -> missing.addAll(missingFences(executor, fences)));
             if (executors.isEmpty() && !fences.isEmpty()) {
                 missing.addAll(write(fences));
@@ -114,13 +114,13 @@ public final class PolicyConfirmation {
 
     /** Returns a line for each process or snapshot that has not confirmed the revision, and changes nothing. */
     public List<String> missingProcesses(long revision) {
-        return Stream.concat(missingProcesses(receipts.roll(), revision).stream(), snapshots.missing(revision).stream())
+        return Stream.concat(missingProcesses(acks.roll(), revision).stream(), snapshots.missing(revision).stream())
                 .toList();
     }
 
     private static List<String> missingProcesses(Roll roll, long revision) {
         List<String> missing = new ArrayList<>();
-        roll.unsigned()
+        roll.unacknowledged()
                 .forEach(process -> missing.add(process
                         + " has confirmed no policies: it is starting, cannot read them, or is of an earlier release"));
         missing.addAll(lagging(roll, revision));
@@ -130,29 +130,29 @@ public final class PolicyConfirmation {
     /** Returns a line for each process that is known to obey earlier policies than those in etcd, and does not catch up within seconds. */
     public static List<String> lagging(EtcdClient etcd) throws InterruptedException {
         long revision = new PolicyRegister(etcd).revision();
-        return until(() -> lagging(new PolicyReceipts(etcd).roll(), revision), List::isEmpty, CATCHING_UP);
+        return until(() -> lagging(new PolicyAcks(etcd).roll(), revision), List::isEmpty, CATCHING_UP);
     }
 
     private static List<String> lagging(Roll roll, long revision) {
         List<String> missing = new ArrayList<>();
         roll.leased().stream()
-                .filter(receipt -> receipt.revision() < revision)
-                .forEach(receipt -> missing.add(behind(receipt, revision)));
+                .filter(ack -> ack.revision() < revision)
+                .forEach(ack -> missing.add(behind(ack, revision)));
         roll.lapsed().stream()
-                .filter(receipt -> receipt.revision() < revision && !hasEnded(receipt))
-                .forEach(receipt -> missing.add(behind(receipt, revision)
+                .filter(ack -> ack.revision() < revision && !hasEnded(ack))
+                .forEach(ack -> missing.add(behind(ack, revision)
                         + ", and has lost contact with etcd; if it has ended, run: foreshard policy forget "
-                        + receipt.signer().address().orElseThrow().host()));
+                        + ack.participant().address().orElseThrow().host()));
         return missing;
     }
 
-    private static String behind(Receipt receipt, long revision) {
-        return receipt.signer().describe() + " has confirmed revision " + receipt.revision() + ", not " + revision;
+    private static String behind(Ack ack, long revision) {
+        return ack.participant().describe() + " has confirmed revision " + ack.revision() + ", not " + revision;
     }
 
     /** Only on its own host can a sidecar that was killed be distinguished from one that is cut off. */
-    private static boolean hasEnded(Receipt receipt) {
-        return receipt.signer()
+    private static boolean hasEnded(Ack ack) {
+        return ack.participant()
                 .address()
                 .filter(at -> at.isOnThisHost() && ClosedPorts.refusesConnections(at.bindAddress(), at.port()))
                 .isPresent();
@@ -160,20 +160,20 @@ public final class PolicyConfirmation {
 
     /** Takes the operator's word that those sidecars of a host have ended that hold no lease, or that the server of a partition has, and returns them. */
     public List<String> forget(String host) {
-        List<Receipt> ended = receipts.roll().lapsed().stream()
-                .filter(receipt -> receipt.signer()
+        List<Ack> ended = acks.roll().lapsed().stream()
+                .filter(ack -> ack.participant()
                         .address()
                         .filter(at -> at.host().equals(host))
                         .isPresent())
                 .toList();
-        ended.forEach(receipts::forget);
+        ended.forEach(acks::forget);
         // A host may have the name of a partition, and the word about its sidecars says nothing about that store.
         return ended.isEmpty()
                 ? snapshots.forget(host)
-                : ended.stream().map(receipt -> receipt.signer().describe()).toList();
+                : ended.stream().map(ack -> ack.participant().describe()).toList();
     }
 
-    private List<PolicyFence> fences() {
+    private List<TableGroupFence> fences() {
         Set<String> groups = new ShardMap(servers.etcd())
                 .rule()
                 .map(rule -> rule.tableGroups().keySet())
@@ -181,19 +181,19 @@ public final class PolicyConfirmation {
         return groups.stream()
                 .flatMap(group -> servers.configuration().partitions().keySet().stream()
                         .filter(partition -> servers.store(partition).tables().isPresent())
-                        .map(partition -> new PolicyFence(partition, group)))
+                        .map(partition -> new TableGroupFence(partition, group)))
                 .toList();
     }
 
     /** Every executor has to confirm a fence, because a late write of any of them would put older policies back. */
-    private static List<String> missingFences(Receipt executor, List<PolicyFence> fences) {
+    private static List<String> missingFences(Ack executor, List<TableGroupFence> fences) {
         return fences.stream()
                 .filter(fence -> !executor.fences().contains(fence.name()))
-                .map(fence -> executor.signer().describe() + " has not written the fence of " + fence.name())
+                .map(fence -> executor.participant().describe() + " has not written the fence of " + fence.name())
                 .toList();
     }
 
-    private List<String> write(List<PolicyFence> fences) {
+    private List<String> write(List<TableGroupFence> fences) {
         PolicyRegister register = new PolicyRegister(servers.etcd());
         PolicyRegister.Stored stored = register.read();
         List<String> lost = stored.versions().unknownOf(stored.names());
@@ -205,7 +205,7 @@ public final class PolicyConfirmation {
                 .map(PoliciesInForce::toPolicy)
                 .toList());
         List<String> missing = new ArrayList<>();
-        for (PolicyFence fence : fences) {
+        for (TableGroupFence fence : fences) {
             try {
                 fence.write(
                         servers.store(fence.partition()).tables().orElseThrow(),

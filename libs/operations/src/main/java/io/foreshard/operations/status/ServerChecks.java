@@ -155,22 +155,22 @@ public final class ServerChecks {
         if (examination.verdict() == StoreVerdict.AHEAD_OF_ETCD) {
             throw OperationException.refused("is newer than etcd, which was restored or lost; run foreshard reconcile");
         }
-        // The services note a setback before they correct it, so the note is read last.
+        // The services note a rollback before they correct it, so the note is read last.
         boolean isUnnoticed =
                 examination.verdict().needsAudit() && Auditor.hasLostMoves(servers.etcd(), store, examination);
-        Optional<StoreRollbacks.Setback> setback = isUnnoticed
-                ? Optional.of(examination.setback(Instant.now(), true))
-                : new StoreRollbacks(servers.etcd()).of(partition.id()).filter(StoreRollbacks.Setback::hasLostMoves);
-        if (setback.isPresent()) {
-            throw OperationException.refused(setback.get().describe() + ", moves among them; run foreshard reconcile");
+        Optional<StoreRollbacks.Rollback> rollback = isUnnoticed
+                ? Optional.of(examination.rollback(Instant.now(), true))
+                : new StoreRollbacks(servers.etcd()).of(partition.id()).filter(StoreRollbacks.Rollback::hasLostMoves);
+        if (rollback.isPresent()) {
+            throw OperationException.refused(rollback.get().describe() + ", moves among them; run foreshard reconcile");
         }
     }
 
     /** Returns a warning if the store has lost writes and no move, so that all its customers are served. */
     public Optional<String> lostWrites(PartitionId partition) {
         return unlessEtcdFails(() -> new StoreRollbacks(servers.etcd()).of(partition))
-                .filter(setback -> !setback.hasLostMoves())
-                .map(setback -> setback.describe()
+                .filter(rollback -> !rollback.hasLostMoves())
+                .map(rollback -> rollback.describe()
                         + "; it has lost no move, and foreshard reconcile --repair ends this warning");
     }
 }

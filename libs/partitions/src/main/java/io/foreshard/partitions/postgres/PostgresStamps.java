@@ -3,7 +3,7 @@ package io.foreshard.partitions.postgres;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.recovery.StoreProof;
 import io.foreshard.core.recovery.StoreStamp;
-import io.foreshard.partitions.SnapshotSlot;
+import io.foreshard.partitions.PolicySnapshotSlot;
 import io.foreshard.partitions.Stamps;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -48,8 +48,8 @@ record PostgresStamps(PostgresPool pool) implements Stamps {
     }
 
     @Override
-    public SnapshotSlot snapshot() {
-        return new PostgresSnapshotSlot(pool);
+    public PolicySnapshotSlot snapshot() {
+        return new PostgresPolicySnapshotSlot(pool);
     }
 
     static StoreProof proofOf(Connection connection) throws SQLException {

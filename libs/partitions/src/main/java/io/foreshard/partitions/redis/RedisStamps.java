@@ -3,7 +3,7 @@ package io.foreshard.partitions.redis;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.recovery.StoreProof;
 import io.foreshard.core.recovery.StoreStamp;
-import io.foreshard.partitions.SnapshotSlot;
+import io.foreshard.partitions.PolicySnapshotSlot;
 import io.foreshard.partitions.Stamps;
 import java.time.Instant;
 import java.util.Optional;
@@ -17,8 +17,8 @@ record RedisStamps(RedisConnections connections) implements Stamps {
     }
 
     @Override
-    public SnapshotSlot snapshot() {
-        return new RedisSnapshotSlot(connections);
+    public PolicySnapshotSlot snapshot() {
+        return new RedisPolicySnapshotSlot(connections);
     }
 
     static StoreProof proof(RedisRows answer) {

@@ -18,8 +18,8 @@ import io.foreshard.core.store.StoreFixture;
 import io.foreshard.partitions.Manual;
 import io.foreshard.partitions.PartitionOptions;
 import io.foreshard.partitions.PartitionStores;
+import io.foreshard.partitions.PolicySnapshotContract;
 import io.foreshard.partitions.ServerWriteContract;
-import io.foreshard.partitions.SnapshotContract;
 import io.foreshard.partitions.TrimmingContract;
 import io.foreshard.servers.Await;
 import io.foreshard.servers.PostgresOptions;
@@ -49,7 +49,7 @@ import org.postgresql.PGConnection;
 /** The contract, on two real databases, with the roles and grants of the manual. */
 @Tag("essential")
 class PostgresPartitionStoreIT extends PartitionStoreContractTest
-        implements SnapshotContract, ServerWriteContract, TrimmingContract {
+        implements PolicySnapshotContract, ServerWriteContract, TrimmingContract {
 
     private static final String OWNER = "foreshard";
     private static final String DATABASE = "foreshard";

@@ -25,8 +25,8 @@ import io.foreshard.partitions.AsyncPartitionStore;
 import io.foreshard.partitions.Manual;
 import io.foreshard.partitions.PartitionOptions;
 import io.foreshard.partitions.PartitionStores;
+import io.foreshard.partitions.PolicySnapshotContract;
 import io.foreshard.partitions.ServerWriteContract;
-import io.foreshard.partitions.SnapshotContract;
 import io.foreshard.partitions.Standbys;
 import io.foreshard.partitions.TrimmingContract;
 import io.foreshard.servers.PortLease;
@@ -56,7 +56,7 @@ import redis.clients.jedis.RedisClient;
 /** The contract, on two real servers, with the user of the manual on one of them. */
 @Tag("essential")
 class RedisPartitionStoreIT extends PartitionStoreContractTest
-        implements SnapshotContract, ServerWriteContract, TrimmingContract {
+        implements PolicySnapshotContract, ServerWriteContract, TrimmingContract {
 
     private static final PartitionOptions.Timeouts LONG_TIMEOUTS =
             new PartitionOptions.Timeouts(Duration.ofMinutes(1), Duration.ofMinutes(1), Duration.ofMinutes(2));

@@ -5,9 +5,9 @@ import io.foreshard.configuration.policies.PolicyJson;
 import io.foreshard.controlplane.client.ControlPlaneException;
 import io.foreshard.controlplane.client.EtcdClient;
 import io.foreshard.controlplane.client.SessionLease;
-import io.foreshard.controlplane.controls.PolicyReceipts;
-import io.foreshard.controlplane.controls.PolicyReceipts.Receipt;
-import io.foreshard.controlplane.controls.PolicyReceipts.Signer;
+import io.foreshard.controlplane.controls.PolicyAcks;
+import io.foreshard.controlplane.controls.PolicyAcks.Ack;
+import io.foreshard.controlplane.controls.PolicyAcks.Participant;
 import io.foreshard.controlplane.controls.PolicyRegister;
 import io.foreshard.controlplane.controls.PolicyRegister.Stored;
 import io.foreshard.core.policy.OperatorPolicy;
@@ -57,17 +57,17 @@ public final class PolicyFollower implements AutoCloseable {
     private static final int MAX_SKIPPED_READS = 15;
 
     private final PolicyRegister register;
-    private final PolicyReceipts receipts;
+    private final PolicyAcks acks;
     private final SessionLease lease;
     private final PolicyTopic topic;
-    private final Signer signer;
+    private final Participant participant;
     private final Listener listener;
     private final LimitedLog losses = LimitedLog.oncePerOutage(LOG);
 
     private volatile PolicyKnowledge knowledge;
     private volatile Stored stored = Stored.NOTHING;
     private volatile @Nullable Set<OperatorPolicy> applied;
-    private volatile @Nullable Receipt signed;
+    private volatile @Nullable Ack acknowledged;
 
     private PolicyVersions comparedWithTopic = PolicyVersions.NONE;
     private List<String> unreadable = List.of();
@@ -83,21 +83,22 @@ public final class PolicyFollower implements AutoCloseable {
         /** Gets all policies after each change. The process obeys them when the call returns. */
         void apply(Set<OperatorPolicy> policies);
 
-        /** Returns the names of the {@link PolicyFence fences} into which this process has written these policies. */
+        /** Returns the names of the {@link TableGroupFence fences} into which this process has written these policies. */
         default Set<String> fencesWith(Set<OperatorPolicy> policies) {
             return Set.of();
         }
     }
 
     /** @param topic is closed with this */
-    public PolicyFollower(EtcdClient etcd, SessionLease lease, PolicyTopic topic, Signer signer, Listener listener) {
+    public PolicyFollower(
+            EtcdClient etcd, SessionLease lease, PolicyTopic topic, Participant participant, Listener listener) {
         this.register = new PolicyRegister(etcd);
-        this.receipts = new PolicyReceipts(etcd);
+        this.acks = new PolicyAcks(etcd);
         this.lease = lease;
         this.topic = topic;
-        this.signer = signer;
+        this.participant = participant;
         this.listener = listener;
-        this.knowledge = signer.isExecutor() ? PolicyKnowledge.ofExecutor() : PolicyKnowledge.ofSidecar();
+        this.knowledge = participant.isExecutor() ? PolicyKnowledge.ofExecutor() : PolicyKnowledge.ofSidecar();
     }
 
     public void start(Supervisor supervisor) {
@@ -116,9 +117,9 @@ public final class PolicyFollower implements AutoCloseable {
         learn(known -> known.afterSnapshotRead(snapshot));
     }
 
-    /** Makes the trust in the policies depend on the loan of a snapshot. */
-    public void relyOnLoan() {
-        learn(PolicyKnowledge::relyingOnLoan);
+    /** Makes the trust in the policies depend on the read lease of a snapshot. */
+    public void relyOnReadLease() {
+        learn(PolicyKnowledge::relyingOnReadLease);
     }
 
     /** Returns what a starting sidecar needs of the snapshots. It waits for policies that are being applied, since the listener may have woken the caller. */
@@ -140,16 +141,16 @@ public final class PolicyFollower implements AutoCloseable {
         return stored;
     }
 
-    /** Returns whether etcd has a receipt under the present lease. Without one, a change may have been confirmed while this process counted as gone. */
-    public boolean hasSigned() {
-        Receipt receipt = signed;
-        return receipt != null && lease.id().equals(OptionalLong.of(receipt.lease()));
+    /** Returns whether etcd has an acknowledgement under the present lease. Without one, a change may have been confirmed while this process counted as gone. */
+    public boolean hasAcknowledged() {
+        Ack ack = acknowledged;
+        return ack != null && lease.id().equals(OptionalLong.of(ack.lease()));
     }
 
     /** @throws ControlPlaneException if etcd fails; the known policies stay in force */
     public void followEtcd() {
         try {
-            if (!hasSigned() || register.revision() != stored.revision()) {
+            if (!hasAcknowledged() || register.revision() != stored.revision()) {
                 take(register.read());
                 afterEtcdHasChanged.run();
             }
@@ -159,7 +160,7 @@ public final class PolicyFollower implements AutoCloseable {
         }
         PolicyKnowledge known = knowledge;
         take(register.store(stored, known.fromServers(), known.hasReadTopic()));
-        sign();
+        acknowledge();
     }
 
     private void take(Stored read) {
@@ -171,16 +172,16 @@ public final class PolicyFollower implements AutoCloseable {
         return new StoredPolicies(read.versions(), read.names(), read.revision(), read.complete());
     }
 
-    private void sign() {
+    private void acknowledge() {
         OptionalLong revision = knowledge.revisionToSign();
         OptionalLong leaseId = lease.id();
         if (revision.isEmpty() || leaseId.isEmpty()) {
             return;
         }
         Set<String> fences = listener.fencesWith(Objects.requireNonNull(applied));
-        Receipt receipt = new Receipt(signer, leaseId.getAsLong(), revision.getAsLong(), fences);
-        if (!receipt.equals(signed) && receipts.sign(receipt)) {
-            signed = receipt;
+        Ack ack = new Ack(participant, leaseId.getAsLong(), revision.getAsLong(), fences);
+        if (!ack.equals(acknowledged) && acks.acknowledge(ack)) {
+            acknowledged = ack;
             learn(PolicyKnowledge::afterSigning);
         }
     }
@@ -216,7 +217,7 @@ public final class PolicyFollower implements AutoCloseable {
                 .filter(line -> !unreadable.contains(line))
                 .forEach(line -> LOG.warn("in the topic of policies, {}", line));
         unreadable = content.unreadable();
-        if (signer.isExecutor()) {
+        if (participant.isExecutor()) {
             mirror(content.policies().lacking(comparedWithTopic));
             if (!before.hasReadTopic()) {
                 topic.reportUnlessCompacted();
@@ -271,12 +272,12 @@ public final class PolicyFollower implements AutoCloseable {
     @Override
     public void close() {
         try (topic) {
-            Receipt receipt = signed;
-            if (receipt != null && lease.isHeld()) {
-                receipts.forget(receipt);
+            Ack ack = acknowledged;
+            if (ack != null && lease.isHeld()) {
+                acks.forget(ack);
             }
         } catch (ControlPlaneException e) {
-            LOG.warn("'foreshard policy set' may report {} as missing: {}", signer.describe(), e.getMessage());
+            LOG.warn("'foreshard policy set' may report {} as missing: {}", participant.describe(), e.getMessage());
         }
     }
 }

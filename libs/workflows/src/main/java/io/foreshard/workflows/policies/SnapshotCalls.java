@@ -16,11 +16,11 @@ final class SnapshotCalls {
         if (effect instanceof SnapshotEffect.ReadHead) {
             return new SnapshotSignal.HeadRead(store.snapshot().head());
         }
-        if (effect instanceof SnapshotEffect.ReadLoan) {
-            return new SnapshotSignal.LoanRead(store.snapshot().remainingLoan());
+        if (effect instanceof SnapshotEffect.ReadRemainingLease) {
+            return new SnapshotSignal.RemainingLeaseRead(store.snapshot().remainingLease());
         }
-        if (effect instanceof SnapshotEffect.Lend lend) {
-            store.snapshot().lend(lend.period());
+        if (effect instanceof SnapshotEffect.ExtendLease extendLease) {
+            store.snapshot().extendLease(extendLease.period());
             return new SnapshotSignal.Done();
         }
         throw new IllegalArgumentException(effect + " needs more than the store");

@@ -7,7 +7,7 @@ interface AuditControl {
     boolean shouldContinue();
 
     /** Is called when the store is shown to have gone back, before that is recorded or corrected. */
-    void onSetback();
+    void onRollback();
 
     /** Returns whether clients wait for a store that may serve them once the changes since its stamp are audited. Those then come first. */
     default boolean mayOpenEarly() {

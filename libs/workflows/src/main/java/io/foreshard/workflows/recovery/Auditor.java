@@ -58,7 +58,7 @@ public final class Auditor {
         }
 
         @Override
-        public void onSetback() {}
+        public void onRollback() {}
     };
 
     private final EtcdClient etcd;
@@ -87,11 +87,11 @@ public final class Auditor {
                 || new Auditor(etcd, store, examination, false, TO_THE_END).run() > 0;
     }
 
-    /** Fences what the store has missed, notes the setback in etcd, and returns the number of corrections. */
+    /** Fences what the store has missed, notes the rollback in etcd, and returns the number of corrections. */
     static long fence(EtcdClient etcd, AsyncPartitionStore store, Examination examination, AuditControl control) {
         long corrections = new Auditor(etcd, store, examination, true, control).run();
         if (examination.verdict() == StoreVerdict.BEHIND) {
-            new StoreRollbacks(etcd).note(store.id(), examination.setback(Instant.now(), false));
+            new StoreRollbacks(etcd).note(store.id(), examination.rollback(Instant.now(), false));
         }
         return corrections;
     }
@@ -205,8 +205,8 @@ public final class Auditor {
     /** The note comes first: after a crash of this process, the next audit would find nothing to report. */
     private void correct(Corrector corrector, List<Correction> corrections) {
         if (findings == 0) {
-            control.onSetback();
-            new StoreRollbacks(etcd).note(store.id(), examination.setback(Instant.now(), true));
+            control.onRollback();
+            new StoreRollbacks(etcd).note(store.id(), examination.rollback(Instant.now(), true));
         }
         corrections.forEach(corrector::apply);
     }

@@ -54,7 +54,7 @@ final class EtcdStoreExaminer implements StoreExaminer {
     }
 
     @Override
-    public boolean isSetbackNoted() {
+    public boolean isRollbackNoted() {
         return new StoreRollbacks(etcd.get()).of(partition.id()).isPresent();
     }
 

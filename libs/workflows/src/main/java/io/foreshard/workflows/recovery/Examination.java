@@ -52,8 +52,8 @@ public record Examination(PartitionConfiguration partition, StoreProof proof, Kn
     }
 
     /** Describes that the store has come back with this proof. */
-    public StoreRollbacks.Setback setback(Instant now, boolean hasLostMoves) {
-        return new StoreRollbacks.Setback(now, proof.stamp().map(StoreStamp::time), hasLostMoves);
+    public StoreRollbacks.Rollback rollback(Instant now, boolean hasLostMoves) {
+        return new StoreRollbacks.Rollback(now, proof.stamp().map(StoreStamp::time), hasLostMoves);
     }
 
     /** Returns why no process uses the store, and the way out. The text continues a sentence that begins with the partition, and names no address. */

@@ -148,14 +148,14 @@ public final class RepairRun {
     }
 
     /** Returns the stores that are known to have gone back, whether a service has noticed that or not. */
-    public Map<PartitionId, StoreRollbacks.Setback> setbacks() {
-        Map<PartitionId, StoreRollbacks.Setback> all = new TreeMap<>();
+    public Map<PartitionId, StoreRollbacks.Rollback> rollbacks() {
+        Map<PartitionId, StoreRollbacks.Rollback> all = new TreeMap<>();
         examinations.forEach((id, examination) -> new StoreRollbacks(etcd)
                 .of(id)
-                .or(() -> Optional.of(examination.setback(Instant.now(), false))
+                .or(() -> Optional.of(examination.rollback(Instant.now(), false))
                         .filter(own -> examination.verdict() == StoreVerdict.BEHIND
                                 || examination.refusal().isPresent()))
-                .ifPresent(setback -> all.put(id, setback)));
+                .ifPresent(rollback -> all.put(id, rollback)));
         return all;
     }
 

@@ -22,7 +22,7 @@ interface StoreExaminer extends AutoCloseable {
     long fence(Examination examination, AuditControl control);
 
     /** Asks etcd whether any process has found that the store has gone back, since it was last reconciled. */
-    boolean isSetbackNoted();
+    boolean isRollbackNoted();
 
     /** Records in the store that it has been audited, unless another process was faster. */
     void stamp(Examination examination, Instant now);

@@ -232,15 +232,15 @@ public final class StoreGuard implements AutoCloseable {
             if (state.phase() == Phase.AUDITING) {
                 report(new GuardSignal.Proved(examiner.prove()));
             }
-            if (admission.watchesForSetback(state, gate.state()) && examiner.isSetbackNoted()) {
-                onSetback();
+            if (admission.watchesForRollback(state, gate.state()) && examiner.isRollbackNoted()) {
+                onRollback();
             }
             return state.phase() == Phase.AUDITING;
         }
 
         @Override
-        public void onSetback() {
-            report(new GuardSignal.SetbackFound());
+        public void onRollback() {
+            report(new GuardSignal.RollbackFound());
         }
 
         @Override
@@ -251,7 +251,7 @@ public final class StoreGuard implements AutoCloseable {
         @Override
         public void onAuditedSinceStamp() {
             if (mayOpenEarly()) {
-                report(new GuardSignal.AuditedSinceStamp(examiner.isSetbackNoted()));
+                report(new GuardSignal.AuditedSinceStamp(examiner.isRollbackNoted()));
             }
         }
     }

@@ -55,7 +55,7 @@ final class FakeExaminer implements StoreExaminer {
     @Nullable
     StoreException stampFailure;
 
-    boolean isSetbackNoted;
+    boolean isRollbackNoted;
 
     /** Runs before each step of an audit. */
     Runnable beforeStep = () -> {};
@@ -123,15 +123,15 @@ final class FakeExaminer implements StoreExaminer {
             beforeStep.run();
             steps++;
             if (hasLostMoves) {
-                control.onSetback();
+                control.onRollback();
             }
         }
         return hasLostMoves(examination) ? 1 : 0;
     }
 
     @Override
-    public boolean isSetbackNoted() {
-        return isSetbackNoted;
+    public boolean isRollbackNoted() {
+        return isRollbackNoted;
     }
 
     @Override

@@ -233,7 +233,7 @@ class StoreGuardTest {
         guard.serveDuringAudit();
         admitWithoutEtcd(9);
 
-        assertEquals("open closed closed", gateDuringAudit(() -> world.isSetbackNoted = true));
+        assertEquals("open closed closed", gateDuringAudit(() -> world.isRollbackNoted = true));
     }
 
     @Test

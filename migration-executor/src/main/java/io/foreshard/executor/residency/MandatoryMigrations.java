@@ -36,7 +36,7 @@ import java.util.function.IntSupplier;
  * The migrations that an executor itself demands: requests them on the topic that all executors share, and counts them as under way until an event says how they
  * went. Thread-safe; only the methods that wait block.
  */
-public final class DemandedMigrations implements TopicHandler<MigrationEvent>, RelocationRunner.Migrations {
+public final class MandatoryMigrations implements TopicHandler<MigrationEvent>, RelocationRunner.Migrations {
 
     private static final Duration DEADLINE = Duration.ofMinutes(5);
 
@@ -72,7 +72,7 @@ public final class DemandedMigrations implements TopicHandler<MigrationEvent>, R
      *
      * @param capacity how many migrations all executors together work on at a time
      */
-    public DemandedMigrations(
+    public MandatoryMigrations(
             ShardMap map, Outbox outbox, IntSupplier capacity, EventSource eventSource, TimeScale timeScale) {
         this.map = map;
         this.outbox = outbox;

@@ -6,7 +6,7 @@ import io.foreshard.configuration.PartitionConfiguration;
 import io.foreshard.controlplane.client.EtcdClient;
 import io.foreshard.controlplane.controls.PolicyRegister;
 import io.foreshard.controlplane.controls.PolicyRegister.Stored;
-import io.foreshard.controlplane.controls.SnapshotReceipts;
+import io.foreshard.controlplane.controls.SnapshotAcks;
 import io.foreshard.controlplane.members.KeyRuleRegister;
 import io.foreshard.controlplane.recovery.StoreRegister;
 import io.foreshard.core.PartitionId;
@@ -15,7 +15,7 @@ import io.foreshard.core.policy.SnapshotProtocol;
 import io.foreshard.core.policy.SnapshotSignal;
 import io.foreshard.core.policy.SnapshotUpdate;
 import io.foreshard.core.policy.SnapshotUpdate.Phase;
-import io.foreshard.core.recovery.SnapshotReceipt;
+import io.foreshard.core.recovery.SnapshotAck;
 import io.foreshard.core.store.Bytes;
 import io.foreshard.core.store.StoreException;
 import io.foreshard.partitions.AsyncPartitionStore;
@@ -33,12 +33,12 @@ import org.jspecify.annotations.Nullable;
  * Copies the policies and key rules from etcd into the stores, by performing the effects of the {@link SnapshotProtocol}. Any number of processes may do this at
  * once. Thread-safe; calls block.
  */
-public final class SnapshotWriter {
+public final class PolicySnapshotWriter {
 
     private final EtcdClient etcd;
     private final Map<PartitionId, PartitionConfiguration> partitions;
     private final PolicyRegister register;
-    private final SnapshotReceipts receipts;
+    private final SnapshotAcks acks;
     private volatile Encoded latest = Encoded.of(Stored.NOTHING);
 
     /** Says what becomes of a store without a snapshot. Only a sidecar of its region creates one, since changes have to wait for that store from then on. */
@@ -53,11 +53,11 @@ public final class SnapshotWriter {
         }
     }
 
-    public SnapshotWriter(EtcdClient etcd, ForeshardConfiguration configuration) {
+    public PolicySnapshotWriter(EtcdClient etcd, ForeshardConfiguration configuration) {
         this.etcd = etcd;
         this.partitions = configuration.partitions();
         this.register = new PolicyRegister(etcd);
-        this.receipts = new SnapshotReceipts(etcd);
+        this.acks = new SnapshotAcks(etcd);
     }
 
     /** Takes what this process has read anyway, which saves reading all policies again. */
@@ -67,22 +67,20 @@ public final class SnapshotWriter {
         }
     }
 
-    /** Returns the receipts that hold a change back. A partition that was removed or given up as lost does not count. */
-    public List<SnapshotReceipt> behind(Predicate<SnapshotReceipt> holdsBack) {
-        List<SnapshotReceipt> behind = receipts.all().stream()
-                .filter(receipt -> partitions.containsKey(receipt.partition()))
+    /** Returns the acknowledgements that hold a change back. A partition that was removed or given up as lost does not count. */
+    public List<SnapshotAck> behind(Predicate<SnapshotAck> holdsBack) {
+        List<SnapshotAck> behind = acks.all().stream()
+                .filter(ack -> partitions.containsKey(ack.partition()))
                 .filter(holdsBack)
                 .toList();
         Set<PartitionId> lost = behind.isEmpty()
                 ? Set.of()
                 : new StoreRegister(etcd).read().known().lost();
-        return behind.stream()
-                .filter(receipt -> !lost.contains(receipt.partition()))
-                .toList();
+        return behind.stream().filter(ack -> !lost.contains(ack.partition())).toList();
     }
 
     /**
-     * Brings a store and its receipt up to date, and writes nothing if they are. After a change, it waits for the end of the {@link SnapshotLoan}.
+     * Brings a store and its acknowledgement up to date, and writes nothing if they are. After a change, it waits for the end of the {@link PolicySnapshotLease}.
      *
      * @return false if it has to be repeated, because something has changed meanwhile or etcd does not have all policies yet
      * @throws StoreException if the store fails, or is not the one of its partition
@@ -138,12 +136,12 @@ public final class SnapshotWriter {
                 KeyRuleRegister.Registered rules = new KeyRuleRegister(etcd).read();
                 return new SnapshotSignal.KeyRulesRead(rules.rules().fingerprint(), rules.revision());
             }
-            if (effect instanceof SnapshotEffect.ReadReceipt) {
-                return new SnapshotSignal.ReceiptRead(receipts.of(store.id()));
+            if (effect instanceof SnapshotEffect.ReadAck) {
+                return new SnapshotSignal.AckRead(acks.of(store.id()));
             }
-            if (effect instanceof SnapshotEffect.Sign sign) {
-                return SnapshotSignal.doneIf(
-                        receipts.sign(sign.receipt(), sign.policyRevision(), sign.keyRuleRevision()));
+            if (effect instanceof SnapshotEffect.Acknowledge acknowledge) {
+                return SnapshotSignal.doneIf(acks.acknowledge(
+                        acknowledge.ack(), acknowledge.policyRevision(), acknowledge.keyRuleRevision()));
             }
             if (effect instanceof SnapshotEffect.Replace replace) {
                 Bytes bytes = Objects.requireNonNull(body).bytes();

@@ -13,14 +13,14 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Has the snapshot of one store updated when the policies or the store's server have changed. Most rounds ask no server. Belongs to its task. */
-public final class SnapshotKeeper {
+public final class PolicySnapshotUpdater {
     private static final Duration INTERVAL = Duration.ofMillis(250);
     private static final Backoff RETRIES = Backoff.doubling(INTERVAL, Duration.ofSeconds(2));
 
     /** This finds what no process reports, such as key rules that a sidecar of an earlier release has changed. */
     private static final Duration COMPARE_EVERY = Duration.ofSeconds(10);
 
-    private final SnapshotWriter writer;
+    private final PolicySnapshotWriter writer;
     private final PolicyFollower follower;
     private final StoreGuard guard;
     private final Ticker ticker;
@@ -29,23 +29,24 @@ public final class SnapshotKeeper {
 
     private record Compared(long revision, Optional<String> server, Optional<PartitionId> initializedAs) {}
 
-    public SnapshotKeeper(SnapshotWriter writer, PolicyFollower follower, StoreGuard guard, Ticker ticker) {
+    public PolicySnapshotUpdater(
+            PolicySnapshotWriter writer, PolicyFollower follower, StoreGuard guard, Ticker ticker) {
         this.writer = writer;
         this.follower = follower;
         this.guard = guard;
         this.ticker = ticker;
     }
 
-    public Task task(SnapshotWriter.IfAbsent ifAbsent) {
+    public Task task(PolicySnapshotWriter.IfAbsent ifAbsent) {
         PartitionId partition = guard.store().id();
         return Task.every("policy-snapshot-" + partition, INTERVAL, () -> runRound(ifAbsent))
-                .when(() -> follower.hasSigned() && follower.stored().complete())
+                .when(() -> follower.hasAcknowledged() && follower.stored().complete())
                 .backingOff(RETRIES)
                 .failureMeans(
                         "partition '" + partition + "' does not get the latest policies and key rules at present");
     }
 
-    private void runRound(SnapshotWriter.IfAbsent ifAbsent) throws InterruptedException {
+    private void runRound(PolicySnapshotWriter.IfAbsent ifAbsent) throws InterruptedException {
         PolicyRegister.Stored stored = follower.stored();
         Optional<StoreProof> proof = guard.options().gate().flatMap(StoreGate::admitted);
         Compared present =

@@ -7,9 +7,9 @@ import io.foreshard.core.policy.PolicySet;
 import io.foreshard.partitions.TableCustomers;
 
 /** The fence of one table group in one partition, which refuses the first row of a customer whom a policy forbids there. Immutable. */
-public record PolicyFence(PartitionId partition, String group) {
+public record TableGroupFence(PartitionId partition, String group) {
 
-    /** Names it in receipts and in messages. */
+    /** Names it in acknowledgements and in messages. */
     public String name() {
         return group + " in " + partition;
     }

@@ -31,7 +31,7 @@ import java.util.stream.Stream;
  * shipped repair, which is interrupted again and again, must end with one home that has the newest data. Until then, neither may find a fault. Mutable; belongs
  * to one thread.
  */
-final class Setback {
+final class WholeStoreRollback {
 
     /** Seeds with any other bug leave this act out, so that the invariants of the protocol have to find it. */
     static final Set<Bug> BUGS = Set.of(
@@ -59,7 +59,7 @@ final class Setback {
     private final ModelRecords records;
     private final Map<StoreServer, Runnable> backups = new HashMap<>();
 
-    Setback(Cluster cluster) {
+    WholeStoreRollback(Cluster cluster) {
         this.cluster = cluster;
         this.world = cluster.world;
         this.records = new ModelRecords(cluster);
@@ -210,7 +210,7 @@ final class Setback {
 
         @Override
         public void requireNoSecondHome() {
-            Setback.this.requireNoSecondHome();
+            WholeStoreRollback.this.requireNoSecondHome();
         }
     }
 

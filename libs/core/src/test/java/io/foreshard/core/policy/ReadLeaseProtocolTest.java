@@ -3,17 +3,17 @@ package io.foreshard.core.policy;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.foreshard.core.PartitionId;
-import io.foreshard.core.policy.LoanProtocol.Reading;
-import io.foreshard.core.recovery.SnapshotHead;
+import io.foreshard.core.policy.ReadLeaseProtocol.Reading;
+import io.foreshard.core.recovery.PolicySnapshotHead;
 import io.foreshard.core.recovery.StoreProof;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-class LoanProtocolTest {
+class ReadLeaseProtocolTest {
 
     private static final PartitionId EU = new PartitionId("eu-1");
     private static final SnapshotSignal HEAD =
-            new SnapshotSignal.HeadRead(Optional.of(new SnapshotHead(1, "first db", "policies", "rules")));
+            new SnapshotSignal.HeadRead(Optional.of(new PolicySnapshotHead(1, "first db", "policies", "rules")));
     private static final SnapshotSignal DONE = new SnapshotSignal.Done();
 
     private static SnapshotSignal proofOf(String incarnation) {
@@ -23,7 +23,7 @@ class LoanProtocolTest {
     private static Reading after(Reading begun, SnapshotSignal... answers) {
         Reading reading = begun;
         for (SnapshotSignal answer : answers) {
-            reading = LoanProtocol.step(reading, answer);
+            reading = ReadLeaseProtocol.step(reading, answer);
         }
         return reading;
     }
@@ -34,21 +34,21 @@ class LoanProtocolTest {
     }
 
     @Test
-    void theLoanStandsBetweenTwoReadings() {
-        Reading checked = after(LoanProtocol.borrow(EU), HEAD, proofOf("first"), DONE);
+    void theReadLeaseStandsBetweenTwoReadings() {
+        Reading checked = after(ReadLeaseProtocol.lease(EU), HEAD, proofOf("first"), DONE);
 
-        assertEquals(Optional.of(new SnapshotEffect.Lend(LoanProtocol.PERIOD)), checked.effect());
+        assertEquals(Optional.of(new SnapshotEffect.ExtendLease(ReadLeaseProtocol.PERIOD)), checked.effect());
         assertEnded(Optional.empty(), after(checked, DONE, HEAD, proofOf("first"), DONE));
     }
 
     @Test
-    void aMereReadingRecordsNoLoan() {
-        assertEnded(Optional.empty(), after(LoanProtocol.read(EU), HEAD, proofOf("first"), DONE));
+    void aMereReadingRecordsNoReadLease() {
+        assertEnded(Optional.empty(), after(ReadLeaseProtocol.read(EU), HEAD, proofOf("first"), DONE));
     }
 
     @Test
     void aSnapshotThatCannotBeUsedIsNotBorrowed() {
-        Reading begun = LoanProtocol.borrow(EU);
+        Reading begun = ReadLeaseProtocol.lease(EU);
 
         assertEnded(
                 Optional.of("has no snapshot of the policies and key rules"),

@@ -3,17 +3,17 @@ package io.foreshard.sidecar;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.keys.KeyRules;
 import io.foreshard.core.policy.PolicyKnowledge.SnapshotUse;
-import io.foreshard.core.recovery.SnapshotHead;
-import io.foreshard.core.recovery.SnapshotReceipt;
+import io.foreshard.core.recovery.PolicySnapshotHead;
+import io.foreshard.core.recovery.SnapshotAck;
 import io.foreshard.core.store.StoreException;
 import io.foreshard.runtime.Backoff;
 import io.foreshard.runtime.Supervisor;
 import io.foreshard.runtime.Task;
 import io.foreshard.sidecar.policy.RegionPolicies;
 import io.foreshard.workflows.policies.PolicyFollower;
-import io.foreshard.workflows.policies.SnapshotKeeper;
-import io.foreshard.workflows.policies.SnapshotLoan;
-import io.foreshard.workflows.policies.SnapshotWriter;
+import io.foreshard.workflows.policies.PolicySnapshotLease;
+import io.foreshard.workflows.policies.PolicySnapshotUpdater;
+import io.foreshard.workflows.policies.PolicySnapshotWriter;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -28,48 +28,49 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Keeps the snapshots of policies and key rules in this region's stores, and goes by them while the sidecar has not reached etcd. Thread-safe; calls block. */
-final class LocalSnapshots {
-    private static final Logger LOG = LoggerFactory.getLogger(LocalSnapshots.class);
+final class LocalPolicySnapshots {
+    private static final Logger LOG = LoggerFactory.getLogger(LocalPolicySnapshots.class);
     private static final int ATTEMPTS_BESIDE_OTHER_WRITERS = 5;
     private static final Duration RENEW_EVERY = Duration.ofSeconds(1);
     private static final Duration STORES_TIMEOUT = Duration.ofSeconds(3);
     static final Duration SERVERS_TIMEOUT = Duration.ofSeconds(3);
 
     private final SidecarStores stores;
-    private final SnapshotWriter writer;
+    private final PolicySnapshotWriter writer;
     private final Supervisor supervisor;
-    private final Map<PartitionId, SnapshotLoan> loans = new TreeMap<>();
+    private final Map<PartitionId, PolicySnapshotLease> readLeases = new TreeMap<>();
 
-    LocalSnapshots(SidecarStores stores, SnapshotWriter writer, Supervisor supervisor) {
+    LocalPolicySnapshots(SidecarStores stores, PolicySnapshotWriter writer, Supervisor supervisor) {
         this.stores = stores;
         this.writer = writer;
         this.supervisor = supervisor;
         stores.local()
                 .keySet()
-                .forEach(id -> loans.put(id, new SnapshotLoan(stores.guard(id).store(), supervisor.ticker())));
+                .forEach(id -> readLeases.put(
+                        id, new PolicySnapshotLease(stores.guard(id).store(), supervisor.ticker())));
     }
 
     /** Returns the snapshots for which a store of this region vouches. */
-    List<SnapshotHead> usable() throws InterruptedException {
-        Queue<SnapshotHead> heads = new ConcurrentLinkedQueue<>();
-        forEachLoan(loan -> heads.add(loan.read().head()));
+    List<PolicySnapshotHead> usable() throws InterruptedException {
+        Queue<PolicySnapshotHead> heads = new ConcurrentLinkedQueue<>();
+        forEachReadLease(readLease -> heads.add(readLease.read().head()));
         return List.copyOf(heads);
     }
 
-    private void forEachLoan(Consumer<SnapshotLoan> work) throws InterruptedException {
+    private void forEachReadLease(Consumer<PolicySnapshotLease> work) throws InterruptedException {
         FirstContact.all(
                 stores.local().values(),
                 STORES_TIMEOUT,
-                store -> work.accept(Objects.requireNonNull(loans.get(store.id()))));
+                store -> work.accept(Objects.requireNonNull(readLeases.get(store.id()))));
     }
 
     /** Replaces the snapshots of all regions that have other key rules than the registered ones. A store that fails does not keep the sidecar from starting. */
     void replaceOtherThan(KeyRules registered) throws InterruptedException {
-        for (SnapshotReceipt receipt : writer.behind(one -> one.holdsBack(registered))) {
-            tryToReplace(receipt.partition())
+        for (SnapshotAck ack : writer.behind(one -> one.holdsBack(registered))) {
+            tryToReplace(ack.partition())
                     .ifPresent(failure -> LOG.warn(
                             "partition {} keeps earlier key rules for now, so start no sidecar with those: {}",
-                            receipt.partition(),
+                            ack.partition(),
                             failure));
         }
     }
@@ -78,7 +79,7 @@ final class LocalSnapshots {
     private Optional<String> tryToReplace(PartitionId partition) throws InterruptedException {
         try {
             for (int attempt = 0; attempt < ATTEMPTS_BESIDE_OTHER_WRITERS; attempt++) {
-                if (writer.update(stores.guard(partition).store(), SnapshotWriter.IfAbsent.SKIP)) {
+                if (writer.update(stores.guard(partition).store(), PolicySnapshotWriter.IfAbsent.SKIP)) {
                     return Optional.empty();
                 }
             }
@@ -89,9 +90,9 @@ final class LocalSnapshots {
     }
 
     void keepCurrent(PolicyFollower follower) {
-        for (PartitionId partition : loans.keySet()) {
-            supervisor.start(new SnapshotKeeper(writer, follower, stores.guard(partition), supervisor.ticker())
-                    .task(SnapshotWriter.IfAbsent.CREATE));
+        for (PartitionId partition : readLeases.keySet()) {
+            supervisor.start(new PolicySnapshotUpdater(writer, follower, stores.guard(partition), supervisor.ticker())
+                    .task(PolicySnapshotWriter.IfAbsent.CREATE));
         }
     }
 
@@ -107,25 +108,25 @@ final class LocalSnapshots {
         if (use == SnapshotUse.NONE) {
             return;
         }
-        BooleanSupplier hasValidLoan = this::hasValidLoan;
-        policies.trustOnlyWhile(() -> follower.knowledge().isTrusted(hasValidLoan));
+        BooleanSupplier hasValidReadLease = this::hasValidReadLease;
+        policies.trustOnlyWhile(() -> follower.knowledge().isTrusted(hasValidReadLease));
         if (use == SnapshotUse.STAND_IN) {
-            forEachLoan(loan -> follower.assume(loan.read().policies()));
+            forEachReadLease(readLease -> follower.assume(readLease.read().policies()));
             return;
         }
-        Consumer<SnapshotLoan.Content> obey = snapshot -> {
-            follower.relyOnLoan();
+        Consumer<PolicySnapshotLease.Content> obey = snapshot -> {
+            follower.relyOnReadLease();
             keyRules.compareWithSnapshot(snapshot.head());
             follower.assume(snapshot.policies());
         };
-        forEachLoan(loan -> loan.renew(obey));
-        loans.forEach((partition, loan) -> supervisor.start(renewing(partition, () -> loan.renew(obey))
-                .when(() -> follower.knowledge().needsLoan())));
+        forEachReadLease(readLease -> readLease.renew(obey));
+        readLeases.forEach((partition, readLease) -> supervisor.start(renewing(partition, () -> readLease.renew(obey))
+                .when(() -> follower.knowledge().needsReadLease())));
         policies.awaitKnown(SERVERS_TIMEOUT.minus(timeout));
     }
 
-    private boolean hasValidLoan() {
-        return loans.values().stream().anyMatch(SnapshotLoan::isValid);
+    private boolean hasValidReadLease() {
+        return readLeases.values().stream().anyMatch(PolicySnapshotLease::isValid);
     }
 
     private static Task renewing(PartitionId partition, Task.Round round) {

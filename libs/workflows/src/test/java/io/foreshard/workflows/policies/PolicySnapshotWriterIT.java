@@ -11,13 +11,13 @@ import io.foreshard.configuration.policies.PolicyJson;
 import io.foreshard.controlplane.client.ConfiguredEtcd;
 import io.foreshard.controlplane.client.EtcdClient;
 import io.foreshard.controlplane.controls.PolicyRegister;
-import io.foreshard.controlplane.controls.SnapshotReceipts;
+import io.foreshard.controlplane.controls.SnapshotAcks;
 import io.foreshard.controlplane.shardmap.ShardMap;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.keys.KeyRules;
 import io.foreshard.core.policy.PolicyVersion;
 import io.foreshard.core.policy.PolicyVersions;
-import io.foreshard.core.recovery.SnapshotHead;
+import io.foreshard.core.recovery.PolicySnapshotHead;
 import io.foreshard.core.store.StoreException;
 import io.foreshard.partitions.AsyncPartitionStore;
 import io.foreshard.partitions.ConfiguredPartitions;
@@ -28,7 +28,7 @@ import io.foreshard.schemas.PlacementPolicy;
 import io.foreshard.servers.EtcdServer;
 import io.foreshard.servers.RedisServer;
 import io.foreshard.servers.TemporaryFolder;
-import io.foreshard.workflows.policies.SnapshotWriter.IfAbsent;
+import io.foreshard.workflows.policies.PolicySnapshotWriter.IfAbsent;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -41,7 +41,7 @@ import org.junit.jupiter.api.Test;
 import redis.clients.jedis.Jedis;
 
 /** A snapshot is written into a Redis that refuses writes, hides its incarnation, or comes from another deployment. */
-class SnapshotWriterIT {
+class PolicySnapshotWriterIT {
 
     private static final PartitionId EU = new PartitionId("eu-1");
 
@@ -64,7 +64,7 @@ class SnapshotWriterIT {
     private final AsyncPartitionStore store = resources.add(
             PartitionStores.open(ConfiguredPartitions.optionsUnverified(configuration, partition, partition.region())));
     private final PolicyRegister register = new PolicyRegister(etcd);
-    private final SnapshotWriter writer = new SnapshotWriter(etcd, configuration);
+    private final PolicySnapshotWriter writer = new PolicySnapshotWriter(etcd, configuration);
 
     @BeforeEach
     void initialize() {
@@ -78,15 +78,15 @@ class SnapshotWriterIT {
     }
 
     @Test
-    void aStoreThatTakesNoWriteGetsNoReceipt() {
+    void aStoreThatTakesNoWriteGetsNoAck() {
         withdraw("@write");
 
         assertThrows(StoreException.class, () -> writer.update(store, IfAbsent.CREATE));
-        assertEquals(List.of(), new SnapshotReceipts(etcd).all());
+        assertEquals(List.of(), new SnapshotAcks(etcd).all());
     }
 
     @Test
-    void aReceiptThatCannotBeRenewedIsAFailure() throws InterruptedException {
+    void aAckThatCannotBeRenewedIsAFailure() throws InterruptedException {
         assertTrue(writer.update(store, IfAbsent.CREATE));
         withdraw("info");
 
@@ -102,7 +102,8 @@ class SnapshotWriterIT {
                 .build();
         PolicyVersion theirs = PolicyVersions.NONE.change("theirs", PolicyJson.text(policy), Instant.now());
         SnapshotBody body = SnapshotBody.of(PolicyVersions.NONE.with(List.of(theirs)));
-        var head = new SnapshotHead(1, store.stamps().prove().server(), body.digest(), KeyRules.NONE.fingerprint());
+        var head =
+                new PolicySnapshotHead(1, store.stamps().prove().server(), body.digest(), KeyRules.NONE.fingerprint());
         assertTrue(store.stamps().snapshot().replace(Optional.empty(), head, body.bytes()));
 
         assertTrue(writer.update(store, IfAbsent.SKIP));
@@ -110,7 +111,7 @@ class SnapshotWriterIT {
         assertEquals(PolicyVersions.NONE, register.read().versions());
         assertEquals(
                 PolicyVersions.NONE,
-                new SnapshotLoan(store, Ticker.SYSTEM).read().policies());
+                new PolicySnapshotLease(store, Ticker.SYSTEM).read().policies());
     }
 
     private void withdraw(String right) {

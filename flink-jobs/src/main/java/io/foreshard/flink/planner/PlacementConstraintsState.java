@@ -16,7 +16,7 @@ import org.apache.flink.api.common.typeinfo.Types;
  * Policies and partition statuses: kept in broadcast state, and held against decisions as {@link PlacementConstraints}.
  * Not thread-safe.
  */
-final class OperatorDemands {
+final class PlacementConstraintsState {
 
     static final MapStateDescriptor<String, PlacementPolicy> POLICIES =
             new MapStateDescriptor<>("policies", Types.STRING, RecordType.ofRecord(PlacementPolicy.class));
@@ -30,7 +30,7 @@ final class OperatorDemands {
     private final BroadcastState<String, PartitionStatus> statusState;
 
     /** Reads back what the state holds. */
-    OperatorDemands(PlannerSettings settings, OperatorStateStore state) throws Exception {
+    PlacementConstraintsState(PlannerSettings settings, OperatorStateStore state) throws Exception {
         board = new PartitionBoard(settings.planner().capacityHeadroom());
         constraints = new PlacementConstraints(settings.topology(), settings.controlGroup(), policies, board);
         policyState = state.getBroadcastState(POLICIES);

@@ -7,41 +7,41 @@ import io.foreshard.controlplane.client.EtcdKeys;
 import io.foreshard.controlplane.client.Json;
 import io.foreshard.controlplane.client.Ops;
 import io.foreshard.core.PartitionId;
-import io.foreshard.core.recovery.SnapshotReceipt;
+import io.foreshard.core.recovery.SnapshotAck;
 import java.util.List;
 import java.util.Optional;
 
 /** Records which stores may hold a snapshot of the policies and key rules, and how old it can be. Thread-safe; calls block. */
-public final class SnapshotReceipts {
+public final class SnapshotAcks {
     private final EtcdClient client;
     private final EtcdKeys keys;
 
-    public SnapshotReceipts(EtcdClient client) {
+    public SnapshotAcks(EtcdClient client) {
         this.client = client;
         this.keys = client.keys();
     }
 
-    public List<SnapshotReceipt> all() {
-        return client.list(keys.snapshotReceipts()).stream()
-                .map(SnapshotReceipts::decode)
+    public List<SnapshotAck> all() {
+        return client.list(keys.snapshotAcks()).stream()
+                .map(SnapshotAcks::decode)
                 .toList();
     }
 
-    public Optional<SnapshotReceipt> of(PartitionId partition) {
-        return client.find(keyOf(partition)).map(SnapshotReceipts::decode);
+    public Optional<SnapshotAck> of(PartitionId partition) {
+        return client.find(keyOf(partition)).map(SnapshotAcks::decode);
     }
 
-    /** Records the receipt if policies and key rules still have these revisions, and returns whether they have. So no change overlooks a first snapshot. */
-    public boolean sign(SnapshotReceipt receipt, long policyRevision, long keyRuleRevision) {
+    /** Records the acknowledgement if policies and key rules still have these revisions, and returns whether they have. So no change overlooks a first snapshot. */
+    public boolean acknowledge(SnapshotAck ack, long policyRevision, long keyRuleRevision) {
         ObjectNode value =
-                Json.object().put("partition", receipt.partition().toString()).put("revision", receipt.revision());
-        receipt.keyRules().ifPresent(fingerprint -> value.put("keyRules", fingerprint));
+                Json.object().put("partition", ack.partition().toString()).put("revision", ack.revision());
+        ack.keyRules().ifPresent(fingerprint -> value.put("keyRules", fingerprint));
         return client.change(
-                        "record the snapshot in partition " + receipt.partition(),
+                        "record the snapshot in partition " + ack.partition(),
                         List.of(
                                 Ops.unchanged(keys.policyRevision(), policyRevision),
                                 Ops.unchanged(keys.keyRules(), keyRuleRevision)),
-                        Ops.put(keyOf(receipt.partition()), Json.bytes(value)))
+                        Ops.put(keyOf(ack.partition()), Json.bytes(value)))
                 .isSucceeded();
     }
 
@@ -50,13 +50,13 @@ public final class SnapshotReceipts {
     }
 
     private String keyOf(PartitionId partition) {
-        return keys.snapshotReceipts() + partition;
+        return keys.snapshotAcks() + partition;
     }
 
-    private static SnapshotReceipt decode(KeyValue entry) {
+    private static SnapshotAck decode(KeyValue entry) {
         return Json.read(
                 entry,
-                node -> new SnapshotReceipt(
+                node -> new SnapshotAck(
                         new PartitionId(Json.text(node, "partition")),
                         Json.number(node, "revision"),
                         Json.optionalText(node, "keyRules")));

@@ -1,14 +1,14 @@
 package io.foreshard.operations.actions;
 
 import io.foreshard.controlplane.controls.PolicyRegister;
-import io.foreshard.controlplane.controls.SnapshotReceipts;
+import io.foreshard.controlplane.controls.SnapshotAcks;
 import io.foreshard.controlplane.members.KeyRuleRegister;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.keys.KeyRules;
-import io.foreshard.core.recovery.SnapshotReceipt;
+import io.foreshard.core.recovery.SnapshotAck;
 import io.foreshard.core.store.StoreException;
 import io.foreshard.operations.Servers;
-import io.foreshard.workflows.policies.SnapshotWriter;
+import io.foreshard.workflows.policies.PolicySnapshotWriter;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -16,50 +16,48 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Finds the stores from which a sidecar could start with earlier policies, and gives them the latest. Thread-safe; calls block. */
-final class SnapshotConfirmation {
-    private static final Logger LOG = LoggerFactory.getLogger(SnapshotConfirmation.class);
+final class PolicySnapshotConfirmation {
+    private static final Logger LOG = LoggerFactory.getLogger(PolicySnapshotConfirmation.class);
 
     private final Servers servers;
-    private final SnapshotWriter writer;
+    private final PolicySnapshotWriter writer;
     private volatile boolean hasSearched;
 
-    SnapshotConfirmation(Servers servers) {
+    PolicySnapshotConfirmation(Servers servers) {
         this.servers = servers;
-        this.writer = new SnapshotWriter(servers.etcd(), servers.configuration());
+        this.writer = new PolicySnapshotWriter(servers.etcd(), servers.configuration());
     }
 
     /** Returns a line for each store that holds the revision back, and changes nothing. */
     List<String> missing(long revision) {
-        return behind(revision).stream()
-                .map(receipt -> describe(receipt, revision, ""))
-                .toList();
+        return behind(revision).stream().map(ack -> describe(ack, revision, "")).toList();
     }
 
     /** Tries to write those stores first, because no process may be running. A store that only a process reaches counts as soon as that has written it. */
     List<String> write(long revision) throws InterruptedException {
         Map<PartitionId, String> failures = new HashMap<>();
-        for (SnapshotReceipt receipt : behind(revision)) {
+        for (SnapshotAck ack : behind(revision)) {
             try {
-                boolean unused = writer.update(servers.store(receipt.partition()), SnapshotWriter.IfAbsent.SKIP);
+                boolean unused = writer.update(servers.store(ack.partition()), PolicySnapshotWriter.IfAbsent.SKIP);
             } catch (StoreException e) {
-                failures.put(receipt.partition(), " (" + e.getMessage() + ")");
+                failures.put(ack.partition(), " (" + e.getMessage() + ")");
             }
         }
         return behind(revision).stream()
-                .map(receipt -> describe(receipt, revision, failures.getOrDefault(receipt.partition(), "")))
+                .map(ack -> describe(ack, revision, failures.getOrDefault(ack.partition(), "")))
                 .toList();
     }
 
-    /** Looks once for snapshots whose receipts etcd has lost, as a running executor does. A store that fails does not count, since nothing says that it has one. */
+    /** Looks once for snapshots whose acknowledgements etcd has lost, as a running executor does. A store that fails does not count, since nothing says that it has one. */
     void findUnrecorded() throws InterruptedException {
         if (hasSearched) {
             return;
         }
-        SnapshotReceipts receipts = new SnapshotReceipts(servers.etcd());
+        SnapshotAcks acks = new SnapshotAcks(servers.etcd());
         for (PartitionId partition : servers.configuration().partitions().keySet()) {
             try {
-                boolean unused = receipts.of(partition).isPresent()
-                        || writer.update(servers.store(partition), SnapshotWriter.IfAbsent.SKIP);
+                boolean unused = acks.of(partition).isPresent()
+                        || writer.update(servers.store(partition), PolicySnapshotWriter.IfAbsent.SKIP);
             } catch (StoreException e) {
                 LOG.debug("partition {} cannot be searched for a snapshot", partition, e);
             }
@@ -71,22 +69,21 @@ final class SnapshotConfirmation {
     List<String> forget(String partition) {
         long revision = new PolicyRegister(servers.etcd()).revision();
         KeyRules rules = new KeyRuleRegister(servers.etcd()).read().rules();
-        List<PartitionId> named =
-                writer.behind(receipt -> receipt.holdsBack(revision) || receipt.holdsBack(rules)).stream()
-                        .map(SnapshotReceipt::partition)
-                        .filter(id -> id.toString().equals(partition))
-                        .toList();
-        named.forEach(new SnapshotReceipts(servers.etcd())::forget);
+        List<PartitionId> named = writer.behind(ack -> ack.holdsBack(revision) || ack.holdsBack(rules)).stream()
+                .map(SnapshotAck::partition)
+                .filter(id -> id.toString().equals(partition))
+                .toList();
+        named.forEach(new SnapshotAcks(servers.etcd())::forget);
         return named.stream().map(id -> "the snapshot in partition " + id).toList();
     }
 
-    private List<SnapshotReceipt> behind(long revision) {
-        return writer.behind(receipt -> receipt.holdsBack(revision));
+    private List<SnapshotAck> behind(long revision) {
+        return writer.behind(ack -> ack.holdsBack(revision));
     }
 
-    private static String describe(SnapshotReceipt receipt, long revision, String failure) {
-        return "the snapshot in partition " + receipt.partition() + " has revision " + receipt.revision() + ", not "
+    private static String describe(SnapshotAck ack, long revision, String failure) {
+        return "the snapshot in partition " + ack.partition() + " has revision " + ack.revision() + ", not "
                 + revision + failure + "; if its server has stopped, run: foreshard policy forget "
-                + receipt.partition();
+                + ack.partition();
     }
 }

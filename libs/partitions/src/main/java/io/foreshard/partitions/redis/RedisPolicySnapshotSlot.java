@@ -1,29 +1,29 @@
 package io.foreshard.partitions.redis;
 
-import io.foreshard.core.recovery.SnapshotHead;
+import io.foreshard.core.recovery.PolicySnapshotHead;
 import io.foreshard.core.store.Bytes;
-import io.foreshard.partitions.SnapshotSlot;
+import io.foreshard.partitions.PolicySnapshotSlot;
 import java.time.Duration;
 import java.util.Optional;
 
 /** Keeps the snapshot in further fields of the hash that holds the default rule and the stamp. Thread-safe. */
-record RedisSnapshotSlot(RedisConnections connections) implements SnapshotSlot {
+record RedisPolicySnapshotSlot(RedisConnections connections) implements PolicySnapshotSlot {
     @Override
-    public Optional<SnapshotHead> head() {
-        return SnapshotHead.parse(read(new ScriptArguments().text("head")).text(0));
+    public Optional<PolicySnapshotHead> head() {
+        return PolicySnapshotHead.parse(read(new ScriptArguments().text("head")).text(0));
     }
 
     @Override
-    public Optional<Bytes> body(SnapshotHead head) {
+    public Optional<Bytes> body(PolicySnapshotHead head) {
         RedisRows answer = read(new ScriptArguments().text("body").text(head.text()));
         return answer.isNil(0) ? Optional.empty() : Optional.of(answer.bytes(0));
     }
 
     @Override
-    public boolean replace(Optional<SnapshotHead> seen, SnapshotHead next, Bytes body) {
+    public boolean replace(Optional<PolicySnapshotHead> seen, PolicySnapshotHead next, Bytes body) {
         ScriptArguments arguments = new ScriptArguments()
                 .text("replace")
-                .text(seen.map(SnapshotHead::text).orElse(""))
+                .text(seen.map(PolicySnapshotHead::text).orElse(""))
                 .text(next.text())
                 .text(next.server())
                 .bytes(body);
@@ -31,13 +31,13 @@ record RedisSnapshotSlot(RedisConnections connections) implements SnapshotSlot {
     }
 
     @Override
-    public void lend(Duration period) {
+    public void extendLease(Duration period) {
         var unused = connections.write(
                 RedisScripts.SNAPSHOT, new ScriptArguments().text("lend").number(period.toMillis()));
     }
 
     @Override
-    public Duration remainingLoan() {
+    public Duration remainingLease() {
         return Duration.ofMillis(read(new ScriptArguments().text("loan")).number(0));
     }
 

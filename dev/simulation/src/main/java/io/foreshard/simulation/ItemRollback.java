@@ -16,7 +16,7 @@ import java.util.function.BooleanSupplier;
  * The guarantees on writes do not hold for such a store, which is why this comes after all other checks. What must still hold is that no executor deletes the
  * last copy. Mutable; belongs to one thread.
  */
-final class Rollback {
+final class ItemRollback {
 
     /** This is several times the longest cooldown. */
     private static final long WATCHED_MICROS = 4_000_000;
@@ -25,7 +25,7 @@ final class Rollback {
     private final World world;
     private final Map<StoreServer, Map<ItemId, ModelItem>> backups = new HashMap<>();
 
-    Rollback(Cluster cluster) {
+    ItemRollback(Cluster cluster) {
         this.cluster = cluster;
         this.world = cluster.world;
     }

@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
  * @param policies a digest of the versions of all policies
  * @param keyRules the {@link KeyRules#fingerprint} of the registered rules
  */
-public record SnapshotHead(long serial, String server, String policies, String keyRules) {
+public record PolicySnapshotHead(long serial, String server, String policies, String keyRules) {
     /** A Redis that hides its ids reports this incarnation after every start. */
     private static final String HIDDEN_INCARNATION = "/";
 
@@ -49,10 +49,10 @@ public record SnapshotHead(long serial, String server, String policies, String k
     }
 
     /** Returns empty for any other text than that of {@link #text}. */
-    public static Optional<SnapshotHead> parse(String text) {
+    public static Optional<PolicySnapshotHead> parse(String text) {
         Matcher parts = TEXT.matcher(text);
         return parts.matches()
-                ? Optional.of(new SnapshotHead(
+                ? Optional.of(new PolicySnapshotHead(
                         Long.parseLong(parts.group(1)), parts.group(4), parts.group(2), parts.group(3)))
                 : Optional.empty();
     }
@@ -62,7 +62,7 @@ public record SnapshotHead(long serial, String server, String policies, String k
     }
 
     /** Returns whether the two differ at most in their serial. */
-    public boolean saysTheSameAs(SnapshotHead other) {
+    public boolean saysTheSameAs(PolicySnapshotHead other) {
         return server.equals(other.server) && policies.equals(other.policies) && keyRules.equals(other.keyRules);
     }
 }

@@ -10,7 +10,7 @@ import io.foreshard.partitions.TableCustomers;
 import io.foreshard.runtime.Backoff;
 import io.foreshard.runtime.Task;
 import io.foreshard.runtime.Ticker;
-import io.foreshard.workflows.policies.PolicyFence;
+import io.foreshard.workflows.policies.TableGroupFence;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
@@ -22,7 +22,7 @@ import java.util.stream.Stream;
  * executor writes each change, so that none depends on an election. Only the elected one repeats that now and then, for a fence that was installed
  * anew: an executor that is cut off must not keep writing old policies. One thread runs it, and any may ask what it has written.
  */
-public final class FencePolicies {
+public final class FencePolicyUpdater {
 
     private static final Duration INTERVAL = Duration.ofMillis(250);
 
@@ -44,7 +44,7 @@ public final class FencePolicies {
     }
 
     /** @param known supplies nothing until the policies are known */
-    public FencePolicies(
+    public FencePolicyUpdater(
             PartitionId partition,
             TableCustomers tables,
             AllowedHomes homes,
@@ -78,10 +78,10 @@ public final class FencePolicies {
         known.get().filter(policies -> isDue(policies, groups)).ifPresent(policies -> write(policies, groups));
     }
 
-    Stream<PolicyFence> fencesWith(Set<OperatorPolicy> policies) {
+    Stream<TableGroupFence> fencesWith(Set<OperatorPolicy> policies) {
         Written last = written;
         return last.policies().equals(policies)
-                ? last.groups().stream().map(group -> new PolicyFence(partition, group))
+                ? last.groups().stream().map(group -> new TableGroupFence(partition, group))
                 : Stream.empty();
     }
 
@@ -96,7 +96,7 @@ public final class FencePolicies {
         if (!policies.equals(written.policies())) {
             written = Written.NOTHING; // a write that fails may still have happened
         }
-        groups.forEach(group -> new PolicyFence(partition, group).write(tables, ordered, homes));
+        groups.forEach(group -> new TableGroupFence(partition, group).write(tables, ordered, homes));
         written = new Written(policies, groups);
         repeatAtNanos = ticker.nanos() + REPEAT_EVERY.toNanos();
     }

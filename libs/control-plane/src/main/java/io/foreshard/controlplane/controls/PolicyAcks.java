@@ -19,10 +19,10 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records which revision of the policies each process obeys. An executor starts nothing without its lease, so its receipt ends with the lease. A sidecar keeps
- * serving, so a copy of its receipt stays until it stops in good order or another one takes its address. Thread-safe; calls block.
+ * Records which revision of the policies each process obeys. An executor starts nothing without its lease, so its acknowledgement ends with the lease. A sidecar keeps
+ * serving, so a copy of its acknowledgement stays until it stops in good order or another one takes its address. Thread-safe; calls block.
  */
-public final class PolicyReceipts {
+public final class PolicyAcks {
 
     private final EtcdClient client;
     private final EtcdKeys keys;
@@ -32,10 +32,10 @@ public final class PolicyReceipts {
      *
      * @param addressOrNull where a sidecar listens; absent for an executor
      */
-    public record Signer(String name, @Nullable ListeningAddress addressOrNull) {
+    public record Participant(String name, @Nullable ListeningAddress addressOrNull) {
 
-        public static Signer executor(String id) {
-            return new Signer(id, null);
+        public static Participant executor(String id) {
+            return new Participant(id, null);
         }
 
         public Optional<ListeningAddress> address() {
@@ -56,64 +56,64 @@ public final class PolicyReceipts {
      *
      * @param fences those of table groups into which an executor has written this revision
      */
-    public record Receipt(Signer signer, long lease, long revision, Set<String> fences) {}
+    public record Ack(Participant participant, long lease, long revision, Set<String> fences) {}
 
     /**
      * Lists all processes that may be running.
      *
-     * @param leased the receipts of those that hold a lease
-     * @param lapsed the receipts of sidecars that were killed or are cut off from etcd
-     * @param unsigned describes those that hold a lease and have no receipt
+     * @param leased the acknowledgements of those that hold a lease
+     * @param lapsed the acknowledgements of sidecars that were killed or are cut off from etcd
+     * @param unacknowledged describes those that hold a lease and have no acknowledgement
      */
-    public record Roll(List<Receipt> leased, List<Receipt> lapsed, List<String> unsigned) {}
+    public record Roll(List<Ack> leased, List<Ack> lapsed, List<String> unacknowledged) {}
 
-    public PolicyReceipts(EtcdClient client) {
+    public PolicyAcks(EtcdClient client) {
         this.client = client;
         this.keys = client.keys();
     }
 
-    /** Records the receipt if its revision is still the latest, and returns whether it was. So no change overlooks a process that is just joining. */
-    public boolean sign(Receipt receipt) {
-        ByteSequence value = encode(receipt);
+    /** Records the acknowledgement if its revision is still the latest, and returns whether it was. So no change overlooks a process that is just joining. */
+    public boolean acknowledge(Ack ack) {
+        ByteSequence value = encode(ack);
         List<Op> puts = new ArrayList<>();
-        puts.add(Ops.putUnderLease(keys.policyReceipts() + Long.toHexString(receipt.lease()), value, receipt.lease()));
-        receipt.signer().address().ifPresent(address -> puts.add(Ops.put(keyOf(address), value)));
+        puts.add(Ops.putUnderLease(keys.policyAcks() + Long.toHexString(ack.lease()), value, ack.lease()));
+        ack.participant().address().ifPresent(address -> puts.add(Ops.put(keyOf(address), value)));
         return client.change(
-                        "record the policies that " + receipt.signer().describe() + " obeys",
-                        List.of(Ops.unchanged(keys.policyRevision(), receipt.revision())),
+                        "record the policies that " + ack.participant().describe() + " obeys",
+                        List.of(Ops.unchanged(keys.policyRevision(), ack.revision())),
                         puts.toArray(Op[]::new))
                 .isSucceeded();
     }
 
-    /** Deletes the lasting receipt of a sidecar that has ended, unless a successor has replaced it. */
-    public void forget(Receipt receipt) {
-        receipt.signer()
+    /** Deletes the lasting acknowledgement of a sidecar that has ended, unless a successor has replaced it. */
+    public void forget(Ack ack) {
+        ack.participant()
                 .address()
                 .flatMap(address -> client.find(keyOf(address)))
-                .filter(entry -> decode(entry).lease() == receipt.lease())
+                .filter(entry -> decode(entry).lease() == ack.lease())
                 .ifPresent(entry -> {
                     String key = EtcdKeys.text(entry.getKey());
                     client.change(
-                            "forget " + receipt.signer().describe(),
+                            "forget " + ack.participant().describe(),
                             List.of(Ops.unchanged(key, entry.getModRevision())),
                             Ops.delete(key));
                 });
     }
 
     public Roll roll() {
-        Map<Long, String> unsigned = members();
-        Map<Long, Receipt> leased = new TreeMap<>();
-        List<Receipt> lapsed = new ArrayList<>();
-        for (KeyValue entry : client.list(keys.policyReceipts())) {
+        Map<Long, String> unacknowledged = members();
+        Map<Long, Ack> leased = new TreeMap<>();
+        List<Ack> lapsed = new ArrayList<>();
+        for (KeyValue entry : client.list(keys.policyAcks())) {
             if (entry.getLease() == 0) {
                 lapsed.add(decode(entry));
             } else {
                 leased.put(entry.getLease(), decode(entry));
             }
         }
-        lapsed.removeIf(receipt -> leased.containsKey(receipt.lease()));
-        unsigned.keySet().removeAll(leased.keySet());
-        return new Roll(List.copyOf(leased.values()), lapsed, List.copyOf(unsigned.values()));
+        lapsed.removeIf(ack -> leased.containsKey(ack.lease()));
+        unacknowledged.keySet().removeAll(leased.keySet());
+        return new Roll(List.copyOf(leased.values()), lapsed, List.copyOf(unacknowledged.values()));
     }
 
     /** Returns the processes by their leases. A sidecar of release 0.1 or 0.2 shows only while it publishes a change log. */
@@ -129,17 +129,17 @@ public final class PolicyReceipts {
     }
 
     private String keyOf(ListeningAddress address) {
-        return keys.sidecarReceipts() + address.host() + "/" + address.bindAddress() + "/" + address.port();
+        return keys.sidecarAcks() + address.host() + "/" + address.bindAddress() + "/" + address.port();
     }
 
-    private static ByteSequence encode(Receipt receipt) {
+    private static ByteSequence encode(Ack ack) {
         ObjectNode value = Json.object()
-                .put("name", receipt.signer().name())
-                .put("lease", receipt.lease())
-                .put("revision", receipt.revision());
+                .put("name", ack.participant().name())
+                .put("lease", ack.lease())
+                .put("revision", ack.revision());
         ArrayNode fences = value.putArray("fences");
-        receipt.fences().forEach(fences::add);
-        receipt.signer()
+        ack.fences().forEach(fences::add);
+        ack.participant()
                 .address()
                 .ifPresent(at -> value.put("host", at.host())
                         .put("bindAddress", at.bindAddress())
@@ -147,7 +147,7 @@ public final class PolicyReceipts {
         return Json.bytes(value);
     }
 
-    private static Receipt decode(KeyValue entry) {
+    private static Ack decode(KeyValue entry) {
         return Json.read(entry, node -> {
             Set<String> fences = new TreeSet<>();
             node.path("fences").forEach(fence -> fences.add(fence.asText()));
@@ -155,8 +155,8 @@ public final class PolicyReceipts {
                     .map(host ->
                             new ListeningAddress(host, Json.text(node, "bindAddress"), (int) Json.number(node, "port")))
                     .orElse(null);
-            return new Receipt(
-                    new Signer(Json.text(node, "name"), address),
+            return new Ack(
+                    new Participant(Json.text(node, "name"), address),
                     Json.number(node, "lease"),
                     Json.number(node, "revision"),
                     fences);

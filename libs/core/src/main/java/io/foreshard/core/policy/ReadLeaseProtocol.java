@@ -3,46 +3,46 @@ package io.foreshard.core.policy;
 import static java.util.Objects.requireNonNull;
 
 import io.foreshard.core.PartitionId;
-import io.foreshard.core.recovery.SnapshotHead;
+import io.foreshard.core.recovery.PolicySnapshotHead;
 import java.time.Duration;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the snapshot of a store for a sidecar, and borrows it if the sidecar has not reached etcd. No receipt names such a sidecar, so it may use what it has
+ * Reads the snapshot of a store for a sidecar, and takes a read lease on it if the sidecar has not reached etcd. No acknowledgement names such a sidecar, so it may use what it has
  * read only for a period that it records in the store, and a change waits for the end of that period.
  *
- * <p>The reading that counts follows the loan, so a writer either sees the loan or has written before it. A first reading precedes the loan, so that a snapshot
+ * <p>The reading that counts follows the read lease, so a writer either sees the read lease or has written before it. A first reading precedes the read lease, so that a snapshot
  * which cannot be used holds no change back. The store's proof follows the head, so that it shows a restore in between.
  *
  * <p>A driver performs {@link Reading#effect} and passes the answer to {@link #step}, until there is no effect. It counts the {@link #PERIOD} from before its
- * request for the loan. Stateless.
+ * request for the read lease. Stateless.
  */
-public final class LoanProtocol {
+public final class ReadLeaseProtocol {
 
     public static final Duration PERIOD = Duration.ofSeconds(10);
 
-    private LoanProtocol() {}
+    private ReadLeaseProtocol() {}
 
     /** Names the step that is due. */
     public enum Phase {
         READING_HEAD,
         PROVING,
         READING_BODY,
-        LENDING,
+        EXTENDING_LEASE,
         ENDED
     }
 
     /**
      * The state of one reading. Immutable.
      *
-     * @param awaitsLoan whether the loan is still to be recorded
+     * @param awaitsReadLease whether the read lease is still to be recorded
      */
     public record Reading(
             PartitionId partition,
             Phase phase,
-            boolean awaitsLoan,
-            @Nullable SnapshotHead headOrNull,
+            boolean awaitsReadLease,
+            @Nullable PolicySnapshotHead headOrNull,
             @Nullable String objectionOrNull) {
 
         /** Returns what the driver has to do next, or empty if the reading has ended. */
@@ -52,7 +52,7 @@ public final class LoanProtocol {
                         case READING_HEAD -> new SnapshotEffect.ReadHead();
                         case PROVING -> new SnapshotEffect.Prove();
                         case READING_BODY -> new SnapshotEffect.ReadBody(requireNonNull(headOrNull));
-                        case LENDING -> new SnapshotEffect.Lend(PERIOD);
+                        case EXTENDING_LEASE -> new SnapshotEffect.ExtendLease(PERIOD);
                         case ENDED -> null;
                     });
         }
@@ -63,21 +63,21 @@ public final class LoanProtocol {
         }
 
         private Reading enter(Phase next) {
-            return new Reading(partition, next, awaitsLoan, headOrNull, null);
+            return new Reading(partition, next, awaitsReadLease, headOrNull, null);
         }
 
         private Reading failing(String objection) {
-            return new Reading(partition, Phase.ENDED, awaitsLoan, null, objection);
+            return new Reading(partition, Phase.ENDED, awaitsReadLease, null, objection);
         }
     }
 
-    /** Begins a reading without a loan. */
+    /** Begins a reading without a read lease. */
     public static Reading read(PartitionId partition) {
         return new Reading(partition, Phase.READING_HEAD, false, null, null);
     }
 
     /** Begins a reading that starts a new period. */
-    public static Reading borrow(PartitionId partition) {
+    public static Reading lease(PartitionId partition) {
         return new Reading(partition, Phase.READING_HEAD, true, null, null);
     }
 
@@ -91,7 +91,8 @@ public final class LoanProtocol {
             case READING_HEAD ->
                 signal.as(SnapshotSignal.HeadRead.class)
                         .head()
-                        .map(head -> new Reading(reading.partition(), Phase.PROVING, reading.awaitsLoan(), head, null))
+                        .map(head ->
+                                new Reading(reading.partition(), Phase.PROVING, reading.awaitsReadLease(), head, null))
                         .orElseGet(() -> reading.failing("has no snapshot of the policies and key rules"));
             case PROVING ->
                 requireNonNull(reading.headOrNull())
@@ -103,8 +104,9 @@ public final class LoanProtocol {
             case READING_BODY ->
                 signal instanceof SnapshotSignal.Conflict
                         ? reading.failing("is getting a new snapshot")
-                        : afterDone(signal, reading.enter(reading.awaitsLoan() ? Phase.LENDING : Phase.ENDED));
-            case LENDING -> afterDone(signal, read(reading.partition()));
+                        : afterDone(
+                                signal, reading.enter(reading.awaitsReadLease() ? Phase.EXTENDING_LEASE : Phase.ENDED));
+            case EXTENDING_LEASE -> afterDone(signal, read(reading.partition()));
             case ENDED -> throw new IllegalStateException("a reading that has ended does not expect " + signal);
         };
     }

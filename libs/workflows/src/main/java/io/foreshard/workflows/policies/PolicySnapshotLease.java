@@ -1,10 +1,10 @@
 package io.foreshard.workflows.policies;
 
-import io.foreshard.core.policy.LoanProtocol;
 import io.foreshard.core.policy.PolicyVersions;
+import io.foreshard.core.policy.ReadLeaseProtocol;
 import io.foreshard.core.policy.SnapshotEffect;
 import io.foreshard.core.policy.SnapshotSignal;
-import io.foreshard.core.recovery.SnapshotHead;
+import io.foreshard.core.recovery.PolicySnapshotHead;
 import io.foreshard.core.store.Bytes;
 import io.foreshard.core.store.StoreException;
 import io.foreshard.partitions.AsyncPartitionStore;
@@ -15,10 +15,10 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets a sidecar that has not reached etcd go by the snapshot in a store of its region, by performing the effects of the {@link LoanProtocol}. One thread at a
+ * Lets a sidecar that has not reached etcd go by the snapshot in a store of its region, by performing the effects of the {@link ReadLeaseProtocol}. One thread at a
  * time reads the store; any may ask.
  */
-public final class SnapshotLoan {
+public final class PolicySnapshotLease {
     private final AsyncPartitionStore store;
     private final Ticker ticker;
     private volatile long validUntilNanos;
@@ -26,33 +26,33 @@ public final class SnapshotLoan {
     private volatile @Nullable Content content;
 
     /** A snapshot for which its store vouches. */
-    public record Content(SnapshotHead head, PolicyVersions policies) {}
+    public record Content(PolicySnapshotHead head, PolicyVersions policies) {}
 
-    public SnapshotLoan(AsyncPartitionStore store, Ticker ticker) {
+    public PolicySnapshotLease(AsyncPartitionStore store, Ticker ticker) {
         this.store = store;
         this.ticker = ticker;
         this.validUntilNanos = ticker.nanos();
     }
 
     /**
-     * Reads the snapshot without borrowing it. The policies are transferred only if they have changed.
+     * Reads the snapshot without a lease on it. The policies are transferred only if they have changed.
      *
      * @throws StoreException if the store fails or cannot vouch for a snapshot
      */
     public Content read() {
-        return run(LoanProtocol.read(store.id()));
+        return run(ReadLeaseProtocol.read(store.id()));
     }
 
-    /** Begins a new period once the borrower obeys the present snapshot. It fails like {@link #read}, and then holds no change back. */
-    public void renew(Consumer<Content> borrower) {
-        borrower.accept(run(LoanProtocol.borrow(store.id())));
-        validUntilNanos = requestedAtNanos + LoanProtocol.PERIOD.toNanos();
+    /** Begins a new period once the holder obeys the present snapshot. It fails like {@link #read}, and then holds no change back. */
+    public void renew(Consumer<Content> holder) {
+        holder.accept(run(ReadLeaseProtocol.lease(store.id())));
+        validUntilNanos = requestedAtNanos + ReadLeaseProtocol.PERIOD.toNanos();
     }
 
-    private Content run(LoanProtocol.Reading begun) {
-        LoanProtocol.Reading reading = begun;
+    private Content run(ReadLeaseProtocol.Reading begun) {
+        ReadLeaseProtocol.Reading reading = begun;
         for (var effect = reading.effect(); effect.isPresent(); effect = reading.effect()) {
-            reading = LoanProtocol.step(reading, perform(effect.get()));
+            reading = ReadLeaseProtocol.step(reading, perform(effect.get()));
         }
         if (reading.objection().isPresent()) {
             throw unusable(reading.objection().get());
@@ -64,14 +64,14 @@ public final class SnapshotLoan {
         if (effect instanceof SnapshotEffect.ReadBody read) {
             return SnapshotSignal.doneIf(fetch(read.head()));
         }
-        if (effect instanceof SnapshotEffect.Lend) {
+        if (effect instanceof SnapshotEffect.ExtendLease) {
             requestedAtNanos = ticker.nanos();
         }
         return SnapshotCalls.perform(effect, store.stamps());
     }
 
     /** Returns false if the store no longer has this snapshot. */
-    private boolean fetch(SnapshotHead head) {
+    private boolean fetch(PolicySnapshotHead head) {
         Content known = content;
         if (known != null && known.head().equals(head)) {
             return true;

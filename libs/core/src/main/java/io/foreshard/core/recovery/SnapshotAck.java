@@ -5,12 +5,12 @@ import io.foreshard.core.keys.KeyRules;
 import java.util.Optional;
 
 /**
- * What etcd knows of the snapshot in one store. The receipt is written before the first snapshot, so a store without one holds no change back. Immutable.
+ * What etcd knows of the snapshot in one store. The acknowledgement is written before the first snapshot, so a store without one holds no change back. Immutable.
  *
  * @param revision no sidecar gets earlier policies than these from the store, or still goes by earlier ones that it got there
  * @param keyRules the fingerprint of the only rules that the store can vouch for; empty while they are being replaced
  */
-public record SnapshotReceipt(PartitionId partition, long revision, Optional<String> keyRules) {
+public record SnapshotAck(PartitionId partition, long revision, Optional<String> keyRules) {
     /** Returns whether this store keeps a revision of the policies from being in force. */
     public boolean holdsBack(long policyRevision) {
         return revision < policyRevision;
@@ -22,15 +22,15 @@ public record SnapshotReceipt(PartitionId partition, long revision, Optional<Str
     }
 
     /**
-     * Returns what etcd must hold before the write that earns this receipt. It is true whether that write succeeds, fails or arrives late.
+     * Returns what etcd must hold before the write that earns this acknowledgement. It is true whether that write succeeds, fails or arrives late.
      *
      * @param recorded is empty beside a snapshot if etcd has lost it, or an operator has had it forgotten
      */
-    public SnapshotReceipt beforeWrite(Optional<SnapshotReceipt> recorded, Optional<SnapshotHead> held) {
-        SnapshotReceipt known = recorded.or(
-                        () -> held.map(head -> new SnapshotReceipt(partition, 0, Optional.of(head.keyRules()))))
+    public SnapshotAck beforeWrite(Optional<SnapshotAck> recorded, Optional<PolicySnapshotHead> held) {
+        SnapshotAck known = recorded.or(
+                        () -> held.map(head -> new SnapshotAck(partition, 0, Optional.of(head.keyRules()))))
                 .orElse(this);
-        return new SnapshotReceipt(
+        return new SnapshotAck(
                 partition, known.revision, known.keyRules.equals(keyRules) ? keyRules : Optional.empty());
     }
 }
