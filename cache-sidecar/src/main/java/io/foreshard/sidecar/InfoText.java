@@ -2,7 +2,7 @@ package io.foreshard.sidecar;
 
 import io.foreshard.core.Region;
 import io.foreshard.runtime.Build;
-import io.foreshard.sidecar.items.LocalCache;
+import io.foreshard.sidecar.access.LocalCache;
 import io.foreshard.sidecar.items.Tier;
 import io.foreshard.sidecar.server.RespServer;
 import java.lang.management.ManagementFactory;

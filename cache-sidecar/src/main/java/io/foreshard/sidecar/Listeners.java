@@ -8,7 +8,7 @@ import io.foreshard.sidecar.command.HomeCommands;
 import io.foreshard.sidecar.command.KeySpace;
 import io.foreshard.sidecar.command.SlowLog;
 import io.foreshard.sidecar.command.Users;
-import io.foreshard.sidecar.items.Listings;
+import io.foreshard.sidecar.routing.Listings;
 import io.foreshard.sidecar.server.CommandRunner;
 import io.foreshard.sidecar.server.RequestLog;
 import io.foreshard.sidecar.server.RespServer;

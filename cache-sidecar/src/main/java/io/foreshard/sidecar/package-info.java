@@ -1,6 +1,7 @@
 /**
  * The Redis-protocol service of one region. {@code server.ConnectionHandler} parses a request, {@code command.Commands} plans it, {@code
- * items.ReadPath} answers every read (from the caches or the item's home) and {@code items.WritePath} carries out every write.
+ * access.ReadPath} answers every read (from the caches or the item's home) and {@code access.WritePath} carries out every write. Both reach a home through {@code
+ * routing.HomeRouter}.
  *
  * <p>This package is internal and may change in any release, except that {@link io.foreshard.sidecar.CacheSidecar} stays a main
  * class.

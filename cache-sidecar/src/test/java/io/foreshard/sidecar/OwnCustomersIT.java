@@ -31,7 +31,7 @@ import io.foreshard.partitions.PartitionStores;
 import io.foreshard.partitions.tables.TableGroupInstallation;
 import io.foreshard.runtime.Resources;
 import io.foreshard.servers.RedisServer;
-import io.foreshard.sidecar.items.HomeRouter;
+import io.foreshard.sidecar.routing.HomeRouter;
 import io.foreshard.workflows.homes.CustomerAssignments;
 import java.io.IOException;
 import java.sql.Connection;

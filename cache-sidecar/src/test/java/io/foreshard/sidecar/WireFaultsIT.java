@@ -11,7 +11,7 @@ import io.foreshard.servers.RedisServer;
 import io.foreshard.servers.TemporaryFolder;
 import io.foreshard.sidecar.WireLane.Fault;
 import io.foreshard.sidecar.WireLane.Situation;
-import io.foreshard.sidecar.items.StoreWrites;
+import io.foreshard.sidecar.routing.StoreWrites;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;

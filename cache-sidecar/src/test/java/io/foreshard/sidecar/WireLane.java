@@ -18,7 +18,7 @@ import io.foreshard.partitions.PartitionOptions;
 import io.foreshard.partitions.PartitionStores;
 import io.foreshard.servers.BreakingRelay;
 import io.foreshard.servers.BreakingRelay.HeldRequest;
-import io.foreshard.sidecar.items.StoreWrites;
+import io.foreshard.sidecar.routing.StoreWrites;
 import java.io.IOException;
 import java.util.EnumSet;
 import java.util.HashMap;

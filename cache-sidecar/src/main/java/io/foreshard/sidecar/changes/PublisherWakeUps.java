@@ -5,7 +5,7 @@ import io.foreshard.core.PartitionId;
 import io.foreshard.core.store.PartitionStore;
 import io.foreshard.core.store.WriteOutcome;
 import io.foreshard.runtime.RunningTask;
-import io.foreshard.sidecar.items.StoreWrites;
+import io.foreshard.sidecar.routing.StoreWrites;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -2,8 +2,8 @@ package io.foreshard.sidecar.command;
 
 import io.foreshard.core.store.Mutation;
 import io.foreshard.runtime.Callbacks;
+import io.foreshard.sidecar.access.WritePath;
 import io.foreshard.sidecar.items.Key;
-import io.foreshard.sidecar.items.WritePath;
 import io.foreshard.sidecar.resp.Reply;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -2,9 +2,9 @@ package io.foreshard.sidecar.command;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.foreshard.sidecar.items.Listings;
 import io.foreshard.sidecar.resp.Reply;
 import io.foreshard.sidecar.resp.RequestParser;
+import io.foreshard.sidecar.routing.Listings;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Locale;

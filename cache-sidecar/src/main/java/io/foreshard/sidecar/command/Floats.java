@@ -3,7 +3,7 @@ package io.foreshard.sidecar.command;
 import io.foreshard.core.store.Bytes;
 import io.foreshard.core.store.ItemValue;
 import io.foreshard.core.store.Mutation;
-import io.foreshard.sidecar.items.Draft;
+import io.foreshard.sidecar.access.Draft;
 import io.foreshard.sidecar.resp.Reply;
 import java.math.BigDecimal;
 import java.math.RoundingMode;

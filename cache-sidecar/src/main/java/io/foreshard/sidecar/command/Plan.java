@@ -1,10 +1,10 @@
 package io.foreshard.sidecar.command;
 
 import io.foreshard.core.store.Mutation;
-import io.foreshard.sidecar.items.Draft;
+import io.foreshard.sidecar.access.Draft;
+import io.foreshard.sidecar.access.WritePath;
 import io.foreshard.sidecar.items.ItemCopy;
 import io.foreshard.sidecar.items.Key;
-import io.foreshard.sidecar.items.WritePath;
 import io.foreshard.sidecar.items.WriteResult;
 import io.foreshard.sidecar.resp.Reply;
 import java.util.ArrayList;

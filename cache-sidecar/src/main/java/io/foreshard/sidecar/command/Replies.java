@@ -2,8 +2,8 @@ package io.foreshard.sidecar.command;
 
 import io.foreshard.core.store.Bytes;
 import io.foreshard.core.store.Mutation;
-import io.foreshard.sidecar.items.HomeException;
 import io.foreshard.sidecar.resp.Reply;
+import io.foreshard.sidecar.routing.HomeException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;

@@ -3,7 +3,7 @@ package io.foreshard.sidecar.command;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.foreshard.core.store.Bytes;
-import io.foreshard.sidecar.items.Draft;
+import io.foreshard.sidecar.access.Draft;
 import io.foreshard.sidecar.memory.HeapShare;
 import io.foreshard.sidecar.resp.Reply;
 import io.foreshard.sidecar.script.Script;

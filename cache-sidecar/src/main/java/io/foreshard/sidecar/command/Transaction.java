@@ -1,6 +1,6 @@
 package io.foreshard.sidecar.command;
 
-import io.foreshard.sidecar.items.Draft;
+import io.foreshard.sidecar.access.Draft;
 import io.foreshard.sidecar.items.Key;
 import io.foreshard.sidecar.resp.Reply;
 import java.util.ArrayList;

@@ -1,7 +1,7 @@
 package io.foreshard.sidecar.command;
 
 import io.foreshard.core.store.ForgettingRules;
-import io.foreshard.sidecar.items.Draft;
+import io.foreshard.sidecar.access.Draft;
 import io.foreshard.sidecar.items.ItemCopy;
 import io.foreshard.sidecar.items.Key;
 import org.jspecify.annotations.Nullable;

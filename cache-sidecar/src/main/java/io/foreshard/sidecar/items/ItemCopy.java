@@ -7,6 +7,7 @@ import io.foreshard.core.store.Bytes;
 import io.foreshard.core.store.ForgettingRules;
 import io.foreshard.core.store.ItemValue;
 import io.foreshard.core.store.ReadOutcome;
+import io.foreshard.sidecar.access.ReadPath;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -60,7 +61,7 @@ public record ItemCopy(
     }
 
     /** What a store answered. */
-    static ItemCopy of(Key key, ReadOutcome.Answered read, Home home, long asOfMillis, Watermark watermark) {
+    public static ItemCopy of(Key key, ReadOutcome.Answered read, Home home, long asOfMillis, Watermark watermark) {
         long expiry = read.expiresAtMillis().orElse(NEVER);
         return new ItemCopy(key, read.value().orElse(null), home, read.version(), expiry, asOfMillis, watermark);
     }
@@ -71,12 +72,12 @@ public record ItemCopy(
     }
 
     /** Returns what a write at the same home has made of this copy. It is kept no longer, so only reads keep an item in a cache. */
-    ItemCopy after(WriteResult written, ItemValue next, long askedAtMillis) {
+    public ItemCopy after(WriteResult written, ItemValue next, long askedAtMillis) {
         return new ItemCopy(key, next, home, written.version(), written.endMillis(), askedAtMillis, watermark)
                 .with(keptUntilMillis, Origin.WRITTEN);
     }
 
-    ItemCopy with(long untilMillis, Origin other) {
+    public ItemCopy with(long untilMillis, Origin other) {
         return new ItemCopy(key, value, home, version, expiresAtMillis, asOfMillis, watermark, untilMillis, other);
     }
 
@@ -142,12 +143,12 @@ public record ItemCopy(
         return value == null ? 0 : value.size();
     }
 
-    boolean isSameReadAs(ItemCopy other) {
+    public boolean isSameReadAs(ItemCopy other) {
         return itemVersion().equals(other.itemVersion()) && asOfMillis == other.asOfMillis;
     }
 
     /** Whether it comes after the other one: a state that may be newer, or the same read later. The caller's floor shows that it is not older. */
-    boolean isNewerThan(ItemCopy other) {
+    public boolean isNewerThan(ItemCopy other) {
         return other.itemVersion().mayPrecede(itemVersion())
                 || (itemVersion().equals(other.itemVersion()) && asOfMillis > other.asOfMillis);
     }

@@ -17,7 +17,7 @@ import java.util.Optional;
  */
 public record WriteResult(Key key, Mutation.Reply reply, Home home, long version, long endMillis, boolean isRepeated) {
 
-    static WriteResult of(Key key, Mutation mutation, Home home, WriteOutcome.Accepted accepted) {
+    public static WriteResult of(Key key, Mutation mutation, Home home, WriteOutcome.Accepted accepted) {
         boolean gone = !ForgettingRules.hasRecord(accepted.version()) || deletes(mutation, accepted.reply());
         long end = gone ? 0 : accepted.expiresAtMillis().orElse(ItemCopy.NEVER);
         return new WriteResult(key, accepted.reply(), home, accepted.version(), end, accepted.repeated());
@@ -33,7 +33,7 @@ public record WriteResult(Key key, Mutation.Reply reply, Home home, long version
     }
 
     /** Returns the string that a {@code SET} has left. Other writes may have followed the first attempt of a repeated one. */
-    Optional<ItemValue> valueAfter(Mutation mutation) {
+    public Optional<ItemValue> valueAfter(Mutation mutation) {
         boolean isDone = reply instanceof Mutation.Reply.Done && !isRepeated && endMillis > 0;
         return isDone && mutation instanceof Mutation.Put put && leavesString(put)
                 ? Optional.of(put.value())

@@ -20,7 +20,7 @@ import io.foreshard.core.store.StoreException;
 import io.foreshard.core.store.WriteOutcome;
 import io.foreshard.runtime.DaemonThreads;
 import io.foreshard.runtime.LimitedLog;
-import io.foreshard.sidecar.items.StoreWrites;
+import io.foreshard.sidecar.routing.StoreWrites;
 import io.foreshard.workflows.homes.CustomerAssignments;
 import java.time.Duration;
 import java.util.HashMap;

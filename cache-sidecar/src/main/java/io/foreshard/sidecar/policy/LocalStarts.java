@@ -4,8 +4,8 @@ import io.foreshard.controlplane.shardmap.Located;
 import io.foreshard.controlplane.shardmap.ShardMapReader;
 import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
-import io.foreshard.sidecar.items.HomeAssigner;
 import io.foreshard.sidecar.items.Key;
+import io.foreshard.sidecar.routing.HomeAssigner;
 import java.util.Optional;
 
 /**

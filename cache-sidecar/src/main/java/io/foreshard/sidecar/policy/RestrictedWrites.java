@@ -12,7 +12,7 @@ import io.foreshard.core.store.PartitionStore.Write;
 import io.foreshard.core.store.ReadOutcome;
 import io.foreshard.core.store.Refusal;
 import io.foreshard.core.store.WriteOutcome;
-import io.foreshard.sidecar.items.StoreWrites;
+import io.foreshard.sidecar.routing.StoreWrites;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Iterator;

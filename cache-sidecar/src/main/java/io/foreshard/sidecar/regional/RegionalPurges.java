@@ -2,8 +2,8 @@ package io.foreshard.sidecar.regional;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.foreshard.sidecar.items.BatchWorkerPool;
 import io.foreshard.sidecar.items.Key;
+import io.foreshard.sidecar.routing.BatchWorkerPool;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.RejectedExecutionException;

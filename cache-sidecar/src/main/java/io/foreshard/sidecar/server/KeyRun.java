@@ -1,7 +1,7 @@
 package io.foreshard.sidecar.server;
 
 import io.foreshard.sidecar.command.Plan;
-import io.foreshard.sidecar.items.BatchRetryRule;
+import io.foreshard.sidecar.routing.BatchRetryRule;
 import java.util.ArrayList;
 import java.util.List;
 

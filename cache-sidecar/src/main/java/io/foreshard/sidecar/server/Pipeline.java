@@ -2,10 +2,10 @@ package io.foreshard.sidecar.server;
 
 import io.foreshard.sidecar.command.Plan;
 import io.foreshard.sidecar.command.Replies;
-import io.foreshard.sidecar.items.HomeException;
 import io.foreshard.sidecar.items.Key;
 import io.foreshard.sidecar.memory.ByteBudget;
 import io.foreshard.sidecar.resp.Reply;
+import io.foreshard.sidecar.routing.HomeException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The commands of one connection that are in work, in the order of their replies. A pipelined connection sees what it would see one command at a time, but
  * commands on different keys run in parallel. Those on the same key wait for each other, with two exceptions: consecutive ones may start together as a {@link KeyRun},
- * and similar writes start in their order without waiting, since {@link io.foreshard.sidecar.items.WriteSequence} keeps it. A command without keys waits for all before it and delays all after
+ * and similar writes start in their order without waiting, since {@link io.foreshard.sidecar.routing.WriteSequence} keeps it. A command without keys waits for all before it and delays all after
  * it. Belongs to the event loop.
  */
 final class Pipeline {

@@ -4,11 +4,11 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.foreshard.configuration.SidecarConfiguration;
 import io.foreshard.configuration.SidecarSettings;
+import io.foreshard.sidecar.access.ReadPath;
 import io.foreshard.sidecar.command.ClientSession;
 import io.foreshard.sidecar.command.CommandPlanner;
 import io.foreshard.sidecar.command.SlowLog;
 import io.foreshard.sidecar.command.Users;
-import io.foreshard.sidecar.items.ReadPath;
 import io.foreshard.sidecar.memory.ByteBudget;
 import io.foreshard.sidecar.memory.HeapShare;
 import io.foreshard.sidecar.resp.RequestLimits;

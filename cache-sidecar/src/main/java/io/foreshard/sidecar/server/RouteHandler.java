@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.foreshard.runtime.LimitedLog;
 import io.foreshard.sidecar.command.ForwardingRoutes;
-import io.foreshard.sidecar.items.HomeException;
+import io.foreshard.sidecar.routing.HomeException;
 import io.foreshard.sidecar.transport.EventLoops;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;

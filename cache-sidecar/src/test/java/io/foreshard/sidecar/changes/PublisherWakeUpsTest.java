@@ -11,7 +11,7 @@ import io.foreshard.runtime.RunningTask;
 import io.foreshard.runtime.Supervisor;
 import io.foreshard.runtime.Task;
 import io.foreshard.runtime.Ticker;
-import io.foreshard.sidecar.items.StoreWrites;
+import io.foreshard.sidecar.routing.StoreWrites;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.List;

@@ -19,7 +19,7 @@ import io.foreshard.core.store.PartitionStore.Write;
 import io.foreshard.core.store.Refusal;
 import io.foreshard.core.store.WriteOutcome;
 import io.foreshard.schemas.PlacementPolicy;
-import io.foreshard.sidecar.items.StoreWrites;
+import io.foreshard.sidecar.routing.StoreWrites;
 import io.foreshard.simulation.ModelPartitionStore;
 import java.time.Duration;
 import java.time.InstantSource;

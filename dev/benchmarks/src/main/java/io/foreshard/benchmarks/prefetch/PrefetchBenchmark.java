@@ -9,7 +9,7 @@ import io.foreshard.configuration.document.SettingRecords;
 import io.foreshard.core.Topology;
 import io.foreshard.core.prefetch.PrefetchLedger;
 import io.foreshard.report.Report;
-import io.foreshard.sidecar.items.ReadPath;
+import io.foreshard.sidecar.access.ReadPath;
 import io.foreshard.stack.report.ProgressLog;
 import io.foreshard.whatif.Access;
 import io.foreshard.whatif.AccessLog;

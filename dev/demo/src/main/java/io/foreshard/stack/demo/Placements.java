@@ -8,7 +8,7 @@ import io.foreshard.core.ItemId;
 import io.foreshard.core.Region;
 import io.foreshard.core.Topology;
 import io.foreshard.core.placement.prices.RegionPrices;
-import io.foreshard.sidecar.items.ReadPath;
+import io.foreshard.sidecar.access.ReadPath;
 import io.foreshard.stack.demo.DemoResult.Load;
 import io.foreshard.stack.demo.DemoResult.Placement;
 import io.foreshard.whatif.Access;

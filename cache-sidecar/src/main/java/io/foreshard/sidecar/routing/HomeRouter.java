@@ -1,0 +1,456 @@
+package io.foreshard.sidecar.routing;
+
+import io.foreshard.controlplane.homes.ErasureRegister;
+import io.foreshard.core.Home;
+import io.foreshard.core.ItemId;
+import io.foreshard.core.PartitionId;
+import io.foreshard.core.access.Routing;
+import io.foreshard.core.access.Watermark;
+import io.foreshard.core.access.WriteAttempts;
+import io.foreshard.core.store.Mutation;
+import io.foreshard.core.store.OwnerRules;
+import io.foreshard.core.store.PartitionStore;
+import io.foreshard.core.store.ReadOutcome;
+import io.foreshard.core.store.Refusal;
+import io.foreshard.core.store.RememberedReplies;
+import io.foreshard.core.store.StoreClock;
+import io.foreshard.core.store.StoreException;
+import io.foreshard.core.store.WriteOutcome;
+import io.foreshard.partitions.Reachability;
+import io.foreshard.partitions.StoreGate;
+import io.foreshard.partitions.redis.RedisFailures;
+import io.foreshard.runtime.Callbacks;
+import io.foreshard.sidecar.items.ChangeLogWatermarks;
+import io.foreshard.sidecar.items.ItemCopy;
+import io.foreshard.sidecar.items.Key;
+import io.foreshard.sidecar.items.Tier;
+import io.foreshard.sidecar.items.WriteResult;
+import io.foreshard.sidecar.memory.ByteBudget;
+import io.foreshard.sidecar.memory.HeapShare;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * All homes: sends an operation to the one that owns its item under the map's epoch, and to the next one if the item has moved, is
+ * frozen, or the home does not answer, within {@link Routing}'s bounds. No other layer repeats a write that got no answer, and
+ * {@link WriteAttempts} decides what follows from one. Thread-safe; nothing blocks the caller. Results fail with {@link HomeException}.
+ */
+public final class HomeRouter implements AutoCloseable {
+
+    private static final Logger LOG = LoggerFactory.getLogger(HomeRouter.class);
+
+    private final Map<PartitionId, ? extends PartitionStore> stores;
+    private final HomeMap map;
+    private final MissedMoves missedMoves;
+    private volatile BiConsumer<Key, Home> redirects = (key, home) -> {};
+    private final ByteBudget loaded = new ByteBudget(HeapShare.FROM_HOMES.bytes());
+    private final Map<PartitionId, HomeConnection> connections = new HashMap<>();
+    private final RouterSettings settings;
+    private final Routing routing;
+    private final ChangeLogWatermarks watermarks;
+    private final ScheduledExecutorService timer;
+    private final InstantSource clock;
+
+    /** @param stores every partition there is; they stay the caller's to close */
+    public HomeRouter(
+            Map<PartitionId, ? extends PartitionStore> stores,
+            HomeMap map,
+            RouterSettings settings,
+            ChangeLogWatermarks watermarks,
+            ScheduledExecutorService timer,
+            InstantSource clock) {
+        this.stores = stores;
+        this.map = map;
+        this.missedMoves = new MissedMoves(map, this::dispatch);
+        this.settings = settings;
+        this.routing = settings.routing();
+        this.watermarks = watermarks;
+        this.timer = timer;
+        this.clock = clock;
+        stores.forEach((id, store) -> connections.put(id, new HomeConnection(store, settings, this)));
+    }
+
+    public Map<PartitionId, PartitionStore> stores() {
+        return Collections.unmodifiableMap(stores);
+    }
+
+    /** Returns the home that a request for the item tries first. */
+    public CompletableFuture<Home> locate(ItemId item) {
+        return map.locate(item);
+    }
+
+    /** Reads from the homes in parallel, with one round trip to each. The results are in the order of the keys. */
+    public List<CompletableFuture<ItemCopy>> read(List<Key> keys) {
+        return read(keys, key -> key, key -> locate(key.item()));
+    }
+
+    /** Reads as {@link #read(List)} does, for a caller that has work to do between finding a home and asking it. */
+    public <T> List<CompletableFuture<ItemCopy>> read(
+            List<T> wanted, Function<T, Key> keyOf, Function<T, CompletableFuture<Home>> locate) {
+        List<CompletableFuture<ItemCopy>> results = new ArrayList<>(wanted.size());
+        Map<PartitionId, List<HomeRequest.Read>> groups = new HashMap<>();
+        for (T one : wanted) {
+            HomeRequest.Read read = new HomeRequest.Read(keyOf.apply(one));
+            results.add(read.result());
+            CompletableFuture<Home> located = locate.apply(one);
+            if (located.isDone() && !located.isCompletedExceptionally()) {
+                address(read, located.join());
+                groups.computeIfAbsent(read.home().partition(), id -> new ArrayList<>())
+                        .add(read);
+            } else {
+                follow(read, located);
+            }
+        }
+        groups.forEach((id, group) ->
+                connection(id).ifPresentOrElse(to -> to.read(group), () -> group.forEach(this::noSuchPartition)));
+        return results;
+    }
+
+    /** Writes at the home. If the result succeeds, the write was applied exactly once. If the outcome is unknown, the failure says so. */
+    public CompletableFuture<WriteResult> write(Key key, Mutation mutation) {
+        HomeRequest.Step step = HomeRequest.Step.of(mutation);
+        write(new HomeRequest.Write(key, List.of(step), /* interactive= */ true));
+        return step.written();
+    }
+
+    /** Sends a batch of writes to one item, each of which is answered as by {@link #write(Key, Mutation)}. */
+    void write(HomeRequest.Write write) {
+        follow(write, locate(write.key().item()));
+    }
+
+    /** @param listener gets each read that is sent again, with its new home; must not block */
+    public void onRedirect(BiConsumer<Key, Home> listener) {
+        redirects = listener;
+    }
+
+    /** Operations that wait for this partition. */
+    public int depth(PartitionId partition) {
+        return connection(partition).map(HomeConnection::depth).orElse(0);
+    }
+
+    /** Whether this partition has not answered recently. */
+    public boolean isDown(PartitionId partition) {
+        return connection(partition).map(to -> to.reachability().isDown()).orElse(false);
+    }
+
+    public HomeMap map() {
+        return map;
+    }
+
+    public Reachability reachability(PartitionId partition) {
+        return connection(partition).orElseThrow().reachability();
+    }
+
+    /** Returns the tier of an answer from this home, which depends on whether the home is in this region. */
+    public Tier tierOf(PartitionId home) {
+        return settings.nearby().contains(home) ? Tier.LOCAL_HOME : Tier.REMOTE_HOME;
+    }
+
+    public boolean isFar(Home home) {
+        return !settings.nearby().contains(home.partition());
+    }
+
+    private Optional<HomeConnection> connection(PartitionId id) {
+        return Optional.ofNullable(connections.get(id));
+    }
+
+    private void follow(HomeRequest<?> request, CompletableFuture<Home> located) {
+        Callbacks.whenDone(located, (home, failure) -> {
+            if (failure == null) {
+                dispatch(request, home);
+            } else {
+                LOG.debug("the shard map cannot be read", failure);
+                giveUp(request, Routing.Reason.UNREACHABLE, "the shard map cannot be read");
+            }
+        });
+    }
+
+    private void address(HomeRequest<?> request, Home home) {
+        request.goTo(home);
+        if (settings.nearby().contains(home.partition())) {
+            request.enterRegion();
+        } else {
+            missedMoves.watch(request);
+        }
+    }
+
+    private void dispatch(HomeRequest<?> request, Home home) {
+        address(request, home);
+        Optional<HomeConnection> to = connection(home.partition());
+        if (to.isEmpty()) {
+            noSuchPartition(request);
+        } else if (request instanceof HomeRequest.Read read) {
+            to.get().read(List.of(read));
+            if (read.attempts() > 0) {
+                redirects.accept(read.key(), home);
+            }
+        } else if (request instanceof HomeRequest.Write write) {
+            to.get().write(write);
+        }
+    }
+
+    private void noSuchPartition(HomeRequest<?> request) {
+        if (request.home().partition().equals(ErasureRegister.CLOSED)) {
+            onRefusal(request, new Refusal.AskMap());
+        } else {
+            giveUp(request, Routing.Reason.BROKEN, "its partition is not in the sidecar's configuration");
+        }
+    }
+
+    private void take(HomeRequest<?> request, Routing.Step step) {
+        if (step instanceof Routing.Step.AskHome next
+                && !connections.containsKey(next.home().partition())) {
+            // The store names a partition that was removed, or none at all while it leaves the default rule.
+            askMap(
+                    request,
+                    routing.whileMovingMillis(request.elapsedMillis()),
+                    request.home().epoch() + 1);
+        } else if (step instanceof Routing.Step.AskHome next) {
+            map.noteRedirect(request.key().item(), next.home());
+            dispatch(request, next.home());
+        } else if (step instanceof Routing.Step.AskMap next) {
+            long minEpoch = request.home().epoch() + (next.isOutdated() ? 1 : 0);
+            askMap(request, next.pauseMillis(), minEpoch);
+        } else if (step instanceof Routing.Step.Repeat next) {
+            later(request, next.pauseMillis(), () -> dispatch(request, request.home()));
+        } else if (step instanceof Routing.Step.GiveUp end) {
+            giveUp(request, end.reason(), "");
+        }
+    }
+
+    /** Continues as soon as another home becomes known, or once the map names one that is worth asking. */
+    private void askMap(HomeRequest<?> request, long pauseMillis, long minEpoch) {
+        CompletableFuture<Home> next =
+                map.awaitHome(request.key().item(), request.home().epoch() + 1);
+        follow(request, next);
+        refresh(request, pauseMillis, minEpoch, next);
+    }
+
+    /** Reads the map after the pause, and again with growing pauses while it names the home that has just refused. */
+    private void refresh(HomeRequest<?> request, long pauseMillis, long minEpoch, CompletableFuture<Home> next) {
+        later(request, pauseMillis, () -> {
+            if (next.isDone()) {
+                return;
+            }
+            Callbacks.whenDone(map.refresh(request.key().item(), minEpoch), (home, failure) -> {
+                if (failure != null) {
+                    next.completeExceptionally(failure);
+                } else if (request.mayGoTo(home, routing)) {
+                    next.complete(home);
+                } else if (!next.isDone()) {
+                    refresh(request, routing.whileMovingMillis(request.elapsedMillis()), minEpoch, next);
+                }
+            });
+        });
+    }
+
+    private void later(HomeRequest<?> request, long pauseMillis, Runnable next) {
+        if (pauseMillis == 0) {
+            next.run();
+        } else {
+            onTimer(request, pauseMillis, next);
+        }
+    }
+
+    private void onTimer(HomeRequest<?> request, long pauseMillis, Runnable next) {
+        try {
+            var unused = timer.schedule(next, pauseMillis, TimeUnit.MILLISECONDS);
+        } catch (RejectedExecutionException e) {
+            giveUp(request, Routing.Reason.UNREACHABLE, "this sidecar is shutting down");
+        }
+    }
+
+    void giveUp(HomeRequest<?> request, Routing.Reason reason, String why) {
+        Routing.Reason reported = request.reported(reason);
+        Optional<String> obstacle = reported == Routing.Reason.MOVING && request instanceof HomeRequest.Write
+                ? settings.writes()
+                        .obstacleToCreating(request.key().item(), request.home().partition())
+                : Optional.empty();
+        request.fail(
+                obstacle.isPresent()
+                        ? new HomeException(
+                                reported,
+                                "TRYAGAIN '" + request.key() + "' cannot be written at present: " + obstacle.get())
+                        : request.failure(reported, why));
+    }
+
+    /** Returns the budget for values that have been read, until their batch ends. */
+    ByteBudget loaded() {
+        return loaded;
+    }
+
+    long nowMillis() {
+        return clock.millis();
+    }
+
+    public boolean clocksAgree(ItemCopy copy) {
+        return watermarks.of(copy.home().partition(), copy.key()).clocksAgree();
+    }
+
+    public StoreClock clockOf(Home home) {
+        PartitionStore store = stores.get(home.partition());
+        return store == null ? StoreClock.UNKNOWN : store.clock();
+    }
+
+    /** Returns whether the request may still be sent, and fails it if its time is up. One that was given up during its call is never sent again. */
+    boolean isInTime(HomeRequest<?> request) {
+        if (request.result().isDone() || request.isHandedOver()) {
+            return false;
+        }
+        boolean inTime = request.elapsedMillis() < routing.deadline().toMillis();
+        if (!inTime) {
+            String why = request.isInDoubt()
+                    ? "its home has not answered within sidecar.requestTimeout"
+                    : "too many operations are waiting for it";
+            giveUp(request, Routing.Reason.OVERLOADED, why);
+        }
+        return inTime;
+    }
+
+    /** @param asOfMillis clock time before the home was asked */
+    void onRead(HomeRequest.Read read, ReadOutcome outcome, long asOfMillis) {
+        if (outcome instanceof ReadOutcome.Answered answered) {
+            Watermark watermark = watermarks.of(read.home().partition(), read.key());
+            read.result().complete(ItemCopy.of(read.key(), answered, read.home(), asOfMillis, watermark));
+        } else if (outcome instanceof ReadOutcome.Refused refused) {
+            onRefusal(read, refused.refusal());
+        }
+    }
+
+    /** @param outcomes of its remaining writes; after the first that was not accepted nothing was done */
+    void onWrite(HomeRequest.Write write, List<WriteOutcome> outcomes) {
+        for (WriteOutcome outcome : outcomes) {
+            if (outcome instanceof WriteOutcome.Accepted accepted) {
+                if (RememberedReplies.isLost(write.remaining().get(0).mutation(), accepted.reply())) {
+                    giveUp(write, Routing.Reason.UNKNOWN, "its reply was lost, and was too long to be remembered");
+                    return;
+                }
+                write.accepted(accepted);
+            } else if (outcome instanceof WriteOutcome.Refused refused) {
+                if (refused.refusal() instanceof Refusal.UnknownCustomer) {
+                    place(write);
+                } else {
+                    onRefusal(write, refused.refusal());
+                }
+                return;
+            } else if (outcome instanceof WriteOutcome.Failed failed) {
+                onFailure(write, failed.failure());
+                return;
+            }
+        }
+    }
+
+    /** No thread waits meanwhile. The write then begins anew, so that placing its customer does not use up the time that it may wait for a move. */
+    private void place(HomeRequest.Write write) {
+        Callbacks.onSuccess(settings.newCustomers().place(write.key().item(), write.home()), home -> {
+            write.customerIsPlaced = true;
+            write.startClockAt(System.nanoTime());
+            dispatch(write, home);
+        });
+    }
+
+    /** Ends a request that only an operator can help. */
+    private void refuse(HomeRequest<?> request, String ofPartition) {
+        String why = "partition " + request.home().partition() + " " + ofPartition;
+        if (request.isInDoubt()) {
+            giveUp(request, Routing.Reason.UNKNOWN, why);
+        } else {
+            request.fail(HomeException.inDoubt(request.key(), why));
+        }
+    }
+
+    private void onRefusal(HomeRequest<?> request, Refusal refusal) {
+        if (refusal instanceof Refusal.Stale stale && stale.home().partition().equals(OwnerRules.IN_DOUBT)) {
+            unlessElsewhere(
+                    request,
+                    request.nextAttempt(),
+                    () -> refuse(
+                            request, "has gone back to a state before it became the home; run foreshard reconcile"));
+            return;
+        }
+        int attempt = request.nextAttempt();
+        Routing.Step step = routing.afterRefusal(refusal, request.home(), attempt, request.elapsedMillis());
+        if (attempt == 1 && step instanceof Routing.Step.Repeat next) {
+            // The home may have been guessed by a rule that is younger than the store's record. It would never be
+            // ready.
+            later(
+                    request,
+                    next.pauseMillis(),
+                    () -> follow(request, map.refresh(request.key().item(), 0)));
+        } else {
+            take(request, step);
+        }
+    }
+
+    void onFailure(HomeRequest<?> request, StoreException failure) {
+        if (request instanceof HomeRequest.Write write) {
+            write.earlierAttempts = write.earlierAttempts.after(failure.code());
+        }
+        int attempt = request.nextAttemptAfter(failure);
+        unlessElsewhere(request, attempt, () -> {
+            // The address follows a switchover within moments, so the request waits as it does for a busy store.
+            StoreException.Code code =
+                    failure.code() == StoreException.Code.UNREACHABLE && RedisFailures.isReplica(failure)
+                            ? StoreException.Code.OVERLOADED
+                            : failure.code();
+            Routing.Step step = routing.afterFailure(code, attempt, request.elapsedMillis());
+            if (failure.getCause() instanceof StoreGate.Closed closed && closed.needsOperator()) {
+                refuse(request, String.valueOf(closed.getMessage()));
+            } else {
+                take(request, step);
+            }
+        });
+    }
+
+    /** The request was not sent. */
+    void onHomeDown(HomeRequest<?> request) {
+        Runnable fail = () ->
+                unlessElsewhere(request, request.nextAttempt(), () -> giveUp(request, Routing.Reason.UNREACHABLE, ""));
+        if (request instanceof HomeRequest.Write write && !write.isInteractive()) {
+            // A failure sends the pipeline's next write, so failing on this thread would recurse.
+            onTimer(request, 0, fail);
+        } else {
+            fail.run();
+        }
+    }
+
+    /** The first home may have been a guess while the map was read. A store that fails cannot name the right one, so the map has to. */
+    private void unlessElsewhere(HomeRequest<?> request, int attempt, Runnable atThisHome) {
+        if (attempt > 1) {
+            missedMoves.unlessHere(request, atThisHome);
+            return;
+        }
+        Callbacks.whenDone(map.refresh(request.key().item(), 0), (home, failure) -> {
+            if (failure == null && !home.partition().equals(request.home().partition())) {
+                dispatch(request, home);
+            } else {
+                atThisHome.run();
+            }
+        });
+    }
+
+    /** The store broke its contract, perhaps after it has applied a write. */
+    void onDefect(HomeRequest<?> request, RuntimeException defect) {
+        LOG.error("partition '{}' returned an impossible answer", request.home().partition(), defect);
+        boolean isWrite = request instanceof HomeRequest.Write;
+        giveUp(request, isWrite ? Routing.Reason.UNKNOWN : Routing.Reason.BROKEN, "see the sidecar's log");
+    }
+
+    @Override
+    public void close() {
+        connections.values().forEach(HomeConnection::close);
+    }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package io.foreshard.sidecar.access;
+
+import org.jspecify.annotations.NullMarked;

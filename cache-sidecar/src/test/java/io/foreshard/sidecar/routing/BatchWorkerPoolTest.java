@@ -1,0 +1,35 @@
+package io.foreshard.sidecar.routing;
+
+import static java.util.concurrent.TimeUnit.SECONDS;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.common.util.concurrent.Uninterruptibles;
+import java.util.concurrent.CountDownLatch;
+import org.junit.jupiter.api.Test;
+
+class BatchWorkerPoolTest {
+
+    private static final int WORKERS = 4;
+
+    /** Each task waits for all others, so none ends if one stays in the queue while a worker sleeps. */
+    @Test
+    void noTaskWaitsWhileAWorkerIsIdle() throws InterruptedException {
+        try (BatchWorkerPool<CountDownLatch> pool =
+                new BatchWorkerPool<>("test", WORKERS, WORKERS, 1, batch -> meet(batch.get(0)))) {
+            for (int round = 0; round < 20; round++) {
+                CountDownLatch together = new CountDownLatch(WORKERS);
+                synchronized (pool) { // all tasks arrive before the first worker wakes
+                    for (int i = 0; i < WORKERS; i++) {
+                        assertTrue(pool.offer(together));
+                    }
+                }
+                assertTrue(together.await(30, SECONDS), "round " + round);
+            }
+        }
+    }
+
+    private static void meet(CountDownLatch together) {
+        together.countDown();
+        Uninterruptibles.awaitUninterruptibly(together);
+    }
+}

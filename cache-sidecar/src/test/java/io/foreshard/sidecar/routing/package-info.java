@@ -1,0 +1,4 @@
+@NullMarked
+package io.foreshard.sidecar.routing;
+
+import org.jspecify.annotations.NullMarked;
