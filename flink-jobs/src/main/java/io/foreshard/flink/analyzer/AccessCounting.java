@@ -28,11 +28,15 @@ final class AccessCounting extends ProcessFunction<Received<AccessEvent>, Custom
     /** The objects of up to this many items are reused in the next batch. They lie together in memory, so they are found several times as fast as new ones. */
     private static final int MAX_KNOWN = 100_000;
 
+    /** They are dropped this often, or those of ended sessions and locks would stay until the limit is reached. */
+    private static final long KEEP_KNOWN_MILLIS = 60_000;
+
     private final long windowMillis;
     private transient Map<ItemAccesses, ItemAccesses> known;
     private transient List<ItemAccesses> accessed;
     private transient Counter bundles;
     private transient long nextTick;
+    private transient long knownSinceMillis;
 
     /** The end of the last access's window is kept, because most accesses fall into the same window and a division is slow. */
     private transient long windowEndMillis;
@@ -58,14 +62,20 @@ final class AccessCounting extends ProcessFunction<Received<AccessEvent>, Custom
         bundles.inc(accessed.size());
         accessed.forEach(item -> out.collect(item.take()));
         accessed.clear();
-        if (known.size() > MAX_KNOWN) {
-            known.clear();
-        }
         long now = context.timerService().currentProcessingTime();
+        if (known.size() > MAX_KNOWN || now - knownSinceMillis >= KEEP_KNOWN_MILLIS) {
+            known.clear();
+            knownSinceMillis = now;
+        }
         if (now >= nextTick) {
             nextTick = now + TICK_MILLIS;
             context.output(TICKS, new Directive.Tick());
         }
+    }
+
+    /** Returns how many items have an object that waits for its reuse. */
+    int knownItems() {
+        return known.size();
     }
 
     private void count(ItemAccesses single) {

@@ -27,12 +27,13 @@ class AccessCountingHarnessTest {
     private static final long HOUR = 3_600_000;
 
     private OneInputStreamOperatorTestHarness<Received<AccessEvent>, CustomerInput> harness;
+    private AccessCounting counting;
     private long offset;
 
     @BeforeEach
     void open() throws Exception {
-        harness = new OneInputStreamOperatorTestHarness<>(
-                new ProcessOperator<>(InstantiationUtil.clone(new AccessCounting(new WindowSize(HOUR)))));
+        counting = InstantiationUtil.clone(new AccessCounting(new WindowSize(HOUR)));
+        harness = new OneInputStreamOperatorTestHarness<>(new ProcessOperator<>(counting));
         harness.open();
     }
 
@@ -63,6 +64,20 @@ class AccessCountingHarnessTest {
                         new CustomerInput.Accesses(
                                 "ben", "cart", List.of(new AccessSegment(EUROPE, 11, 11, 1, 0, 3, 1)))),
                 harness.extractOutputValues());
+    }
+
+    @Test
+    void anItemThatIsNotUsedAgainLeavesTheMemoryAfterAMinute() throws Exception {
+        harness.setProcessingTime(HOUR);
+        endBatch();
+        access("session", EUROPE, 10, Operation.READ);
+        endBatch();
+        assertEquals(1, counting.knownItems());
+
+        harness.setProcessingTime(HOUR + 60_000);
+        endBatch();
+
+        assertEquals(0, counting.knownItems());
     }
 
     @Test
