@@ -1,22 +1,26 @@
 package io.foreshard.sidecar.prefetch;
 
-import com.github.benmanes.caffeine.cache.Cache;
-import com.github.benmanes.caffeine.cache.Caffeine;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.Region;
 import io.foreshard.schemas.AccessRun;
 import io.foreshard.schemas.topics.TopicHandler;
 import io.foreshard.sidecar.items.Key;
 import java.time.Duration;
+import java.util.concurrent.atomic.AtomicIntegerArray;
 
-/** Which items were last requested in this region, by the runs that the analyzer publishes: whether an access begins a run. Thread-safe. */
+/**
+ * Remembers which items were last requested in this region, by the runs that the analyzer publishes. That shows whether an access begins a run.
+ *
+ * <p>No record reports the end of a session or a lock, so the memory is a table of a fixed megabyte. An item has one place there, which holds a fingerprint of
+ * its key until another item takes it. Thread-safe.
+ */
 public final class RunRegions implements TopicHandler<AccessRun> {
 
-    private static final long MAX_ITEMS = 200_000;
+    private static final int PLACES = 1 << 18;
+    private static final int EMPTY = 0;
 
     private final Region region;
-    private final Cache<Key, Boolean> here =
-            Caffeine.newBuilder().maximumSize(MAX_ITEMS).executor(Runnable::run).build();
+    private final AtomicIntegerArray here = new AtomicIntegerArray(PLACES);
 
     public RunRegions(Region region) {
         this.region = region;
@@ -32,14 +36,23 @@ public final class RunRegions implements TopicHandler<AccessRun> {
     public void accept(AccessRun run) {
         Key key = Key.of(new ItemId(run.getCustomerId(), run.getItemId()));
         if (run.getRegion().equals(region.name())) {
-            here.put(key, true);
+            here.set(placeOf(key), fingerprintOf(key));
         } else {
-            here.invalidate(key);
+            here.compareAndSet(placeOf(key), fingerprintOf(key), EMPTY);
         }
     }
 
     /** Whether an access from here begins a run: the latest one known is elsewhere, or none is known. */
     boolean begins(Key key) {
-        return here.getIfPresent(key) == null;
+        return here.get(placeOf(key)) != fingerprintOf(key);
+    }
+
+    private static int placeOf(Key key) {
+        return (int) key.hash() & (PLACES - 1);
+    }
+
+    /** Returns other bits of the hash than those of the place, and never {@link #EMPTY}. */
+    private static int fingerprintOf(Key key) {
+        return (int) (key.hash() >>> Integer.SIZE) | 1;
     }
 }
