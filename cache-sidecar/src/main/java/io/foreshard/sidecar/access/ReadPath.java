@@ -114,7 +114,7 @@ public final class ReadPath {
         });
     }
 
-    /** One result for each key, in their order; a key may occur twice. If one key must be read strictly, all are. */
+    /** Returns one result for each key, in their order; a key may occur twice. If one key must be read strictly, all are. */
     public List<Lookup> read(List<Key> keys, boolean strict) {
         List<Lookup> lookups = lookupsOf(keys);
         lookups.forEach(lookup -> lookup.isDemand = true);
@@ -243,7 +243,7 @@ public final class ReadPath {
         askRegion(others);
     }
 
-    /** A shadow has its date from an executor, so its age is known only while the clocks agree. */
+    /** Returns whether a shadow's copy is recent enough to answer. A shadow has its date from an executor, so its age is known only while the clocks agree. */
     private boolean mayShadowAnswer(ItemCopy copy) {
         return homes.clocksAgree(copy)
                 && staleness.isPossible(copy.asOfMillis(), clock.millis())
@@ -443,7 +443,10 @@ public final class ReadPath {
         lookup.complete(new ReadResult(copy, tier, headerOf(lookup, copy, logged), logged));
     }
 
-    /** Only the first read of a copy is spared a wait, since a plain cache would have answered the later ones. */
+    /**
+     * Returns what the access log should say about the copy. Only the first read of a copy is spared a wait, since a plain cache would have answered the
+     * later ones.
+     */
     private CopyHeader headerOf(Lookup lookup, ItemCopy copy, Tier tier) {
         if (!tier.isCache()) {
             return !lookup.isStrict && regional.wouldKeep(copy) ? CopyHeader.KEPT : CopyHeader.NONE;
@@ -457,7 +460,7 @@ public final class ReadPath {
         return local.markRequested(key, retainedUntilMillis(clock.millis()));
     }
 
-    /** A client that reads from caches has written an item, and will probably read it too. */
+    /** Notes that a client that reads from caches has written an item, and will probably read it too. */
     public void wrote(WriteResult written) {
         noteUse(written.key(), written.home(), written.endMillis(), /* isRead= */ false);
     }
@@ -468,7 +471,7 @@ public final class ReadPath {
         }
     }
 
-    /** The first request for a prefetched copy has come, which begins a standing copy. */
+    /** Notes the first request for a prefetched copy, which begins a standing copy. */
     public void requested(Key key) {
         ItemCopy copy = local.get(key);
         if (copy != null) {
@@ -476,7 +479,7 @@ public final class ReadPath {
         }
     }
 
-    /** How long a copy would be kept that was requested now. */
+    /** Returns until when a copy would be kept that was requested now. */
     public long retainedUntilMillis(long nowMillis) {
         double kept = 1 - TIME_TO_LIVE_JITTER * ThreadLocalRandom.current().nextDouble();
         return nowMillis + Math.round(timeToLive.toMillis() * kept);

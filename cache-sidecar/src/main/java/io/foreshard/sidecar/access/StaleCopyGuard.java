@@ -105,7 +105,10 @@ final class StaleCopyGuard {
         return homes.isFar(home) ? dropOlder(key, itemVersion) : dropCopyOfFormerHome(key, home);
     }
 
-    /** An erased item may have lost its version, so no comparison shows which copies are older. */
+    /**
+     * Drops the region's older copies, or all if the item has no record. An erased item may have lost its version, so no comparison shows which copies are
+     * older.
+     */
     private CompletableFuture<Boolean> dropOlder(Key key, ItemVersion itemVersion) {
         if (!ForgettingRules.hasRecord(itemVersion.version())) {
             regional.discard(key);
@@ -115,7 +118,10 @@ final class StaleCopyGuard {
         return regional.flush();
     }
 
-    /** Only copies from other regions answer stale reads, so once per epoch is enough. A region serves its own customers even if this fails. */
+    /**
+     * Drops the copy that an earlier home in another region may have left. Only copies from other regions answer stale reads, so once per epoch is enough. A
+     * region serves its own customers even if this fails.
+     */
     private CompletableFuture<Boolean> dropCopyOfFormerHome(Key key, Home home) {
         if (Objects.equals(cleared.getIfPresent(key), home.epoch())) {
             return CompletableFuture.completedFuture(true);

@@ -79,7 +79,10 @@ public final class WritePath {
                 });
     }
 
-    /** If the home is cut off, no change log will report whether the write was done, and the copy from before it could answer for a long time. */
+    /**
+     * Drops the key's copies if the outcome of its write is unknown. If the home is cut off, no change log will report whether the write was done, and the
+     * copy from before it could answer for a long time.
+     */
     private void discardIfInDoubt(Key key, Throwable failure) {
         if (failure instanceof HomeException given && given.reason() == Routing.Reason.UNKNOWN) {
             regional.discard(key);

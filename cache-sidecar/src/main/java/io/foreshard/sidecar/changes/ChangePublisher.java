@@ -152,7 +152,7 @@ public final class ChangePublisher {
         }
     }
 
-    /** A longer pause follows a round without changes, so that round sends its heartbeat early. */
+    /** Ends a round, and sends a heartbeat if one is due. A longer pause follows a round without changes, so that round sends its heartbeat early. */
     private void endRound(ChangeLogPage last, PublishingPace pace)
             throws InterruptedException, ExecutionException, TimeoutException {
         watchProgress(last.asOfMillis());
@@ -164,7 +164,10 @@ public final class ChangePublisher {
         }
     }
 
-    /** PostgreSQL shows changes only up to the oldest transaction that is open, in any of its databases. */
+    /**
+     * Slows the reading down while the change log stands still, and warns if that lasts. PostgreSQL shows changes only up to the oldest transaction that is
+     * open, in any of its databases.
+     */
     private void watchProgress(long asOfMillis) {
         long now = System.nanoTime();
         if (asOfMillis != standsAtMillis) {
@@ -184,7 +187,10 @@ public final class ChangePublisher {
         }
     }
 
-    /** The numbers of another server may be lower, or have passed those of the one before without their entries having been read. */
+    /**
+     * Begins the publishing anew for another server. The numbers of another server may be lower, or have passed those of the one before without their
+     * entries having been read.
+     */
     private void startAnew(String next) {
         lead();
         store.trim(0); // a copied log may hold entries from the future
@@ -245,7 +251,10 @@ public final class ChangePublisher {
         }
     }
 
-    /** A busy log is trimmed in small steps, because heartbeats wait meanwhile. An idle one is still trimmed, since that also forgets old operation ids. */
+    /**
+     * Removes published entries from the log if that is due. A busy log is trimmed in small steps, because heartbeats wait meanwhile. An idle one is still
+     * trimmed, since that also forgets old operation ids.
+     */
     private void trimIfDue(PublishingPace pace) {
         long now = clock.millis();
         while (published.size() > 1 && published.element().atMillis() < now - RETENTION.toMillis()) {

@@ -52,7 +52,7 @@ public final class CommandPlanner {
         this.get = Objects.requireNonNull(table.find("get"));
     }
 
-    /** The name under which a request is counted. */
+    /** Returns the name under which a request is counted. */
     public String nameOf(byte[][] request) {
         Command command = find(request);
         if (command != null) {

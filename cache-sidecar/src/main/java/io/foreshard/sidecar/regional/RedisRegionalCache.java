@@ -172,7 +172,7 @@ public final class RedisRegionalCache implements RegionalCache {
         }
     }
 
-    /** The {@code CacheInvalidator} may already have processed the move before the note of a recent use has reached Redis. */
+    /** Notes that an item leaves the region. The {@code CacheInvalidator} may already have processed the move before the note of a recent use has reached Redis. */
     @Override
     public void leaving(Key key) {
         StandingIndex index = standing;
@@ -187,7 +187,7 @@ public final class RedisRegionalCache implements RegionalCache {
         return index != null && index.rule().fits(copy.size());
     }
 
-    /** The caller is the event loop that has found the copy. */
+    /** Asks Redis until when this copy was current. Call it on the event loop that has found the copy. */
     @Override
     public void confirm(Found found, long keepUntilMillis, Consumer<Found> then) {
         StandingIndex index = standing;

@@ -55,7 +55,7 @@ public final class RequestParser {
     }
 
     /**
-     * The next complete request, or null if more bytes are needed. Empty requests are skipped, as in Redis.
+     * Returns the next complete request, or null if more bytes are needed. Empty requests are skipped, as in Redis.
      *
      * @throws ProtocolException if the bytes are no request, or one beyond the limits
      */
@@ -76,7 +76,7 @@ public final class RequestParser {
         return null;
     }
 
-    /** Whether the request is a GET that arrived complete. */
+    /** Returns whether the request is a GET that arrived complete. */
     public static boolean isGet(byte[][] request) {
         return request[0] == GET;
     }
@@ -125,7 +125,7 @@ public final class RequestParser {
                 : requestBytes - Math.max(0, bulkLength) + ARGUMENT_OVERHEAD_BYTES * arguments.size();
     }
 
-    /** Whether a request has begun and not ended; its first line may still be in the buffer. */
+    /** Returns whether a request has begun and not ended; its first line may still be in the buffer. */
     public boolean isWithinRequest() {
         return missingArguments > 0;
     }
@@ -222,7 +222,7 @@ public final class RequestParser {
         return complete ? found : INCOMPLETE;
     }
 
-    /** Eight characters as they are read from a buffer. */
+    /** Returns eight characters as they are read from a buffer. */
     private static long asLong(String text) {
         return ByteBuffer.wrap(text.getBytes(US_ASCII)).getLong();
     }

@@ -125,7 +125,10 @@ public final class EtcdHomeMap implements HomeMap {
         return store != null && store.isDown();
     }
 
-    /** If the rule names the region's only store, the operation itself asks that store, and the map is loaded before the next one. */
+    /**
+     * Returns whether no other store needs to be asked for a claim. If the rule names the region's only store, the operation itself asks that store, and the
+     * map is loaded before the next one.
+     */
     private boolean isOnlyCandidate(PartitionId byRule) {
         return nearby.equals(Set.of(byRule))
                 && store(byRule).isCredible()
@@ -163,7 +166,7 @@ public final class EtcdHomeMap implements HomeMap {
                 .thenApply(home -> home.or(() -> known(item)).orElseThrow(() -> HomeMap.notConfirmed(item)));
     }
 
-    /** For a customer that is loaded, the stores are asked only if etcd does not answer. */
+    /** Returns the home by the map or by a store of this region. For a customer that is loaded, the stores are asked only if etcd does not answer. */
     private CompletableFuture<Optional<Home>> mappedOrNearby(
             ItemId item, CompletableFuture<Optional<Home>> mapped, Duration maxAge) {
         CompletableFuture<Optional<Home>> inTime = FirstAnswer.within(ETCD_TIMEOUT, mapped);
@@ -172,7 +175,10 @@ public final class EtcdHomeMap implements HomeMap {
                 : FirstAnswer.of(List.of(inTime, claimed(nearby, item, maxAge)));
     }
 
-    /** A store that is served without an audit can only confirm what the rule says, and only if no other store claims the item. */
+    /**
+     * Returns the home by the claim of any store. A store that is served without an audit can only confirm what the rule says, and only if no other store
+     * claims the item.
+     */
     private CompletableFuture<Optional<Home>> claimedAnywhere(ItemId item, Duration maxAge) {
         StoreClaims byRule = stores.get(guess(item).partition());
         CompletableFuture<Optional<Home>> unaudited =
@@ -182,7 +188,10 @@ public final class EtcdHomeMap implements HomeMap {
         return FirstAnswer.orElse(claimed(stores.keySet(), item, maxAge), () -> unaudited);
     }
 
-    /** The watch may have been cut off just before it would have reported a move into this region. */
+    /**
+     * Returns the loaded home, unless a store of this region claims the item at a later epoch. The watch may have been cut off just before it would have
+     * reported a move into this region.
+     */
     private CompletableFuture<Home> unlessArrived(ItemId item, Home loaded, Duration maxAge) {
         boolean isInDoubt = isDown(loaded)
                 || (!nearby.contains(loaded.partition()) && !reader.staleness().isZero());
@@ -252,7 +261,10 @@ public final class EtcdHomeMap implements HomeMap {
         }
     }
 
-    /** Without the map, each request for a lost home would first visit the default partition, and hold up its connection for that round trip. */
+    /**
+     * Returns the unreachable home that a store has named for the item, or else the guess. Without the map, each request for a lost home would first visit
+     * the default partition, and hold up its connection for that round trip.
+     */
     private Home lostHomeOrGuess(ItemId item) {
         return Optional.ofNullable(redirects.getIfPresent(item))
                 .filter(named -> isDown(named) && known(item).isEmpty())

@@ -193,7 +193,7 @@ final class HomeConnection implements AutoCloseable {
         return bytes;
     }
 
-    /** An error can strike after the store has applied a write, so its client must not be answered that nothing was done. */
+    /** Sends a batch of writes. An error can strike after the store has applied a write, so its client must not be answered that nothing was done. */
     private void writeBatch(List<HomeRequest.Write> batch) {
         inFlight.put(Thread.currentThread(), List.copyOf(batch));
         try {
@@ -261,7 +261,7 @@ final class HomeConnection implements AutoCloseable {
         return reachability.request(() -> settings.writes().apply(store, writes));
     }
 
-    /** The customers that this batch might create although they belong elsewhere. A write whose customer was placed is never refused for that again. */
+    /** Returns the customers that this batch might create although they belong elsewhere. A write whose customer was placed is never refused for that again. */
     private Set<String> perhapsNewCustomers(List<HomeRequest.Write> batch) {
         Set<String> customers = new HashSet<>();
         for (HomeRequest.Write write : batch) {

@@ -141,7 +141,7 @@ public final class HomeRouter implements AutoCloseable {
         return connection(partition).map(HomeConnection::depth).orElse(0);
     }
 
-    /** Whether this partition has not answered recently. */
+    /** Returns whether this partition has not answered recently. */
     public boolean isDown(PartitionId partition) {
         return connection(partition).map(to -> to.reachability().isDown()).orElse(false);
     }
@@ -353,7 +353,10 @@ public final class HomeRouter implements AutoCloseable {
         }
     }
 
-    /** No thread waits meanwhile. The write then begins anew, so that placing its customer does not use up the time that it may wait for a move. */
+    /**
+     * Has a new customer placed, and sends the write to its home. No thread waits meanwhile. The write then begins anew, so that placing its customer does
+     * not use up the time that it may wait for a move.
+     */
     private void place(HomeRequest.Write write) {
         Callbacks.onSuccess(settings.newCustomers().place(write.key().item(), write.home()), home -> {
             write.customerIsPlaced = true;
@@ -415,7 +418,7 @@ public final class HomeRouter implements AutoCloseable {
         });
     }
 
-    /** The request was not sent. */
+    /** Fails a request that was not sent because its home is down, unless the item is elsewhere. */
     void onHomeDown(HomeRequest<?> request) {
         Runnable fail = () ->
                 unlessElsewhere(request, request.nextAttempt(), () -> giveUp(request, Routing.Reason.UNREACHABLE, ""));
@@ -427,7 +430,10 @@ public final class HomeRouter implements AutoCloseable {
         }
     }
 
-    /** The first home may have been a guess while the map was read. A store that fails cannot name the right one, so the map has to. */
+    /**
+     * Sends the request on if its item has another home, and otherwise runs the given step. The first home may have been a guess while the map was read. A
+     * store that fails cannot name the right one, so the map has to.
+     */
     private void unlessElsewhere(HomeRequest<?> request, int attempt, Runnable atThisHome) {
         if (attempt > 1) {
             missedMoves.unlessHere(request, atThisHome);
@@ -442,7 +448,7 @@ public final class HomeRouter implements AutoCloseable {
         });
     }
 
-    /** The store broke its contract, perhaps after it has applied a write. */
+    /** Fails a request whose answer was impossible. The store broke its contract, perhaps after it has applied a write. */
     void onDefect(HomeRequest<?> request, RuntimeException defect) {
         LOG.error("partition '{}' returned an impossible answer", request.home().partition(), defect);
         boolean isWrite = request instanceof HomeRequest.Write;

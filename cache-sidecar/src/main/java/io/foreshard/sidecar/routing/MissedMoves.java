@@ -39,7 +39,7 @@ final class MissedMoves {
         this.dispatch = dispatch;
     }
 
-    /** If the request stays unanswered and a store of this region owns its item, that store gets it too. */
+    /** Watches a request that leaves the region. If the request stays unanswered and a store of this region owns its item, that store gets it too. */
     void watch(HomeRequest<?> request) {
         if (request.leaveRegion()) {
             sentAtNanos.put(request, System.nanoTime());
@@ -72,7 +72,10 @@ final class MissedMoves {
                 owner -> owner.ifPresent(home -> request.handOver().ifPresent(next -> dispatch.accept(next, home))));
     }
 
-    /** A store may have named the home that has failed, and the item may have moved on from there. */
+    /**
+     * Sends the request to a store of this region that owns its item, and otherwise runs the given step. A store may have named the home that has failed,
+     * and the item may have moved on from there.
+     */
     void unlessHere(HomeRequest<?> request, Runnable otherwise) {
         if (!request.isRemote()) {
             otherwise.run();

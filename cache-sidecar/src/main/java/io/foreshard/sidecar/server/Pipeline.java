@@ -52,7 +52,7 @@ final class Pipeline {
     private long writeBytes;
     private boolean exclusive;
 
-    /** Both budgets are shared by all connections. */
+    /** Creates an empty pipeline. Both budgets are shared by all connections. */
     Pipeline(int maxDepth, ByteBudget requests, ByteBudget replies) {
         this.requests = requests;
         this.replies = replies;
@@ -71,7 +71,7 @@ final class Pipeline {
                 || writeBytes >= MAX_WRITE_BYTES;
     }
 
-    /** Whether a command with this plan may be added now; else nothing after it may be either. */
+    /** Returns whether a command with this plan may be added now; else nothing after it may be either. */
     boolean mayAdd(Plan plan) {
         return commands.isEmpty() || plan instanceof Plan.Answer || (hasKeys(plan) && !exclusive && !isFull());
     }
@@ -80,7 +80,7 @@ final class Pipeline {
         return !(plan instanceof Plan.Inquiry || plan instanceof Plan.Computation || plan instanceof Plan.Disconnect);
     }
 
-    /** It is started by {@link #pollReady}, or has its reply afterwards. */
+    /** Appends a command. It is started by {@link #pollReady}, or has its reply afterwards. */
     void add(PendingCommand pending) {
         commands.add(pending);
         if (pending.plan instanceof Plan.Answer) {
@@ -188,7 +188,7 @@ final class Pipeline {
         }
     }
 
-    /** The command has its reply. Those of a run are completed in their order. */
+    /** Takes note that the command has its reply. Those of a run are completed in their order. */
     void completed(PendingCommand pending) {
         chargeReply(pending);
         if (pending.foundNoRoom() && mayPostpone(pending)) {
@@ -233,7 +233,10 @@ final class Pipeline {
         }
     }
 
-    /** The pipeline's own replies may have taken the room. A read can be repeated later, unless a command behind it would change what it sees. */
+    /**
+     * Returns whether a command that has found no memory can wait. The pipeline's own replies may have taken the room. A read can be repeated later, unless
+     * a command behind it would change what it sees.
+     */
     private boolean mayPostpone(PendingCommand pending) {
         return pending.plan instanceof Plan.Read
                 && pending.keys.size() == 1
@@ -273,7 +276,7 @@ final class Pipeline {
         }
     }
 
-    /** The client has gone, and takes no more replies. Commands that are in work still end. */
+    /** Discards the replies of a client that has gone. Commands that are in work still end. */
     void close() {
         closed = true;
         commands.stream()

@@ -35,7 +35,11 @@ class RunRegionsTest {
         IntStream.range(0, 1_000_000).forEach(other -> publish("other-" + other, ELSEWHERE));
 
         assertFalse(begins("anna"));
-        assertEquals(0, IntStream.range(0, 1_000_000).filter(other -> !begins("other-" + other)).count());
+        assertEquals(
+                0,
+                IntStream.range(0, 1_000_000)
+                        .filter(other -> !begins("other-" + other))
+                        .count());
     }
 
     private boolean begins(String customer) {

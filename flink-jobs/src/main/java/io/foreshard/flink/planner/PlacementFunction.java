@@ -197,7 +197,10 @@ final class PlacementFunction
                 && run.getLastAccess() > stored.get().newsMillis();
     }
 
-    /** Most records are such scores. {@link ItemIntake#ignores} would drop them too, but only after the recent ids are read and the item is unpacked. */
+    /**
+     * Returns whether the score only confirms that an item is used at its home. Most records are such scores. {@link ItemIntake#ignores} would drop them
+     * too, but only after the recent ids are read and the item is unpacked.
+     */
     private boolean confirmsResident(MobilityScore score) throws Exception {
         return score.getForecasts().size() == 1
                 && items.resides(score.getItemId(), score.getForecasts().get(0).getRegion(), score.getHomeEpoch());
@@ -294,7 +297,7 @@ final class PlacementFunction
         send(emitter, context, out);
     }
 
-    /** Such an outcome may come after its item was forgotten, and nothing would remove it then. */
+    /** Returns whether a planned move has found its item ended. Such an outcome may come after its item was forgotten, and nothing would remove it then. */
     private static boolean isAttemptOnEndedItem(MigrationEvent event) {
         return event.getCause().equals(Cause.NOTHING_TO_MOVE.name())
                 && Trigger.named(event.getTrigger()).followsDemand();

@@ -66,7 +66,7 @@ final class AcceptRecords<T extends SpecificRecord> extends ProcessFunction<Inco
                 DEAD_LETTERS, DeadLetters.of(incoming.received(), incoming.bytesOrNull(), rejection, rejectedBy));
     }
 
-    /** The counts leave at the end of each batch, and so before any checkpoint. */
+    /** Counts a record as accepted or rejected. The counts leave at the end of each batch, and so before any checkpoint. */
     private void tally(
             Incoming<T> incoming, Incoming.@Nullable Rejection rejection, RecordTime<T> time, Context context) {
         T value = incoming.received().valueOrNull();

@@ -111,7 +111,7 @@ public final class ItemEvaluation {
     }
 
     /**
-     * Whether accesses are so old, or begin with accesses so old, that no reader waits for what they show: they are counted when their windows end.
+     * Returns whether accesses are so old, or begin with accesses so old, that no reader waits for what they show: they are counted when their windows end.
      * Recent ones among them are judged after those windows, whose ends follow immediately. If event time has reached the present, the next end is far
      * away, so recent accesses do not wait behind late ones.
      */
@@ -156,7 +156,7 @@ public final class ItemEvaluation {
                 isSameTime(before.lastAccessMillis(), latest) ? before.lastAccessMillis() : latest);
     }
 
-    /** Whether it makes no difference which of two times in one window the last access had. */
+    /** Returns whether it makes no difference which of two times in one window the last access had. */
     private boolean isSameTime(long before, long latest) {
         return latest - before < windows.millis() / ACCESS_TIMES_PER_WINDOW
                 && windows.indexOf(before) == windows.indexOf(latest);
@@ -278,7 +278,7 @@ public final class ItemEvaluation {
                 : windowEndMillis;
     }
 
-    /** Whether the item was not accessed for so long that it is to be forgotten. */
+    /** Returns whether the item was not accessed for so long that it is to be forgotten. */
     public boolean expired(Due due, long windowEndMillis) {
         return windowEndMillis - due.lastAccessMillis() >= timeToLiveMillis;
     }
@@ -311,8 +311,8 @@ public final class ItemEvaluation {
     }
 
     /**
-     * An item rests until its scores are published again, unless it has pending accesses. If the watermark passed those, the next recent access would close their
-     * windows as empty before it counts them.
+     * Returns when the item is looked at next during a backlog. An item rests until its scores are published again, unless it has pending accesses. If the
+     * watermark passed those, the next recent access would close their windows as empty before it counts them.
      */
     private long nextDueWhileCatchingUp(ItemContext item, long windowEndMillis) {
         long next = windowEndMillis + windows.millis();
@@ -363,7 +363,7 @@ public final class ItemEvaluation {
                 item.state(), outlook(item, item.operatorTime().now()), topology, ScoreTrigger.SCHEDULED);
     }
 
-    /** A recent item without a score has waited for its home. */
+    /** Scores a recent item that has waited for its home. */
     private void scoreIfWithheld(ItemContext item) {
         item.state()
                 .lastAccessMillis()
@@ -416,7 +416,7 @@ public final class ItemEvaluation {
         return recent;
     }
 
-    /** Whether a reader would notice the difference, or the last score is old. */
+    /** Returns whether a reader would notice the difference, or the last score is old. */
     private boolean isNews(ItemContext item, Outlook outlook, long windowEndMillis) {
         LastScore last = item.tracked().published;
         return last == null
@@ -450,7 +450,7 @@ public final class ItemEvaluation {
         return topology.regionOf(home.partition()).isPresent();
     }
 
-    /** The end of the first window that does not lie too far back to be published. */
+    /** Returns the end of the first window that does not lie too far back to be published. */
     private long firstPublished(OperatorTime operatorTime) {
         return windows.endOf(windows.indexOf(operatorTime.now() - catchUpMillis - 1));
     }

@@ -322,7 +322,10 @@ public final class AccessMapping {
                 .orElse(time);
     }
 
-    /** The id of a customer has no colon, so a name with one is percent-encoded: {@code org:acme} becomes {@code org%3Aacme}. */
+    /**
+     * Returns the id for a customer's name. The id of a customer has no colon, so a name with one is percent-encoded: {@code org:acme} becomes {@code
+     * org%3Aacme}.
+     */
     public static String customerId(String name) {
         return name.indexOf(':') < 0 ? name : name.replace("%", "%25").replace(":", "%3A");
     }

@@ -118,7 +118,7 @@ public final class RequestIntake implements Runnable {
         }
     }
 
-    /** A request ends the poll at any time, but a free slot, the result of a start and the end of a pause do not. */
+    /** Returns how long the next poll may wait. A request ends the poll at any time, but a free slot, the result of a start and the end of a pause do not. */
     private Duration pollTimeout(KafkaConsumer<byte[], byte[]> consumer) {
         if (queue.isWorking()) {
             return BUSY_POLL;

@@ -71,7 +71,7 @@ public final class MigrationReporter implements MigrationObserver {
         }
     }
 
-    /** Every transition is on the topic; the log holds the milestones, and the rest at DEBUG. */
+    /** Logs a transition. Every transition is on the topic; the log holds the milestones, and the rest at DEBUG. */
     private static void log(Migration migration, Transition transition) {
         boolean worthTelling =
                 transition.to().map(MigrationReporter::isMilestone).orElse(true);

@@ -179,8 +179,8 @@ record EffectRunner(
     }
 
     /**
-     * The protocol takes a refused clean-up as a sign that another executor has the migration. A refusal that names another cause means no such thing: it is
-     * a failure, and the command is repeated.
+     * Returns the signal for a store's answer. The protocol takes a refused clean-up as a sign that another executor has the migration. A refusal that names
+     * another cause means no such thing: it is a failure, and the command is repeated.
      */
     static Answer answer(StoreCommand.Kind command, CommandOutcome outcome, long ticket) {
         boolean cleansUp = command.closes() || command == StoreCommand.Kind.DELETE_RELEASED;

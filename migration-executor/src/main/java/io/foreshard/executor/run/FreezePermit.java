@@ -102,7 +102,10 @@ final class FreezePermit {
         }
     }
 
-    /** After the decision a command may be repeated for as long as a store is down, so only its first try keeps the workers from other migrations. */
+    /**
+     * Returns whether workers are reserved for the migration's next step. After the decision a command may be repeated for as long as a store is down, so
+     * only its first try keeps the workers from other migrations.
+     */
     private static boolean needsReservation(Migration at) {
         return switch (at.phase()) {
             case INTENDING, FREEZING, PREPARING, COMMITTING, CUTTING_OVER -> true;

@@ -241,7 +241,7 @@ public final class MigrationRunner implements AutoCloseable {
         });
     }
 
-    /** If the shadow is being dropped, for this request or just before it, the request starts afterwards. */
+    /** Promotes or drops a shadow for a request. If it is being dropped, for this request or just before it, the request starts afterwards. */
     private static StartResult endProbation(RunningMigration own, MigrationRecord wanted, StartResult inProgress) {
         Migration at = own.migration().orElseThrow();
         if (at.target().equals(wanted.target())) {
@@ -320,7 +320,7 @@ public final class MigrationRunner implements AutoCloseable {
         return context.clock().instant().minus(context.settings().limits().cooldown());
     }
 
-    /** Another executor keeps a migration that it has not parked until the cooldown is over. A request that holds the item's place here only delays it. */
+    /** Returns whether the cooldown may end. Another executor keeps an unparked migration until it is over, and a request in the item's place only delays it. */
     private CompletableFuture<Boolean> endCooldown(MigrationRecord cooling) {
         boolean isOver = !cooling.stateSince().isAfter(cooledIfSince());
         return runs(cooling)

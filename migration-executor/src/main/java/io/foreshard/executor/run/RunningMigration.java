@@ -233,7 +233,7 @@ final class RunningMigration {
         accept(new Signal.Abort("frozen for " + context.settings().limits().maxFreeze() + ", executor.freezeDeadline"));
     }
 
-    /** A blocked deletion may wait for days, so it must not occupy one of the places of executor.concurrency. */
+    /** Reports whether the migration rests or works. A blocked deletion may wait for days, so it must not occupy one of the places of executor.concurrency. */
     private void countAtRest(Migration at) {
         boolean rests = at.state() == MigrationState.SHADOWING || isCooling() || retries.isDeletionBlocked();
         if (rests != atRest) {
@@ -251,7 +251,7 @@ final class RunningMigration {
         at.ifPresent(instant -> wake = context.after(Duration.between(now(), instant), this::wake));
     }
 
-    /** An item that an operator holds at READY waits for as long as the hold lasts. */
+    /** Sends the protocol its timer signal, unless the item is held. An item that an operator holds at READY waits for as long as the hold lasts. */
     private synchronized void wake() {
         Migration at = migration;
         boolean before = held;

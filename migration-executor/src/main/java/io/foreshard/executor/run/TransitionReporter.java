@@ -95,7 +95,7 @@ final class TransitionReporter {
         return cost;
     }
 
-    /** An aborted migration ends for the reason that its record keeps. */
+    /** Returns the cause of the last transition. An aborted migration ends for the reason that its record keeps. */
     private static Cause endCause(Effect.RemoveRecord remove, Migration at) {
         if (remove.record().state() != MigrationState.ABORTED) {
             return at.cause();

@@ -341,7 +341,7 @@ public final class MigrationRecordStore {
                 .toList();
     }
 
-    /** A record may be parked or resumed between two reads, so they have to be of one revision. */
+    /** Reads all keys with a prefix at one revision. A record may be parked or resumed between two reads, so they have to be of one revision. */
     private List<KeyValue> readAt(String prefix, long revision) {
         return client.await(PagedRange.of(prefix, revision).readInto(client, new ArrayList<>()))
                 .entries();

@@ -161,7 +161,10 @@ public final class MigrationProtocol {
         };
     }
 
-    /** An abort keeps its reason to the end: the state changes, and is reported, only some phases after the signal that led to it. */
+    /**
+     * Returns the migration in the phase that the row leads to. An abort keeps its reason to the end: the state changes, and is reported, only some phases
+     * after the signal that led to it.
+     */
     private static Migration enter(Migration at, Row row, String words, Instant now) {
         if (ABORT_PHASES.contains(at.phase()) && ABORT_PHASES.contains(row.to())) {
             return at.entering(row.to(), now, at.cause(), at.detail());
@@ -180,12 +183,12 @@ public final class MigrationProtocol {
                 && (at.isCertain() || at.copy().shadowReads() > 0);
     }
 
-    /** When time runs out between retries, the store's message is what explains the abort. */
+    /** Appends the last failure to the detail of an abort. When time runs out between retries, the store's message is what explains the abort. */
     private static String withLastFailure(String words, String failure) {
         return (words.isEmpty() ? "" : words + "; ") + LAST_FAILURE + failure;
     }
 
-    /** The failure that was being retried when time ran out, if the detail of an abort names one. */
+    /** Returns the failure that was being retried when time ran out, if the detail of an abort names one. */
     public static Optional<String> lastFailure(String detail) {
         int start = detail.indexOf(LAST_FAILURE);
         return start < 0 ? Optional.empty() : Optional.of(detail.substring(start + LAST_FAILURE.length()));
@@ -206,7 +209,10 @@ public final class MigrationProtocol {
         };
     }
 
-    /** Probation lasts until the request's deadline; everything else before the commit has its time from now on. */
+    /**
+     * Returns until when the present step may take. Probation lasts until the request's deadline; everything else before the commit has its time from now
+     * on.
+     */
     private Instant deadline(Migration at, Instant now) {
         boolean probation =
                 !at.isCertain() && at.phase() != Phase.INTENDING && at.state().compareTo(MigrationState.READY) < 0;

@@ -113,7 +113,10 @@ public final class ItemAnalyzer {
         return new AccessFacts(newItem, /* tooLate= */ false, runs, anomalies);
     }
 
-    /** Detached models are loaded for a new region, for a closed window, and for one so far ahead that open windows would leave the history. */
+    /**
+     * Returns the counts to which an access is added. Detached models are loaded for a new region, for a closed window, and for one so far ahead that open
+     * windows would leave the history.
+     */
     private CountedSeries seriesToCount(ItemState state, Region region, long window, PopulationProfile population) {
         OpenCounts open = state.series.standIn(region);
         if (open != null && window >= open.nextWindow() && window < open.nextWindow() + options.historyWindows()) {

@@ -138,7 +138,10 @@ final class AdaptiveDecider implements PlacementDecider {
                 : Optional.of(Instant.ofEpochMilli(Math.max(next, nowMillis + 1)));
     }
 
-    /** After a cancelled weekly trip, only one region has used the item for too long to consult the forecast. The next trip is still expected. */
+    /**
+     * Returns when the move for the next weekly habit has to begin. After a cancelled weekly trip, only one region has used the item for too long to consult
+     * the forecast. The next trip is still expected.
+     */
     private long nextStartByHabit(ItemPlacement item, long nowMillis) {
         return item.timetable
                 .nextInWeek(item.homeIndex(), item.run.lastMillis(), nowMillis)
@@ -208,7 +211,10 @@ final class AdaptiveDecider implements PlacementDecider {
         });
     }
 
-    /** The latest run may be a stray one, such as that of a nightly job. If no habit leads on from its region, one from the region before it counts. */
+    /**
+     * Returns the next change of region that a habit expects. The latest run may be a stray one, such as that of a nightly job. If no habit leads on from
+     * its region, one from the region before it counts.
+     */
     private static Optional<Timetable.Pause> nextChange(ItemPlacement item, long nowMillis, AccessCosts prices) {
         RunProgress run = item.run;
         int place = item.virtual.track(Rule.AHEAD_BY_HABIT).place();

@@ -15,7 +15,7 @@ public sealed interface Mutation {
 
     Kind kind();
 
-    /** Whether it makes an item that does not exist. */
+    /** Returns whether it makes an item that does not exist. */
     default boolean creates() {
         return switch (kind()) {
             case PUT -> ((Put) this).condition() != Condition.IF_PRESENT;
@@ -124,7 +124,7 @@ public sealed interface Mutation {
         IF_EARLIER,
         IF_SET_AND_EARLIER;
 
-        /** Whether an item with this expiry gets the new one. */
+        /** Returns whether an item with this expiry gets the new one. */
         boolean isMet(OptionalLong held, long next) {
             return switch (this) {
                 case ALWAYS -> true;

@@ -65,7 +65,10 @@ final class PolicySnapshotConfirmation {
         hasSearched = true;
     }
 
-    /** A server that has stopped comes back as another incarnation, which vouches for nothing. Only a store that holds a change back is forgotten. */
+    /**
+     * Stops waiting for this partition's snapshot. A server that has stopped comes back as another incarnation, which vouches for nothing. Only a store that
+     * holds a change back is forgotten.
+     */
     List<String> forget(String partition) {
         long revision = new PolicyRegister(servers.etcd()).revision();
         KeyRules rules = new KeyRuleRegister(servers.etcd()).read().rules();

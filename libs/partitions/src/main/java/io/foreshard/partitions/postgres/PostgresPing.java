@@ -55,14 +55,17 @@ final class PostgresPing implements StorePing {
         }
     }
 
-    /** The pool restores its own timeout when it gets the connection back. */
+    /** Asks the server whether it is a primary. The pool restores its own timeout when it gets the connection back. */
     private long ask(Connection open) throws SQLException {
         open.setNetworkTimeout(
                 Runnable::run, Math.toIntExact(options.timeouts().socket().toMillis()));
         return Statements.call(open, PostgresSettings.REQUIRE_PRIMARY);
     }
 
-    /** A proxy accepts connections for a lost server too, so each answer of a login gets only as long as the attempt to connect. */
+    /**
+     * Returns the ping's own connection, and opens it if necessary. A proxy accepts connections for a lost server too, so each answer of a login gets only
+     * as long as the attempt to connect.
+     */
     private Connection connected() throws SQLException {
         Connection open = connection;
         if (open == null) {

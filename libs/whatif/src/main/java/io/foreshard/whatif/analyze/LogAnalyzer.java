@@ -91,7 +91,7 @@ final class LogAnalyzer {
         setClock(millis);
     }
 
-    /** Each item has a timer until it is forgotten. */
+    /** Returns whether any item is remembered. Each item has a timer until it is forgotten. */
     boolean remembersItems() {
         return !timers.isEmpty();
     }
@@ -136,7 +136,10 @@ final class LogAnalyzer {
         }
     }
 
-    /** After a long silence, an item can raise no anomaly until it is used again. The job still looks at it, but only to renew its score. */
+    /**
+     * Returns whether the item has been silent for too long to be judged. After a long silence, an item can raise no anomaly until it is used again. The job
+     * still looks at it, but only to renew its score.
+     */
     private boolean isLongSilent(ItemTable.Entry item) {
         return operatorTime.watermark() - item.due.lastAccessMillis() >= judgedSilenceMillis;
     }

@@ -97,12 +97,12 @@ public final class StoreGuard implements AutoCloseable {
         admission = new StoreAdmission(true);
     }
 
-    /** Further pools that are opened with these share the gate of the {@link #store}. */
+    /** Returns the store's options. Further pools that are opened with these share the gate of the {@link #store}. */
     public PartitionOptions options() {
         return options;
     }
 
-    /** Its calls fail while the store is in doubt. */
+    /** Returns the guarded store. Its calls fail while the store is in doubt. */
     public AsyncPartitionStore store() {
         return examiner.store();
     }
