@@ -186,6 +186,23 @@ class LayeringTest {
                 .check(CLASSES);
     }
 
+    /** A wrong forecast may cost time, but must not be able to cost a write. */
+    @Test
+    void theHalfOfTheCoreThatKeepsDataSafeUsesNothingOfTheHalfThatPredicts() {
+        String[] predicting = Stream.of("anomaly", "forecast", "mobility", "placement", "prefetch", "window")
+                .map(name -> OURS + "core." + name + "..")
+                .toArray(String[]::new);
+        noClasses()
+                .that()
+                .resideInAPackage(OURS + "core..")
+                .and()
+                .resideOutsideOfPackages(predicting)
+                .should()
+                .dependOnClassesThat()
+                .resideInAnyPackage(predicting)
+                .check(CLASSES);
+    }
+
     @Test
     void theCoreKnowsNoClockAndNoThread() {
         noClasses()
