@@ -10,7 +10,6 @@ import io.foreshard.stack.StackOptions;
 import io.foreshard.stack.report.ProgressLog;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.EnumSet;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -38,9 +37,11 @@ public final class CostBenchmark extends BenchmarkCommand {
             names = "--parts",
             split = ",",
             paramLabel = "PART",
-            description = "current (this build), released (release 0.4), plain (PostgreSQL used directly, and a job "
-                    + "that only counts), batches (writes beside a plain upsert); by default all")
-    private Set<Part> parts = EnumSet.allOf(Part.class);
+            description =
+                    "current (this build), released (an earlier release), plain (PostgreSQL used directly, and a job "
+                            + "that only counts), batches (writes beside a plain upsert); by default all, "
+                            + "but released only with --released")
+    private @Nullable Set<Part> chosenParts;
 
     @Option(names = "--requests-per-second", description = "the rate of the traffic; default ${DEFAULT-VALUE}")
     private int requestsPerSecond = 300;
@@ -72,7 +73,8 @@ public final class CostBenchmark extends BenchmarkCommand {
     @Option(
             names = "--released",
             paramLabel = "FOLDER",
-            description = "a built checkout of release 0.4; by default scripts/bench builds one")
+            description =
+                    "a built checkout of release 0.4 or later; for the part released, scripts/bench builds 0.5 by default")
     private @Nullable Path released;
 
     @Option(names = "--out", required = true, description = "output: the results as JSON")
@@ -84,15 +86,15 @@ public final class CostBenchmark extends BenchmarkCommand {
         CostPlan plan = new CostPlan(requestsPerSecond, daySeconds, maxItems, warmUpSeconds, lagSeconds);
         CostReport report = new CostReport(plan);
         report.write(out);
-        if (parts.contains(Part.RELEASED)) {
+        if (measures(Part.RELEASED)) {
             report.released = measure("released", earlierRelease(), plan, report, progress);
             report.write(out);
         }
-        if (parts.contains(Part.CURRENT)) {
+        if (measures(Part.CURRENT)) {
             report.current = measure("current", Release.CURRENT, plan, report, progress);
             report.write(out);
         }
-        if (parts.contains(Part.PLAIN) || parts.contains(Part.BATCHES)) {
+        if (measures(Part.PLAIN) || measures(Part.BATCHES)) {
             measureBaselines(plan, report, progress);
             report.write(out);
         }
@@ -102,9 +104,14 @@ public final class CostBenchmark extends BenchmarkCommand {
         }
     }
 
+    private boolean measures(Part part) {
+        return chosenParts != null ? chosenParts.contains(part) : part != Part.RELEASED || released != null;
+    }
+
     private Release earlierRelease() {
         if (released == null || !Files.isDirectory(released.resolve("flink-jobs/target"))) {
-            throw new IllegalArgumentException("--released: expected the folder of a built checkout of release 0.4");
+            throw new IllegalArgumentException(
+                    "--released: expected the folder of a built checkout of release 0.4 or later");
         }
         return Release.builtIn(released);
     }
@@ -125,11 +132,11 @@ public final class CostBenchmark extends BenchmarkCommand {
                 LocalStack stack = start(plan, folder, CostBenchmark::removeServices);
                 PlainTables tables = new PlainTables(stack, request -> {})) {
             tables.create(new RequestSequence(plan).creations());
-            if (parts.contains(Part.PLAIN)) {
+            if (measures(Part.PLAIN)) {
                 progress.log("plain: measuring PostgreSQL and the counting job");
                 report.plain = PlainCost.measure(plan, stack, doubt -> report.doubts.add("plain: " + doubt));
             }
-            if (parts.contains(Part.BATCHES)) {
+            if (measures(Part.BATCHES)) {
                 progress.log("batches: measuring the store and a plain upsert");
                 try (DirectStores stores = DirectStores.open(stack.configuration())) {
                     report.batches = new BatchedWrites(stack, stores, tables).measure();

@@ -34,7 +34,7 @@ final class CostReport {
 
     BatchedWrites.@Nullable Cost batches;
 
-    record Ratio(String title, double measured, double withCompiler, double required, double aim) {}
+    record Ratio(String title, double measured, double withCompiler) {}
 
     CostReport(CostPlan plan) {
         this.plan = plan;
@@ -48,23 +48,19 @@ final class CostReport {
                     "jobs",
                     jobs.over(
                             Micros.of(released, SystemCost.ANALYZER, SystemCost.PLANNER),
-                            "both jobs, over release 0.4",
-                            0.4,
-                            0.15));
+                            "both jobs, over the earlier release"));
             Micros all = Micros.of(current, StackMeter.ALL);
-            ratios.put(
-                    "all", all.over(Micros.of(released, StackMeter.ALL), "all processes, over release 0.4", 0.6, 0.35));
+            ratios.put("all", all.over(Micros.of(released, StackMeter.ALL), "all processes, over the earlier release"));
         }
         if (current != null && plain != null) {
             Micros counting = new Micros(plain.countingMicros(), plain.countingMicrosWithCompiler());
             ratios.put(
                     "analyzer",
-                    Micros.of(current, SystemCost.ANALYZER)
-                            .over(counting, "the analyzer, over the counting job", 8, 3));
+                    Micros.of(current, SystemCost.ANALYZER).over(counting, "the analyzer, over the counting job"));
         }
         if (batches != null) {
             double ratio = batches.storeMicrosPerWrite() / batches.plainMicrosPerWrite();
-            ratios.put("batches", new Ratio("batched writes, over a plain upsert", ratio, ratio, 5, 3));
+            ratios.put("batches", new Ratio("batched writes, over a plain upsert", ratio, ratio));
         }
         return ratios;
     }
@@ -82,13 +78,8 @@ final class CostReport {
                             .sum());
         }
 
-        Ratio over(Micros baseline, String title, double required, double aim) {
-            return new Ratio(
-                    title,
-                    withoutCompiler / baseline.withoutCompiler,
-                    withCompiler / baseline.withCompiler,
-                    required,
-                    aim);
+        Ratio over(Micros baseline, String title) {
+            return new Ratio(title, withoutCompiler / baseline.withoutCompiler, withCompiler / baseline.withCompiler);
         }
     }
 
@@ -125,7 +116,7 @@ final class CostReport {
             printSystem("this build", current, out);
         }
         if (released != null) {
-            printSystem("release 0.4", released, out);
+            printSystem("the earlier release", released, out);
         }
         if (plain != null) {
             out.printf(
@@ -138,10 +129,9 @@ final class CostReport {
                     batches.storeMicrosPerWrite(), batches.plainMicrosPerWrite());
         }
         if (!ratios().isEmpty()) {
-            TextTable table = new TextTable("CPU time of", "measured", "with the JIT compiler", "required", "aim");
+            TextTable table = new TextTable("CPU time of", "measured", "with the JIT compiler");
             ratios().values()
-                    .forEach(ratio -> table.add(row(
-                            ratio.title(), 2, ratio.measured(), ratio.withCompiler(), ratio.required(), ratio.aim())));
+                    .forEach(ratio -> table.add(row(ratio.title(), 2, ratio.measured(), ratio.withCompiler())));
             table.print(out);
         }
         out.flush();

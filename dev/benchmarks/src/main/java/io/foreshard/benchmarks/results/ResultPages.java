@@ -10,7 +10,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -20,11 +19,10 @@ import java.util.stream.Stream;
  * Fills the templates in {@code docs/results} with the figures of the runs beside them.
  *
  * <p>{@code {{RUN|POINTER|FORMAT}}} is the number at a JSON pointer of that run's result, and a fourth part points to a divisor. The format is the number of
- * decimals, followed by % for a share or MB for bytes. {@code {{RUN|POINTER}}} is a value as it is stored. {@code {{RUN}}} is the run's command, and {@code {{commit}}} and
- * {@code {{machine}}} are those of all runs. A line with the word TRACE is repeated for each real trace.
+ * decimals, followed by % for a share or MB for bytes. {@code {{RUN|POINTER}}} is a value as it is stored. {@code {{RUN}}} is the run's command, and
+ * {@code {{machine}}} names the machines of all runs. A line with the word TRACE is repeated for each real trace.
  *
  * <p>{@code {{median RUN|POINTER|FORMAT}}} is taken over a run and its repetitions, and so are {@code min}, {@code max} and {@code sum}.
- * {@code {{runs by commit}}} gives a table's rows, each with a commit and the runs that it has measured.
  */
 record ResultPages(Path project) {
 
@@ -45,6 +43,10 @@ record ResultPages(Path project) {
         return Map.of(
                 project.resolve("docs/design/benchmarks.md"),
                 fillFile("page.template", runs),
+                folder().resolve("README.md"),
+                fillFile("methods.template", runs),
+                project.resolve("docs/operations/sizing.md"),
+                fillFile("sizing.template", runs),
                 project.resolve("docs/operations/topology.md"),
                 fillFile("topology.template", runs),
                 readme,
@@ -94,27 +96,22 @@ record ResultPages(Path project) {
         if (parts.size() > 2) {
             return format(name.contains(" ") ? statistic(parts, runs) : figure(run(name, runs), parts), parts.get(2));
         }
-        return switch (name) {
-            case "commit", "machine" -> String.join(" and ", namesBy(name, runs).keySet());
-            case "runs by commit" ->
-                namesBy("commit", runs).entrySet().stream()
-                        .map(commit -> "| " + commit.getKey() + " | " + commit.getValue() + " |")
-                        .collect(Collectors.joining("\n"));
-            default ->
-                run(name, runs)
-                        .required("command")
-                        .asText()
-                        .replace(" --run-folder WORK", "")
-                        .replace("OUT", "result.json");
-        };
+        if (name.equals("machine")) {
+            return machines(runs);
+        }
+        return run(name, runs)
+                .required("command")
+                .asText()
+                .replace(" --run-folder WORK", "")
+                .replace("OUT", "result.json");
     }
 
-    /** Returns the names of the runs for each value of a field. */
-    private static Map<String, String> namesBy(String field, Map<String, JsonNode> runs) {
-        return runs.keySet().stream()
+    private static String machines(Map<String, JsonNode> runs) {
+        return runs.values().stream()
+                .map(run -> run.required("machine").asText())
+                .distinct()
                 .sorted()
-                .collect(Collectors.groupingBy(
-                        name -> run(name, runs).required(field).asText(), TreeMap::new, Collectors.joining(", ")));
+                .collect(Collectors.joining(" and "));
     }
 
     private static JsonNode run(String name, Map<String, JsonNode> runs) {

@@ -24,7 +24,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "results",
         description = {
-            "Renews docs/design/benchmarks.md, docs/operations/topology.md and the README's results, and keeps each run's JSON in docs/results.",
+            "Renews the manual's results, their methods, topology, sizing and the README's figures, and keeps each run's JSON in docs/results.",
             "It takes about three hours, and needs the machine for itself."
         })
 public final class ResultsBenchmark extends BenchmarkCommand {

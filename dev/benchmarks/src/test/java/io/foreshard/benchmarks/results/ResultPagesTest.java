@@ -52,13 +52,6 @@ class ResultPagesTest {
     }
 
     @Test
-    void eachRunIsListedWithTheCommitThatMeasuredIt() throws IOException {
-        Map<String, JsonNode> runs = Map.of("trains", run("b", 0), "pause", run("a", 0), "shifts", run("b", 0));
-
-        assertEquals("| a | pause |\n| b | shifts, trains |\n", ResultPages.fill("{{runs by commit}}", runs));
-    }
-
-    @Test
     void aFigureIsDividedAndRoundedAndAMissingOneIsNoZero() throws IOException {
         Map<String, JsonNode> runs =
                 Map.of("run", new ObjectMapper().readTree("{\"result\": {\"late\": 2000, \"all\": 3000}}"));
