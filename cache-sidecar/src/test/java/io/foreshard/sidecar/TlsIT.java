@@ -203,7 +203,7 @@ class TlsIT {
                 .with("tls-ca-cert-file", folder.resolve("client.pem").toString())
                 .with(
                         "user",
-                        Files.readAllLines(Path.of("../docs/operations/install.md")).stream()
+                        Files.readAllLines(Path.of("../docs/operations/security.md")).stream()
                                 .filter(line -> line.startsWith("ACL SETUSER foreshard-cache "))
                                 .findFirst()
                                 .orElseThrow()

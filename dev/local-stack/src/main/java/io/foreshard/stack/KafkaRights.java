@@ -12,7 +12,7 @@ import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
 
-/** The rights that docs/operations/works-with.md gives to users of Kafka, and no others. Stateless. */
+/** The rights that docs/operations/security.md gives to users of Kafka, and no others. Stateless. */
 final class KafkaRights {
 
     /** Of topics, consumer groups and transactional ids. */

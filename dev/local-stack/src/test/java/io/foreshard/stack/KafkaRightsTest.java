@@ -25,7 +25,7 @@ class KafkaRightsTest {
     @Test
     void theStackHasTheRightsOfTheDocumentation() throws IOException {
         String page =
-                Files.readString(Path.of("../../docs/operations/works-with.md")).replace("\\\n", " ");
+                Files.readString(Path.of("../../docs/operations/security.md")).replace("\\\n", " ");
         List<String> commands =
                 page.lines().filter(line -> line.startsWith("kafka-acls.sh ")).toList();
         assertFalse(commands.isEmpty());

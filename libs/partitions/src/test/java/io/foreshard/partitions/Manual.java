@@ -6,7 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/** What docs/operations/install.md gives to paste. */
+/** What docs/operations/security.md gives to paste. */
 public final class Manual {
 
     private Manual() {}
@@ -14,12 +14,12 @@ public final class Manual {
     /** The lines that begin with one of these, in their order. */
     public static List<String> lines(String... beginnings) {
         try {
-            List<String> found = Files.readAllLines(Path.of("../../docs/operations/install.md")).stream()
+            List<String> found = Files.readAllLines(Path.of("../../docs/operations/security.md")).stream()
                     .filter(line -> List.of(beginnings).stream().anyMatch(line::startsWith))
                     .toList();
             if (found.size() < beginnings.length) {
                 throw new IllegalStateException(
-                        "docs/operations/install.md lacks " + List.of(beginnings) + ": " + found);
+                        "docs/operations/security.md lacks " + List.of(beginnings) + ": " + found);
             }
             return found;
         } catch (IOException e) {
