@@ -24,6 +24,8 @@ import java.util.Optional;
  * restarted may have forgotten a read lease, so the protocol assumes one.
  *
  * <p>A driver performs {@link SnapshotUpdate#effect} and passes the answer to {@link #step}, until there is no effect. It may stop after any step. Stateless.
+ *
+ * <p>The snapshot lies in the same row or hash as the store's stamp, so it needs no grant.
  */
 public final class SnapshotProtocol {
 
