@@ -13,6 +13,12 @@ import java.util.Optional;
  * A store's word that it owns an item, by which a sidecar finds homes without the shard map. The protocols close one home before they open the next, so at
  * most one store makes this claim at a time, unless a store has gone back. Immutable.
  *
+ * <p>A restored store still claims the customers who have left since its backup, and the audit would later fence the writes that it took for them. A claim
+ * therefore counts only if the store has a stamp of its present incarnation, both when it is asked and when the answer is used. A sidecar that has not
+ * reached etcd consents to {@code FORESHARD.SERVER} on the same evidence. A store without a stamp, or a Redis that hides its incarnation, counts only
+ * after this sidecar has compared it with etcd. A store that restarts while etcd is unavailable does not count until its audit, but it can confirm a home
+ * that the default rule names, unless another store claims the item.
+ *
  * @param isInherited whether it follows from the customer's record or the default rule, because the item has no record of its own
  * @param hasData whether the item exists there or has existed
  */

@@ -17,6 +17,9 @@ import java.util.stream.Stream;
  * Compares what etcd and all stores have of one customer. The home with the highest epoch counts, whoever names it. The caller applies the corrections in
  * their order and asks again, until none is left. After any prefix of them, the next call arrives at the same homes. Immutable.
  *
+ * <p>If the store of that home does not have the item, the copy with the highest version becomes the home at a new epoch. All other stores are fenced
+ * first, and the map changes last. Every correction compares what it replaces, so an interrupted repair leaves no second home.
+ *
  * @param freshEpoch for the homes that the repair makes; it must be above all epochs in the evidence
  */
 public record RepairPlanner(RepairEvidence evidence, long freshEpoch) {

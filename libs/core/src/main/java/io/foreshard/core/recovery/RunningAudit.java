@@ -11,6 +11,11 @@ package io.foreshard.core.recovery;
  * <p>An audit reads the proof again between its steps. One that has stopped proves nothing, since a second restart also changes the proof. A stamp therefore
  * always stands for a complete audit, so processes that never stop early can work beside those that do.
  *
+ * <p>A sidecar serves a store before the audit is complete in two cases. In the first, the store has its confirmed stamp, and has missed none of the
+ * changes since. It may still lack the last step of an earlier move, but it then has the item frozen or prepared, and refuses it anyway. In the second,
+ * the store has restarted while etcd was unavailable, and is not older than the sidecar has seen it. The return of etcd is no evidence against such a
+ * store.
+ *
  * @param proof with which the audit began
  * @param verdict what the process has concluded so far
  */

@@ -8,7 +8,11 @@ import io.foreshard.partitions.Stamps;
 import java.time.Instant;
 import java.util.Optional;
 
-/** Keeps the stamp in further fields of the hash that holds the default rule. Thread-safe. */
+/**
+ * Keeps the stamp in further fields of the hash that holds the default rule. Thread-safe.
+ *
+ * <p>That hash is {@code fs:meta}. The incarnation comes from {@code INFO}, so a server that hides it shows a restore only by an older epoch.
+ */
 record RedisStamps(RedisConnections connections) implements Stamps {
 
     @Override

@@ -41,6 +41,11 @@ import java.util.stream.Collectors;
  * <p>The last steps of a move follow its entry in the map, so the audit also covers the 1,000 revisions before the stamp. After an import, those hold
  * thousands of customers. The changes since the stamp therefore come first, which takes about nine calls of etcd in a small map, and a sidecar may serve the
  * store during the rest.
+ *
+ * <p>A crash and a restore look alike from outside, so both are audited. An executor may hold an answer that the store has forgotten, such as a freeze,
+ * and commit on it later. The audit therefore begins by aborting every undecided migration of this store of which the store has no record, with the cause
+ * STORE_FAILED. An erasure leaves its epoch in etcd, so the audit deletes keys from before that epoch, and refuses such rows until the repair. It also
+ * removes what was retired since the store's backup.
  */
 public final class Auditor {
 

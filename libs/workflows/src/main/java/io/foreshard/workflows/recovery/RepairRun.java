@@ -50,6 +50,9 @@ import java.util.stream.Stream;
  * crash, and the services may run meanwhile. For one thread; calls block.
  *
  * <p>A run holds 500 customers in memory at a time, with the records of all their keys.
+ *
+ * <p>It reads the stores before and after etcd, and judges a customer only if both readings agree. It may pass over a customer who moves into a store that
+ * it has already listed.
  */
 public final class RepairRun {
 
