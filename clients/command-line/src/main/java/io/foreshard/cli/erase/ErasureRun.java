@@ -22,7 +22,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
-/** Takes the steps of an erasure on all servers, in the order that {@code docs/design/erasure.md} explains. For one thread; blocks. */
+/** Takes the steps of an erasure on all servers, in the order that the package {@code workflows.erasure} explains. For one thread; blocks. */
 final class ErasureRun {
 
     private final Deployment deployment;

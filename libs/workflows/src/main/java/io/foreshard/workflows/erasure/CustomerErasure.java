@@ -31,7 +31,7 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 
 /**
- * Erases a customer from the stores and from etcd. The caller takes the steps in the order in which they stand here; {@code docs/design/erasure.md} shows why that is
+ * Erases a customer from the stores and from etcd. The caller takes the steps in the order in which they stand here; the comment of the package shows why that is
  * safe. After a failure or a crash the customer stays closed, and a new erasure begins again with a higher epoch. For one thread; calls block.
  *
  * <p>Closing the map also removes the entries of the customer's keys, and one more write to etcd then gives the erasure its epoch. Every store records the
