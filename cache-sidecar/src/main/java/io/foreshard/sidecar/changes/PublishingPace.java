@@ -7,6 +7,10 @@ import java.time.Duration;
  * How often a change log is read, vouched for and trimmed. Copies are served only while the latest heartbeat is within the staleness bound, so all of these
  * follow that bound.
  *
+ * <p>With the default bound, a sidecar reads its partition's log every 200 ms while there are writes. After the last one, it pauses for 200, 400 and 800
+ * ms, and from then on for a second. Its own next write ends the pause, and a write through another sidecar is found by the next read. A busy log is
+ * trimmed as soon as a page of its entries is due.
+ *
  * @param heartbeat the time between two heartbeats, and between two reads of an idle log
  */
 public record PublishingPace(Duration heartbeat) {

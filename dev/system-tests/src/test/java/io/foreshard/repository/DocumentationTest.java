@@ -103,14 +103,14 @@ class DocumentationTest {
 
     @Test
     void every_family_of_etcd_keys_is_described() {
-        String page = read(ROOT.resolve("docs/reference/topics.md"));
+        String comment = SOURCES.get("EtcdKeys").split("public record EtcdKeys", 2)[0];
         List<String> missing = Stream.concat(
                         matches("\"(/[a-z]+)/", SOURCES.getOrDefault("EtcdKeys", "")),
                         matches("= \"([a-z]+)/", SOURCES.get("EtcdKeys") + SOURCES.get("ControlKeys"))
                                 .map("/ctl/"::concat))
-                .filter(key -> !page.contains("`" + key + "/"))
+                .filter(key -> !comment.contains("{@code " + key + "/"))
                 .toList();
-        assertEquals(List.of(), missing, "keys that docs/reference/topics.md does not describe");
+        assertEquals(List.of(), missing, "keys that the comment of EtcdKeys does not describe");
     }
 
     private static void assertNamed(String pattern, Predicate<String> exists) {

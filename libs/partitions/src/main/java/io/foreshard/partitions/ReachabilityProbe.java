@@ -15,6 +15,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Decides in the background whether a partition is down, so that no client's request has to find that out. Its pings wait behind no request and take no
  * lock, so a busy store still answers them. They back off while they are answered, and a late request brings the next one forward. Thread-safe.
+ *
+ * <p>A second task pings through the pool, but only while the ordinary pings fail. A request or a failed ping ends its pause.
  */
 public final class ReachabilityProbe {
 

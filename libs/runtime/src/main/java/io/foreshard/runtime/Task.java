@@ -13,6 +13,15 @@ import org.jspecify.annotations.Nullable;
  *         .electedBy(election)
  *         .failureMeans("the placement policies are not enforced at present"));
  * }</pre>
+ *
+ * <p>A deployment without requests should ask little of its servers, and still react quickly. A task that finds nothing can therefore double its pause up
+ * to a limit ({@link #idlingUpTo}), and whatever gives it work brings its interval back. A round that finds nothing counts as progress, so the task stays
+ * healthy.
+ *
+ * <p>A task that looks for something that nothing announces, or that an operator waits for, keeps its pace instead. While nothing changes, most such tasks
+ * only read: an election writes to etcd only if there is no leader, and a lease is renewed outside Raft, four times per time to live. Only the stamps, the
+ * status of the partitions and the policies in the fences are written again. A task such as {@code clock-watch} or {@code cancellations} asks no server
+ * until it finds work in the memory of its process.
  */
 public final class Task {
 

@@ -9,7 +9,11 @@ import io.foreshard.runtime.Task;
 import io.foreshard.runtime.Ticker;
 import java.time.Duration;
 
-/** Takes the old copies of one partition out of the application's tables. Belongs to its task. */
+/**
+ * Takes the old copies of one partition out of the application's tables. Belongs to its task.
+ *
+ * <p>The task backs off while it finds nothing, and a move of this executor wakes it.
+ */
 public final class SetAsideRounds {
 
     private static final Duration EVERY = Duration.ofMillis(500);

@@ -46,7 +46,11 @@ public final class MigrateCommand extends RequestCommand {
             description = "The target partition, or a region, in which a partition is drawn by free capacity")
     private String to = "";
 
-    @Option(names = "--dry-run", description = "Changes nothing: prints the steps, and what is known to block them")
+    @Option(
+            names = "--dry-run",
+            description =
+                    "Changes nothing: prints the steps, and what is known to block them, which may be a policy, a pause, a hold, a drain, another migration or a store that does not answer."
+                            + " It copies and compares nothing, so a store may still refuse the rows of a table group when they really move")
     private boolean dryRun;
 
     @Mixin

@@ -13,7 +13,41 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.IntStream;
 
-/** Names of the keys. An item or customer is the rest of its key, verbatim, so any UTF-8 survives. */
+/**
+ * Names of the keys. An item or customer is the rest of its key, verbatim, so any UTF-8 survives.
+ *
+ * <p>The keys are no API. All lie below the prefix, and their values are JSON. BUCKET is a hash of the customer from 000 to 255, so that a sidecar can
+ * load the map in parts. The methods say who writes each key, and explain those that are only bookkeeping. The others have these values:
+ *
+ * <ul>
+ *   <li>{@code /map/rule} has the partitions of the default rule. It is in version 2 once the stores forget keys.
+ *   <li>{@code /map/BUCKET/i/CUSTOMER:ITEM} has an item's home, epoch, previous home and migration.
+ *   <li>{@code /map/BUCKET/c/CUSTOMER} has the home of a customer's new items, and {@code /assign/BUCKET/CUSTOMER} one that is being changed.
+ *   <li>{@code /customer-move/CUSTOMER} has the request to move a whole customer.
+ *   <li>{@code /erasure/CUSTOMER} says when an erasure began, until it ends. {@code /erased/DIGEST} marks a complete one.
+ *   <li>{@code /retirement} has the stage and the epoch of the latest retirement. While that is open, {@code /retirement-plan} and
+ *       {@code /retiring/CUSTOMER} name its keys and its customers.
+ *   <li>{@code /stamps} has the deployment's id, each store's address and latest stamp, and the partitions that were given up.
+ *   <li>{@code /setback/PARTITION} says when the store was found to have gone back, until the repair.
+ *   <li>{@code /policy-version/NAME} has a policy with its version, and after its removal the version alone. {@code /policy/NAME} notes that the topic
+ *       must have this policy.
+ *   <li>{@code /snapshot-receipt/PARTITION} has the revision of the policies and the key rules in that store's snapshot.
+ *   <li>{@code /policy-receipt/LEASE} has the revision of the policies that a process obeys. {@code /policy-receipt/sidecar/HOST/ADDRESS/PORT} keeps it
+ *       while a sidecar is cut off.
+ *   <li>{@code /sidecar/LEASE} and {@code /exec/ID} stand for a running sidecar or executor.
+ *   <li>{@code /mig/BUCKET/CUSTOMER:ITEM} has a migration's source, target, state, claim, deadline and verdict, and why it was requested.
+ *       {@code /parked/BUCKET/CUSTOMER:ITEM} has the same during the cooldown, with its bytes, pause and round trips.
+ *   <li>{@code /lock/BUCKET/CUSTOMER:ITEM} names the executor that runs a migration, and {@code /obstacle/BUCKET/CUSTOMER:ITEM} says why its clean-up is
+ *       blocked.
+ *   <li>{@code /election/NAME} names the leader of a task, such as {@code change-publisher-PARTITION}, {@code cache-keeper-REGION} or
+ *       {@code cache-invalidator-REGION}. {@code /publisher/NAME} says what an elected publisher has published.
+ *   <li>The keys below {@code /ctl/pause/}, {@code /ctl/hold/}, {@code /ctl/cancel/}, {@code /ctl/drain/} and {@code /ctl/evacuate/} have the reason, who
+ *       has set them and when. A cancellation also names its migration.
+ *   <li>{@code /ctl/pause/named/NAME} is a named pause. The pauses that it sets for earlier releases have the field {@code standIn}.
+ *   <li>{@code /ctl/limit/NAME} has a value with its reason, who has set it and when. {@code /ctl/epoch-floor} has only a value.
+ *   <li>{@code /evacuation/PARTITION} has the customers that are left, the time that is left, and the obstacles.
+ * </ul>
+ */
 public record EtcdKeys(String prefix) {
 
     /** The key of an evacuation begins with this, below {@link #controls}. */

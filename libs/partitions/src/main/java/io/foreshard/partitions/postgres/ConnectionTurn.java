@@ -9,6 +9,9 @@ import java.util.function.BooleanSupplier;
 /**
  * Lets the callers of a quiet pool take turns on one connection. Otherwise two background tasks that happen to overlap would open a second one, again and
  * again. A request never waits for its turn: if it meets another caller, the pool is busy and grows, until there was no request for a while. Thread-safe.
+ *
+ * <p>A sidecar's pings, background tasks and look-ups share that connection. The first request after a quiet time uses it too, and so waits for no login.
+ * If the server has no free slot, requests share the connections that are open. A further connection to the same server needs no audit and no etcd.
  */
 final class ConnectionTurn {
 

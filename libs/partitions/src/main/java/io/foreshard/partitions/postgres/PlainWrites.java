@@ -26,6 +26,8 @@ import java.util.Optional;
  * <p>A batch goes to {@code apply_plain}, which takes the items' locks in the usual order and then writes all rows in one statement. A single SET goes to
  * {@code apply_set}, which has less to set up. Both pass what may fail to {@code apply_mutation} in the same transaction, such as a repeated operation, a
  * frozen item or the second write of one item. If the store lacks these functions, they are tried again every five minutes.
+ *
+ * <p>A store also lacks them if its owner has not granted them, and then takes its writes row by row.
  */
 final class PlainWrites {
 

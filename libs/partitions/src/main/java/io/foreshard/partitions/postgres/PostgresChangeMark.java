@@ -7,6 +7,8 @@ import java.sql.SQLException;
 /**
  * Notices changes of the items from the server's statistics, which cost a write nothing and cover the writes of all releases. It uses the rows that were
  * modified since the last analysis, because the other counters include the warming up of each new connection, which is rolled back. Thread-safe.
+ *
+ * <p>The statistics show a change up to ten seconds late, or about a minute before PostgreSQL 15.
  */
 final class PostgresChangeMark {
 

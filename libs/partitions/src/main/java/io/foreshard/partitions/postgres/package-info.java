@@ -1,5 +1,15 @@
 /**
- * A partition store in PostgreSQL 15 or later.
+ * A partition store in PostgreSQL 13 or later.
+ *
+ * <p>Every write checks who owns the item, remembers its operation id, and adds an entry to the change log. In general that takes about ten statements.
+ * Most requests are simple, so {@code PlainWrites} takes a short way, which is safe because it does only what certainly succeeds.
+ *
+ * <p>An executor counts a store's items, and a sidecar erases expired values. An index or a counter for these jobs would slow every write, so they read
+ * the table, but only when {@code PostgresChangeMark} shows a change or a value is due to expire. A busy store changes all the time, so both jobs rest
+ * between their passes. Both also run once per hour, in case a change was missed. An expired value may count in the size until it is erased.
+ *
+ * <p>{@code PostgresSettings} explains why a store's sessions turn sequential scans and JIT off. In the sessions of an application, the fence of a table
+ * group makes both settings only while it looks a customer up.
  *
  * <p>This package is internal and may change in any release.
  */

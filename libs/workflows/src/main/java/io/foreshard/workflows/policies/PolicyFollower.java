@@ -39,6 +39,9 @@ import org.slf4j.LoggerFactory;
  * {@link PolicyKnowledge} decides what follows from the answers.
  *
  * <p>{@link #followEtcd} and {@link #followTopic} each do one round. They run as two tasks, so that a silent server does not hold up the other one.
+ *
+ * <p>The task for the topic backs off while it finds nothing. A change in etcd wakes it, and so does {@code policies-watch}, which keeps a long poll open
+ * at Kafka.
  */
 public final class PolicyFollower implements AutoCloseable {
 
