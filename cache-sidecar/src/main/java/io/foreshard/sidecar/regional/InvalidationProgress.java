@@ -8,6 +8,10 @@ import java.util.Optional;
 /**
  * How far the change logs have been applied to a region's Redis. It is stored in that Redis, so it goes back together with the copies if the server does. For
  * each log it holds the two times of a {@link io.foreshard.core.access.Watermark}, which {@code standing.lua} reads. Not thread-safe.
+ *
+ * <p>A sidecar vouches only for copies that are younger than its own memory of changes. The keeper therefore stores in Redis how far it has read each log,
+ * in the same atomic step in which it drops the changed copies. A sidecar that finds an older copy asks Redis until when that was current, and applies the
+ * staleness bound to that time. This costs a second round trip within the region.
  */
 public final class InvalidationProgress {
 

@@ -249,6 +249,11 @@ public final class ForeshardDataSource extends AbstractDataSource implements Aut
          *
          * <p>Without this call, only a write is refused that has changed no row of a table with the fence, inside a scope that has obtained no connection of its own. Its
          * transaction can then only be rolled back.
+         *
+         * <p>A write is an {@code UPDATE}, a {@code DELETE}, a {@code MERGE} or an {@code INSERT} from a query, also in a batch, in {@code WITH}, or among
+         * several statements in one string. It has already run when it is refused, so its whole transaction fails, as after an error of the server, and
+         * {@code commit} throws {@code 25000} too. A string in which {@code COMMIT} follows such a write is refused before it is sent. A new row that the
+         * fence refuses in such a scope also gets {@code 25000}.
          */
         public Builder strictScopes(boolean newStrictScopes) {
             this.refused = newStrictScopes ? ScopeMismatches.Refused.ALL : ScopeMismatches.Refused.NONE;

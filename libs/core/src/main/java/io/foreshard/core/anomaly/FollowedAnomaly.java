@@ -17,6 +17,8 @@ import java.util.Optional;
  * time after that, and a large relapse then reopens the anomaly, because nothing else would show it.
  *
  * <p>An access costs an addition. The number of updates per window grows with the logarithm of its accesses.
+ *
+ * <p>A relapse is large if one window adds half of the first burst's excess, or ten times the upper end of the usual interval.
  */
 public final class FollowedAnomaly {
 

@@ -14,6 +14,11 @@ import java.util.stream.IntStream;
  *
  * <p>It only reads the item's histories, and is made when an alarm is about to be raised. A question costs O(windows of all histories) at most.
  * Not thread-safe.
+ *
+ * <p>A new item has no such weeks. In its first two, a pause is no drop if each earlier day had it too, so the first day has no drops at all. A quiet
+ * Saturday or Sunday raises no drop on its first weekend, nor on the second if the first was quiet too. An item whose use began during that very weekend
+ * has no workdays to miss, so its silence counts as a drop. The silence after a single use, such as an import, is never one. The Monday after such a
+ * weekend raises a spike only if it is much busier than the workdays before.
  */
 public final class WeeklyHabits {
 

@@ -7,6 +7,9 @@ package io.foreshard.core.forecast;
  * earlier days (quasi-likelihood: Wedderburn 1974). A change also needs {@value #MIN_DAYS} days that show it, the latest relevant one among them. So a cancelled
  * trip or a burst is none, and a holiday, a long trip or a sale stops being one on the first ordinary day. The cost is O(days²).
  *
+ * <p>A rise counts only from two accesses per day on, because with fewer a trip looks like a relocation. For the same reason, a rise from almost nothing,
+ * or a fall to it, counts only once it has outlasted a working week.
+ *
  * @param days for how many days it has lasted
  * @param factor what the counts before it are to be multiplied by
  */

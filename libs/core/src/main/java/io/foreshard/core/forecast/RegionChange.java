@@ -10,6 +10,11 @@ import java.util.OptionalLong;
  * Finds out whether an item has left its main region for good. One region alone cannot distinguish a relocation from a holiday, so a {@link LastingChange} waits for
  * four days of evidence, which takes an item that is used twice a week a fortnight. Use that has continued elsewhere settles the question sooner. Pure
  * functions, whose cost is O(windows of all histories) for each region that has been silent for long.
+ *
+ * <p>If the main region has been silent for about ten days while the use has continued elsewhere, on two days at least, the forecasts rest only on the
+ * time since. The next access from the main region undoes that. For an item that is used once a week, one day elsewhere suffices. With at most
+ * {@value #MAX_THIN_WEEKLY_ACCESSES} accesses per week, any use elsewhere suffices, because chance alone can make it that little. A login during a long
+ * holiday then counts as a relocation.
  */
 public final class RegionChange {
     /** A shorter silence may be a week's trip with both its weekends, from Friday evening to Monday morning. */
