@@ -18,6 +18,21 @@ import java.util.Optional;
  * next home disowns items only until it has opened, and etcd takes entries only while the reservation exists. Disowning and the entries are harmless at any
  * time, so they may also precede the closing.
  *
+ * <p>A customer has one reservation at a time, so two regions agree on one home. For a first home, the present home refuses the assignment if it has a
+ * record of an item of the customer. A write that does not wait for the assignment is therefore safe: either it comes first and the assignment is refused,
+ * or it is redirected. The reservation is removed when the entry is published.
+ *
+ * <p>The danger of a handover is that the next home takes an item that it has no record of for a new one, and creates it a second time. These steps
+ * prevent that:
+ *
+ * <ol>
+ *   <li>The present home closes for new items, so the list of the customer's items is final.
+ *   <li>It gives each of its items an owner record of its own, also one that is frozen, because these items must no longer follow their customer.
+ *   <li>The next home disowns every item that has ever existed, deleted ones included. It then refuses them instead of creating them.
+ *   <li>The items that stay get entries in the map, which would otherwise find them through their customer.
+ *   <li>The next home opens, and new items are created there from now on.
+ * </ol>
+ *
  * @param maxItemsWhileClosed the records of a customer with more items are transferred once before the closing too, so that little is left for the pause
  */
 public record HomeProtocol(int maxItemsWhileClosed) {

@@ -47,6 +47,10 @@ import java.util.stream.Stream;
  * to assign a customer that it does not know. The next rule raises all epochs beyond it.
  *
  * <p>Every step may be repeated, also by another process. For one thread; blocks.
+ *
+ * <p>The target of an aborted move refuses the customer, so the default rule must never send it there. Customers of a table group therefore count as known
+ * while they are being migrated, even without rows. Once the partition refuses new customers, it shows nothing to move for a customer that it has not
+ * known.
  */
 public final class RuleHandover {
 
