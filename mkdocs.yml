@@ -74,6 +74,7 @@ nav:
       - operations/upgrade-notes.md
   - Design:
       - design/benchmarks.md
+      - results/README.md
       - design/forecasting.md
       - design/migration-engine.md
       - design/placement.md
