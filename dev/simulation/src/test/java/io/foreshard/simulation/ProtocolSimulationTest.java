@@ -43,6 +43,12 @@ class ProtocolSimulationTest {
         }
     }
 
+    /** In this seed, an attempt from before two handovers is taken over between the opening of the next home and its entry in the map. */
+    @Test
+    void a_late_attempt_gives_a_new_item_no_entry_at_the_former_home() {
+        assertHolds(new Campaign(8_010_415, 1, Optional.empty(), NOWHERE).run());
+    }
+
     @Test
     @Tag("release")
     void fresh_seeds_break_no_invariant() {

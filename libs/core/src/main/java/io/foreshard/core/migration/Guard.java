@@ -50,6 +50,11 @@ enum Guard {
     SOURCE_BEHIND(Context::isSourceBehind),
     /** The source is behind, but may only be waiting for a new default rule, which reaches the stores within seconds. */
     SOURCE_BEHIND_FOR_NOW(at -> at.isSourceBehind() && at.migration.attempt() + 1 < at.limits.storeAttempts()),
+    /**
+     * The source has owned the item only since this attempt began, so it would refuse the freeze. The attempt must not even leave a shadow: its target may
+     * be handing the customer over, and would take the shadow for an item that stays there.
+     */
+    SOURCE_AHEAD(at -> at.read().source().effective().epoch() >= at.migration.epoch()),
     /** The copy is the source's, or as close behind as it will get, and the move is certain. */
     VERIFIED_CERTAIN(at -> at.migration.isCertain() && at.isVerified()),
     VERIFIED(Context::isVerified),

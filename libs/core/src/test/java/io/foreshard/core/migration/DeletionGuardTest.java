@@ -133,6 +133,22 @@ class DeletionGuardTest {
         assertEquals(Cause.SOURCE_NOT_OWNER, at.cause());
     }
 
+    @Test
+    void an_attempt_that_is_older_than_the_ownership_of_its_source_leaves_no_shadow() {
+        MigrationProtocol protocol = new MigrationProtocol(LIMITS);
+        Migration at = protocol.begin(MigrationSamples.record(Verdict.CONFIDENT), START)
+                .next();
+        at = protocol.step(at, new Signal.Persisted(at.ticket(), MigrationSamples.stored(at.record(), 100)), START)
+                .next();
+        var ahead = MigrationSamples.held(Role.OWNER, at.epoch() + 1, Optional.of(MigrationSamples.copy(1)), 0);
+
+        at = protocol.step(at, new Signal.Read(at.ticket(), ahead, Optional.empty(), 0), START)
+                .next();
+
+        assertEquals(Phase.DECIDING_ABORT, at.phase());
+        assertEquals(Cause.STORE_REFUSED, at.cause());
+    }
+
     private static boolean isDroppedDuringPause(Holding copy) {
         Evidence evidence = new Evidence(copy, AFTER_ABORT.home(), holding(Role.OWNER, SOURCE_EPOCH, 3), List.of());
         return DeletionGuard.objection(AFTER_ABORT, evidence, true, 1).isEmpty();

@@ -184,7 +184,7 @@ class MigrationTableTest {
                 at.ticket(),
                 MigrationSamples.held(
                         foreign ? Role.RELEASED : Role.OWNER,
-                        random.nextInt(at.attempt() > 0 ? 3 : 20) == 0 ? SOURCE_EPOCH - 1 : SOURCE_EPOCH,
+                        epochAtSource(at),
                         empty
                                 ? Optional.empty()
                                 : Optional.of(
@@ -212,5 +212,12 @@ class MigrationTableTest {
             case 4 -> Optional.of(MigrationSamples.stored(at.record().moved(MigrationState.COOLDOWN, "", START), 200));
             default -> Optional.of(MigrationSamples.stored(at.record(), 200));
         };
+    }
+
+    private long epochAtSource(Migration at) {
+        if (random.nextInt(at.attempt() > 0 ? 3 : 20) == 0) {
+            return SOURCE_EPOCH - 1;
+        }
+        return at.phase() == Phase.READING && random.nextInt(40) == 0 ? at.epoch() + 1 : SOURCE_EPOCH;
     }
 }
