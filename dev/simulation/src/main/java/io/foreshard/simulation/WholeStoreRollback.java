@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.access.HomeClaim;
+import io.foreshard.core.homes.Reservation;
 import io.foreshard.core.recovery.Correction;
 import io.foreshard.core.recovery.Discrepancy;
 import io.foreshard.core.recovery.ItemRecord;
@@ -280,10 +281,25 @@ final class WholeStoreRollback {
 
     /** A customer's entry goes before the stores' records, which changes only the epoch. */
     private boolean isHome(ItemId item, Home claimed) {
+        if (isOnlyAheadOfMap(item, claimed)) {
+            return true;
+        }
         Home mapped = cluster.map.home(item);
         return cluster.retirements.isMarked(item.customerId())
                 ? mapped.partition().equals(claimed.partition())
                 : mapped.equals(claimed);
+    }
+
+    /** A retirer assigns an empty customer to its default partition, which opens after the former home has closed, and just before the map names it. */
+    private boolean isOnlyAheadOfMap(ItemId item, Home claimed) {
+        boolean isReserved = cluster.etcd
+                .get(ModelHomeEffects.RESERVATIONS + item.customerId(), Reservation.class)
+                .filter(reservation -> reservation.next().equals(claimed))
+                .isPresent();
+        long owners = cluster.stores.stream()
+                .filter(store -> store.store.item(item).effective().role() == Role.OWNER)
+                .count();
+        return isReserved && cluster.map.entry(item).isEmpty() && owners == 1;
     }
 
     /** The repair leaves alone a migration that an executor can still complete. */
