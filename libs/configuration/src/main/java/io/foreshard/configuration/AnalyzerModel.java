@@ -1,6 +1,7 @@
 package io.foreshard.configuration;
 
 import io.foreshard.core.forecast.FitOptions;
+import io.foreshard.core.forecast.FitUse;
 import io.foreshard.core.forecast.series.SeriesFamily;
 import io.foreshard.core.mobility.AnalyzerOptions;
 import io.foreshard.core.mobility.MoveCost;
@@ -54,8 +55,8 @@ public final class AnalyzerModel {
         return switch (analyzer.forecastModel()) {
             case BEST ->
                 new FitOptions(analyzer.forecastFamily(), Math.max(MIN_ACTIVE_WINDOWS, activeWindows), interval);
-            case ARIMA -> new FitOptions(SeriesFamily.ARIMA, MIN_ACTIVE_WINDOWS, interval, FitOptions.Use.ALWAYS);
-            case HARMONIC -> new FitOptions(SeriesFamily.HARMONIC, MIN_ACTIVE_WINDOWS, interval, FitOptions.Use.ALWAYS);
+            case ARIMA -> new FitOptions(SeriesFamily.ARIMA, MIN_ACTIVE_WINDOWS, interval, FitUse.ALWAYS);
+            case HARMONIC -> new FitOptions(SeriesFamily.HARMONIC, MIN_ACTIVE_WINDOWS, interval, FitUse.ALWAYS);
         };
     }
 }

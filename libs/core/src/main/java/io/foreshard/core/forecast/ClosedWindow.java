@@ -8,12 +8,4 @@ package io.foreshard.core.forecast;
  * @param observed accesses counted
  * @param predicted for one window, made before it and any later one was known; of several for the one in the middle
  */
-public record ClosedWindow(long window, int windows, int observed, PredictiveDistribution predicted) {
-
-    /** Judges closed windows, in their order. */
-    @FunctionalInterface
-    public interface Judge {
-        /** Whether the count is so unexpected that it must not become the baseline. */
-        boolean isOutlier(ClosedWindow closed);
-    }
-}
+public record ClosedWindow(long window, int windows, int observed, PredictiveDistribution predicted) {}

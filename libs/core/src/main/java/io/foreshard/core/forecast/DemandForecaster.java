@@ -70,13 +70,13 @@ public final class DemandForecaster {
     }
 
     /** Closes the windows that have ended when event time is in the given one, except those that a {@linkplain LogDelay late log} is still to fill. */
-    public void closeReported(DemandSeries series, long present, ClosedWindow.Judge judge) {
+    public void closeReported(DemandSeries series, long present, WindowJudge judge) {
         series.present = present;
         close(series, present - series.delay.windows(), judge);
     }
 
     /** Closes all windows before {@code upTo}; any number of empty ones costs no more than two days of them, and some milliseconds at most where models are fitted. */
-    public void close(DemandSeries series, long upTo, ClosedWindow.Judge judge) {
+    public void close(DemandSeries series, long upTo, WindowJudge judge) {
         long lastActive = series.history.lastActiveBefore(series.next);
         long nextActive = series.history.nextActive(series.next);
         EmptyWindowStretches emptyStretches = new EmptyWindowStretches(series, clock, options.slotsPerDay());
@@ -245,7 +245,7 @@ public final class DemandForecaster {
     }
 
     /** Closes empty windows, all with the models' prediction for the one in the middle. */
-    private void closeEmpty(DemandSeries series, int windows, ClosedWindow.Judge judge) {
+    private void closeEmpty(DemandSeries series, int windows, WindowJudge judge) {
         if (windows == 1) {
             closeOne(series, 0, judge);
             return;
@@ -270,7 +270,7 @@ public final class DemandForecaster {
         series.closedWindows += emptyWindows;
     }
 
-    private void closeOne(DemandSeries series, int observed, ClosedWindow.Judge judge) {
+    private void closeOne(DemandSeries series, int observed, WindowJudge judge) {
         PredictiveDistribution predicted = next(series);
         boolean outlier = judge.isOutlier(new ClosedWindow(series.next, 1, observed, predicted));
         double count = outlier ? clipped(series, observed, predicted) : observed;

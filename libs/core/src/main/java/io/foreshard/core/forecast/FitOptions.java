@@ -9,15 +9,7 @@ import io.foreshard.core.forecast.series.SeriesFamily;
  * @param minActiveWindows windows with accesses in the history before any is, at least 10; a large number switches fitting off
  * @param intervalWindows windows between two fits, at least 1
  */
-public record FitOptions(SeriesFamily family, int minActiveWindows, int intervalWindows, Use use) {
-
-    /** When a fitted model forecasts. */
-    public enum Use {
-        /** It competes with the simple models, and the winner is blended into the weekly pattern. */
-        IF_BEST,
-        /** It alone forecasts the whole horizon, with its own intervals. */
-        ALWAYS
-    }
+public record FitOptions(SeriesFamily family, int minActiveWindows, int intervalWindows, FitUse use) {
 
     /** All cheap models, once a week of hourly windows, after two days' worth of windows with accesses. */
     public static final FitOptions DEFAULT = new FitOptions(SeriesFamily.AUTO, 48, 168);
@@ -31,10 +23,10 @@ public record FitOptions(SeriesFamily family, int minActiveWindows, int interval
 
     /** Lets the fitted model compete with the simple ones. */
     public FitOptions(SeriesFamily family, int minActiveWindows, int intervalWindows) {
-        this(family, minActiveWindows, intervalWindows, Use.IF_BEST);
+        this(family, minActiveWindows, intervalWindows, FitUse.IF_BEST);
     }
 
     boolean alwaysForecasts() {
-        return use == Use.ALWAYS;
+        return use == FitUse.ALWAYS;
     }
 }

@@ -213,7 +213,7 @@ class DemandForecasterPropertyTest {
     }
 
     /** What a judge hears of a silence. */
-    private static final class Heard implements ClosedWindow.Judge {
+    private static final class Heard implements WindowJudge {
         private int windows;
         private double expected;
 

@@ -110,7 +110,7 @@ class DemandForecasterTest {
 
     @Test
     void aRequestedModelLearnsThatARegionHasFallenSilent() {
-        FitOptions fit = new FitOptions(SeriesFamily.HARMONIC, 10, 168, FitOptions.Use.ALWAYS);
+        FitOptions fit = new FitOptions(SeriesFamily.HARMONIC, 10, 168, FitUse.ALWAYS);
         DemandForecaster requested = new DemandForecaster(new ForecastOptions(24, 1008, 24, fit), UTC);
         SplittableRandom random = new SplittableRandom(3);
         DemandSeries series = run(requested, 300, hour -> random.nextInt(4) == 0 ? 8 : 0);
@@ -126,7 +126,7 @@ class DemandForecasterTest {
 
     private static DemandForecaster always(SeriesFamily family) {
         return new DemandForecaster(
-                new ForecastOptions(24, 168, 24, new FitOptions(family, 10, 168, FitOptions.Use.ALWAYS)), UTC);
+                new ForecastOptions(24, 168, 24, new FitOptions(family, 10, 168, FitUse.ALWAYS)), UTC);
     }
 
     private static IntToDoubleFunction wandering() {
