@@ -39,7 +39,7 @@
     <fileSet>
       <directory>${project.basedir}/..</directory>
       <outputDirectory/>
-      <includes><include>LICENSE</include><include>NOTICE</include><include>CHANGELOG.md</include><include>docker/prometheus.yml</include>
+      <includes><include>LICENSE</include><include>NOTICE</include><include>CHANGELOG.md</include><include>SECURITY.md</include><include>docker/prometheus.yml</include>
         <include>examples/analyze/*</include><include>examples/forwarding/*</include><include>examples/shipping/*</include><include>examples/tutorial/*</include>
         <include>examples/shop/README.md</include><include>examples/shop/src/**</include></includes>
       <fileMode>0644</fileMode>
