@@ -104,3 +104,4 @@ nav:
   - Development:
       - development/ARCHITECTURE.md
       - development/testing.md
+      - development/releasing.md

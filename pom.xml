@@ -6,7 +6,7 @@
 
   <groupId>io.foreshard</groupId>
   <artifactId>foreshard</artifactId>
-  <version>0.6.0-SNAPSHOT</version>
+  <version>0.6.0</version>
   <packaging>pom</packaging>
 
   <name>Foreshard</name>
@@ -277,6 +277,27 @@
             </execution>
           </executions>
         </plugin>
+        <plugin>
+          <!-- The bill of materials of a module whose libraries an archive holds -->
+          <groupId>org.cyclonedx</groupId>
+          <artifactId>cyclonedx-maven-plugin</artifactId>
+          <version>2.9.3</version>
+          <executions>
+            <execution>
+              <id>bill-of-materials</id>
+              <phase>process-classes</phase>
+              <goals><goal>makeBom</goal></goals>
+              <configuration>
+                <includeProvidedScope>false</includeProvidedScope>
+                <outputFormat>json</outputFormat>
+                <outputName>${project.artifactId}.cdx</outputName>
+                <skipAttach>true</skipAttach>
+                <skipNotDeployed>false</skipNotDeployed>
+              </configuration>
+            </execution>
+          </executions>
+        </plugin>
+        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-javadoc-plugin</artifactId><version>3.12.0</version></plugin>
         <plugin><groupId>io.github.git-commit-id</groupId><artifactId>git-commit-id-maven-plugin</artifactId><version>9.0.2</version></plugin>
         <plugin><groupId>org.apache.avro</groupId><artifactId>avro-maven-plugin</artifactId><version>${avro.version}</version></plugin>
         <plugin><groupId>com.diffplug.spotless</groupId><artifactId>spotless-maven-plugin</artifactId><version>3.11.0</version></plugin>
@@ -475,6 +496,92 @@
             <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-shade-plugin</artifactId><configuration><skip>true</skip></configuration></plugin>
           </plugins>
         </pluginManagement>
+      </build>
+    </profile>
+    <profile>
+      <!-- scripts/package calls "deploy" with this profile. The libraries go into a Maven repository in a folder, and nowhere else.
+           The modules that make up an archive have a profile of the same name. -->
+      <id>release</id>
+      <properties>
+        <maven.install.skip>true</maven.install.skip>
+        <release.repository>${maven.multiModuleProjectDirectory}/target/repository</release.repository>
+        <altDeploymentRepository>release::file:${release.repository}</altDeploymentRepository>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <!-- The root is built first, so no file of an earlier build stays in the repository. -->
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-clean-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>earlier-repository</id>
+                <inherited>false</inherited>
+                <phase>initialize</phase>
+                <goals><goal>clean</goal></goals>
+                <configuration>
+                  <excludeDefaultDirectories>true</excludeDefaultDirectories>
+                  <filesets><fileset><directory>${release.repository}</directory></fileset></filesets>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-resources-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>licence</id>
+                <phase>process-resources</phase>
+                <goals><goal>copy-resources</goal></goals>
+                <configuration>
+                  <outputDirectory>${project.build.outputDirectory}/META-INF</outputDirectory>
+                  <resources>
+                    <resource>
+                      <directory>${maven.multiModuleProjectDirectory}</directory>
+                      <includes><include>LICENSE</include></includes>
+                    </resource>
+                  </resources>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <!-- Only the API gets Javadoc; see docs/reference/compatibility.md. The javadoc of JDK 17 fails on a public type
+                 inside a record, if only some other types of its package are listed here. -->
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-javadoc-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>api</id>
+                <phase>verify</phase>
+                <goals><goal>jar</goal></goals>
+                <configuration>
+                  <doclint>all,-missing</doclint>
+                  <quiet>true</quiet>
+                  <notimestamp>true</notimestamp>
+                  <bottom>Foreshard ${project.version}</bottom>
+                  <detectOfflineLinks>false</detectOfflineLinks>
+                  <sourceFileIncludes>
+                    <include>io/foreshard/jdbc/*.java</include>
+                    <include>io/foreshard/spring/*.java</include>
+                    <include>io/foreshard/schemas/*.java</include>
+                    <include>io/foreshard/schemas/codec/*.java</include>
+                    <include>io/foreshard/schemas/topics/*.java</include>
+                    <include>io/foreshard/core/forecast/series/*.java</include>
+                    <include>io/foreshard/core/forecast/PredictiveDistribution.java</include>
+                    <include>io/foreshard/core/anomaly/series/*.java</include>
+                    <include>io/foreshard/core/forecast/arima/ArimaRegression.java</include>
+                    <include>io/foreshard/core/forecast/arima/ArimaOrder.java</include>
+                    <include>io/foreshard/core/forecast/arima/ArimaModel.java</include>
+                    <include>io/foreshard/core/forecast/arima/ArimaForecast.java</include>
+                    <include>io/foreshard/executor/cli/*.java</include>
+                  </sourceFileIncludes>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
       </build>
     </profile>
     <profile>

@@ -6,7 +6,7 @@
   <parent>
     <groupId>io.foreshard</groupId>
     <artifactId>foreshard</artifactId>
-    <version>0.6.0-SNAPSHOT</version>
+    <version>0.6.0</version>
   </parent>
   <artifactId>foreshard-distribution</artifactId>
   <name>Foreshard :: distribution</name>
@@ -111,6 +111,37 @@
   </build>
 
   <profiles>
+    <profile>
+      <!-- A release adds the Maven repository and the bills of materials to the folder, before it is packed -->
+      <id>release</id>
+      <dependencies>
+        <!-- This makes Maven put the starter and the data source into the repository before -->
+        <dependency>
+          <groupId>io.foreshard</groupId><artifactId>foreshard-spring-boot-starter</artifactId><scope>provided</scope>
+          <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+        </dependency>
+      </dependencies>
+      <build>
+        <plugins>
+          <plugin><groupId>org.cyclonedx</groupId><artifactId>cyclonedx-maven-plugin</artifactId></plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-assembly-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>release</id>
+                <phase>prepare-package</phase>
+                <goals><goal>single</goal></goals>
+                <configuration>
+                  <finalName>foreshard</finalName>
+                  <descriptors><descriptor>src/main/assembly/release.xml</descriptor></descriptors>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
     <profile>
       <!-- A build that compiles no tests does not need the local stack -->
       <id>tests</id>

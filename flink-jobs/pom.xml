@@ -6,7 +6,7 @@
   <parent>
     <groupId>io.foreshard</groupId>
     <artifactId>foreshard</artifactId>
-    <version>0.6.0-SNAPSHOT</version>
+    <version>0.6.0</version>
   </parent>
   <artifactId>foreshard-flink-jobs</artifactId>
   <name>Foreshard :: flink-jobs</name>
@@ -128,6 +128,17 @@
   </build>
 
   <profiles>
+    <profile>
+      <!-- The archive holds the jobs' jar, and lists the libraries in it. No program depends on that jar. -->
+      <id>release</id>
+      <properties><maven.deploy.skip>true</maven.deploy.skip></properties>
+      <build>
+        <plugins>
+          <plugin><groupId>org.codehaus.mojo</groupId><artifactId>license-maven-plugin</artifactId></plugin>
+          <plugin><groupId>org.cyclonedx</groupId><artifactId>cyclonedx-maven-plugin</artifactId></plugin>
+        </plugins>
+      </build>
+    </profile>
     <profile>
       <!-- Only FlinkSqlIT needs Flink SQL's planner, so other builds do not download it. -->
       <id>release-tier</id>

@@ -6,7 +6,7 @@
   <parent>
     <groupId>io.foreshard</groupId>
     <artifactId>foreshard</artifactId>
-    <version>0.6.0-SNAPSHOT</version>
+    <version>0.6.0</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>foreshard-flink-runtime</artifactId>
@@ -36,5 +36,17 @@
       <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-dependency-plugin</artifactId></plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <!-- The sandbox archive lists this module's libraries -->
+      <id>release</id>
+      <build>
+        <plugins>
+          <plugin><groupId>org.cyclonedx</groupId><artifactId>cyclonedx-maven-plugin</artifactId></plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 
 </project>

@@ -6,7 +6,7 @@
   <parent>
     <groupId>io.foreshard</groupId>
     <artifactId>foreshard</artifactId>
-    <version>0.6.0-SNAPSHOT</version>
+    <version>0.6.0</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>foreshard-example-shop</artifactId>
@@ -40,12 +40,13 @@
 
   <profiles>
     <profile>
-      <!-- The sandbox archive lists the licences of this module's libraries -->
-      <id>sandbox</id>
+      <!-- The sandbox archive lists this module's libraries and their licences -->
+      <id>release</id>
       <properties><license.thirdPartyFilename>THIRD-PARTY-shop.txt</license.thirdPartyFilename></properties>
       <build>
         <plugins>
           <plugin><groupId>org.codehaus.mojo</groupId><artifactId>license-maven-plugin</artifactId></plugin>
+          <plugin><groupId>org.cyclonedx</groupId><artifactId>cyclonedx-maven-plugin</artifactId></plugin>
         </plugins>
       </build>
     </profile>

@@ -8,6 +8,9 @@ dist=$project/target/dist/foreshard
 # A module has this file once a build of it has ended well.
 stamp=target/built
 
+# These arguments make Maven build all that a release holds. It deploys only into target/repository.
+release_goal=(-Prelease deploy)
+
 # The programs through which Maven is started. Before version 4.4, bash takes an empty array for an unset one.
 maven_prefix=()
 
@@ -69,20 +72,34 @@ build() {
     fi
 }
 
-# package [MODULE...]: builds these modules with those that they need, or all and the sandbox; without tests and static analysis, one build at a time.
+# package [MODULE...]: builds these modules with those that they need, or a whole release; without tests and static analysis, one build at a time.
 package() {
-    local selection=(-Psandbox)
-    [ $# -eq 0 ] || selection=(-pl "$(IFS=,; echo "$*")" -am)
+    local goal=("${release_goal[@]}")
+    [ $# -eq 0 ] || goal=(-pl "$(IFS=,; echo "$*")" -am package)
     mkdir -p "$project/target"
     (
         ! has_program flock || flock 9
         say "Building Foreshard (the first time takes a few minutes) ..."
-        maven -B -T 1C -Dquick -Dmaven.test.skip -Dstyle.color=never "${selection[@]}" package 2>&1 9>&- \
+        maven -B -T 1C -Dquick -Dmaven.test.skip -Dstyle.color=never "${goal[@]}" 2>&1 9>&- \
             | tee "$project/target/build.log" | show_progress \
             || fail "the build failed; its whole output is in $project/target/build.log"
         mark_built "$@"
-        [ $# -gt 0 ] || pack_sandbox
+        [ $# -gt 0 ] || pack_release
     ) 9>"$project/target/build.lock"
+}
+
+# Adds the sandbox archive to what the release goal has left, and writes a checksum beside each archive.
+pack_release() {
+    local archive
+    pack_sandbox
+    for archive in "$project"/target/dist/{.,sandbox}/*.tar.gz; do
+        (cd "${archive%/*}" && sha256_of "${archive##*/}" >"$archive.sha256")
+    done
+}
+
+# macOS has no sha256sum.
+sha256_of() {
+    if has_program sha256sum; then sha256sum "$1"; else shasum -a 256 "$1"; fi
 }
 
 # Reads Maven's output and shows its modules, its first errors, and that it still downloads.

@@ -6,7 +6,7 @@
 # shellcheck disable=SC2154
 sandbox_output=$project/target/dist/sandbox
 
-# Packs what a build with -Psandbox has left.
+# Packs what a build with -Prelease has left.
 pack_sandbox() {
     local version name folder
     version=$(sed -n 's|^  <version>\(.*\)</version>.*|\1|p' "$project/pom.xml")
@@ -25,6 +25,7 @@ pack_sandbox() {
     add_class_path "$folder" examples/shop "foreshard-example-shop-$version.jar"
     add_class_path "$folder" dev/flink-runtime
     cp "$project"/{dev/demo,examples/shop}/target/third-party/*.txt "$folder/sandbox/licenses"
+    cp "$project"/{dev/demo,examples/shop,dev/flink-runtime}/target/*.cdx.json "$folder/sbom"
     chmod -R u=rwX,go=rX "$folder"
     # The jars are compressed already.
     tar -c -f - --owner=0 --group=0 -C "$sandbox_output" "$name" | gzip -1 >"$folder.part"

@@ -138,8 +138,9 @@ class DeploymentFilesIT {
 
     @Test
     @Tag("kubernetes")
-    void theWorkflowIsValid() {
-        assertEquals("", Tool.run("actionlint", Tool.PROJECT.resolve(".github/workflows/build.yml")));
+    void theWorkflowsAreValid() {
+        Path workflows = Tool.PROJECT.resolve(".github/workflows");
+        assertEquals("", Tool.run("actionlint", workflows.resolve("build.yml"), workflows.resolve("release.yml")));
     }
 
     @ParameterizedTest
