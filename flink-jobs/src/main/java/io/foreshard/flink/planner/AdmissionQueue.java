@@ -1,6 +1,7 @@
 package io.foreshard.flink.planner;
 
 import io.foreshard.core.PartitionId;
+import io.foreshard.core.StoredTexts;
 import io.foreshard.core.migration.Probation;
 import io.foreshard.schemas.MigrationEvent;
 import io.foreshard.schemas.MigrationRequest;
@@ -85,7 +86,7 @@ final class AdmissionQueue {
                 Probation.confirmedBy(request.getId()).map(waiting::remove);
         confirmed.ifPresent(ranked::remove);
         return confirmed.stream()
-                .map(first -> refusal(first, Probation.CONFIRMED_EARLY, request.getId() + " takes its place", clock))
+                .map(first -> refusal(first, StoredTexts.CONFIRMED_EARLY, request.getId() + " takes its place", clock))
                 .toList();
     }
 

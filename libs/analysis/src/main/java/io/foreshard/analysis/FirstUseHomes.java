@@ -3,6 +3,7 @@ package io.foreshard.analysis;
 import io.foreshard.core.Home;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.Region;
+import io.foreshard.core.StoredTexts;
 import io.foreshard.core.Topology;
 import io.foreshard.schemas.MobilityScore;
 import java.time.Duration;
@@ -16,7 +17,6 @@ import java.util.stream.Collectors;
  */
 public final class FirstUseHomes {
 
-    private static final String PREFIX = "first-used-in-";
     private static final int MAX_NAME_LENGTH = 63;
     private static final int HASH_LENGTH = 8;
 
@@ -37,11 +37,11 @@ public final class FirstUseHomes {
 
     /** Returns whether a score was computed for an assumed home. */
     public static boolean isAssumed(MobilityScore score) {
-        return score.getHomePartition().startsWith(PREFIX);
+        return score.getHomePartition().startsWith(StoredTexts.ASSUMED_HOME_PREFIX);
     }
 
     private static PartitionId partitionIn(Region region) {
-        String name = PREFIX + region.name();
+        String name = StoredTexts.ASSUMED_HOME_PREFIX + region.name();
         return new PartitionId(
                 name.length() <= MAX_NAME_LENGTH
                         ? name

@@ -3,8 +3,8 @@ package io.foreshard.executor.run;
 import io.foreshard.controlplane.controls.ControlKeys;
 import io.foreshard.controlplane.controls.OperatorControls.Cancellation;
 import io.foreshard.core.PartitionId;
+import io.foreshard.core.StoredTexts;
 import io.foreshard.core.migration.MigrationRecord;
-import io.foreshard.core.migration.Probation;
 import io.foreshard.core.migration.StoredRecord;
 import io.foreshard.core.store.ReadOutcome;
 import io.foreshard.partitions.AsyncPartitionStore;
@@ -56,7 +56,7 @@ final class ForeignShadows implements AutoCloseable {
         if (earlier != null && earlier.migrationId().equals(shadow.migrationId())) {
             return StartResult.LATER;
         }
-        long revision = controls.cancel(shadow.item(), shadow.migrationId(), Probation.OVERRULED);
+        long revision = controls.cancel(shadow.item(), shadow.migrationId(), StoredTexts.OVERRULED);
         try {
             Thread.sleep(CANCELLATION_MILLIS);
         } catch (InterruptedException e) {

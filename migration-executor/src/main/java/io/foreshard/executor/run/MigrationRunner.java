@@ -231,7 +231,7 @@ public final class MigrationRunner implements AutoCloseable {
             }
             if (judged.isInProgress()
                     && ShadowRules.decides(wanted, stored.get().record())) {
-                return endProbation(own, wanted, judged);
+                return own.endProbation(wanted, judged);
             }
             if (judged.isInProgress() && isAboutToEnd(own, stored.get().record(), wanted)) {
                 own.accept(new Signal.Evict());
@@ -239,18 +239,6 @@ public final class MigrationRunner implements AutoCloseable {
             }
             return judged;
         });
-    }
-
-    /** Promotes or drops a shadow for a request. If it is being dropped, for this request or just before it, the request starts afterwards. */
-    private static StartResult endProbation(RunningMigration own, MigrationRecord wanted, StartResult inProgress) {
-        Migration at = own.migration().orElseThrow();
-        if (at.target().equals(wanted.target())) {
-            own.accept(new Signal.Promoted());
-        } else if (ShadowRules.isUnconfirmed(at)) {
-            own.accept(new Signal.Abort(Probation.OVERRULED + ", see migration " + wanted.migrationId()));
-            return StartResult.LATER;
-        }
-        return at.phase() == Phase.DECIDING_ABORT ? StartResult.LATER : inProgress;
     }
 
     /**

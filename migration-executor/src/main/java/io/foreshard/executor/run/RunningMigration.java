@@ -1,8 +1,10 @@
 package io.foreshard.executor.run;
 
 import io.foreshard.controlplane.controls.OperatorControls.Cancellation;
+import io.foreshard.core.StoredTexts;
 import io.foreshard.core.migration.Effect;
 import io.foreshard.core.migration.Migration;
+import io.foreshard.core.migration.MigrationRecord;
 import io.foreshard.core.migration.MigrationState;
 import io.foreshard.core.migration.ParkedRecord;
 import io.foreshard.core.migration.Phase;
@@ -175,6 +177,18 @@ final class RunningMigration {
         return migration != null
                 && migration.state().compareTo(first) >= 0
                 && migration.state().compareTo(last) <= 0;
+    }
+
+    /** Promotes or drops a shadow for a request. If it is being dropped, for this request or just before it, the request starts afterwards. */
+    StartResult endProbation(MigrationRecord wanted, StartResult inProgress) {
+        Migration at = migration().orElseThrow();
+        if (at.target().equals(wanted.target())) {
+            accept(new Signal.Promoted());
+        } else if (ShadowRules.isUnconfirmed(at)) {
+            accept(new Signal.Abort(StoredTexts.OVERRULED + ", see migration " + wanted.migrationId()));
+            return StartResult.LATER;
+        }
+        return at.phase() == Phase.DECIDING_ABORT ? StartResult.LATER : inProgress;
     }
 
     /** Stops acting on the migration without changing its record, so that another executor can continue it. */

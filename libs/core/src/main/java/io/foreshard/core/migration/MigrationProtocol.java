@@ -1,5 +1,6 @@
 package io.foreshard.core.migration;
 
+import io.foreshard.core.StoredTexts;
 import io.foreshard.core.migration.Migration.Copy;
 import io.foreshard.core.migration.Migration.Pause;
 import io.foreshard.core.migration.MigrationTable.Move;
@@ -21,7 +22,6 @@ import java.util.Set;
  */
 public final class MigrationProtocol {
 
-    private static final String LAST_FAILURE = "the last try failed: ";
     private static final Set<Phase> ABORT_PHASES =
             Set.of(Phase.DECIDING_ABORT, Phase.THAWING, Phase.DROPPING, Phase.CLOSING, Phase.ABORTED);
 
@@ -170,7 +170,7 @@ public final class MigrationProtocol {
             return at.entering(row.to(), now, at.cause(), at.detail());
         }
         if (row.cause() == Cause.DEADLINE && at.attempt() == 0 && wasConfirmed(at)) {
-            return at.entering(row.to(), now, row.cause(), Probation.NOT_FROZEN_IN_TIME);
+            return at.entering(row.to(), now, row.cause(), StoredTexts.NOT_FROZEN_IN_TIME);
         }
         boolean interruptsRetries = row.to() == Phase.DECIDING_ABORT
                 && at.attempt() > 0
@@ -185,13 +185,13 @@ public final class MigrationProtocol {
 
     /** Appends the last failure to the detail of an abort. When time runs out between retries, the store's message is what explains the abort. */
     private static String withLastFailure(String words, String failure) {
-        return (words.isEmpty() ? "" : words + "; ") + LAST_FAILURE + failure;
+        return (words.isEmpty() ? "" : words + "; ") + StoredTexts.LAST_FAILURE + failure;
     }
 
     /** Returns the failure that was being retried when time ran out, if the detail of an abort names one. */
     public static Optional<String> lastFailure(String detail) {
-        int start = detail.indexOf(LAST_FAILURE);
-        return start < 0 ? Optional.empty() : Optional.of(detail.substring(start + LAST_FAILURE.length()));
+        int start = detail.indexOf(StoredTexts.LAST_FAILURE);
+        return start < 0 ? Optional.empty() : Optional.of(detail.substring(start + StoredTexts.LAST_FAILURE.length()));
     }
 
     /** Updates the migration with whatever begins or ends when it enters a phase. */

@@ -1,5 +1,6 @@
 package io.foreshard.core.migration;
 
+import io.foreshard.core.StoredTexts;
 import java.util.Optional;
 import java.util.Set;
 
@@ -10,17 +11,6 @@ import java.util.Set;
  * and the other is answered with a refusal. The released records have no field that relates them, so the ends of their ids do.
  */
 public final class Probation {
-    /** The planner refuses a request on probation with this cause if its confirmation has come before its admission. */
-    public static final String CONFIRMED_EARLY = "CONFIRMED_EARLY";
-
-    /** The detail of an abort contains this if the shadow has given way to a move to another target. */
-    public static final String OVERRULED = "a move to another target was requested";
-
-    /** This is the detail of an abort at the deadline, if the shadow was needed. */
-    static final String NOT_FROZEN_IN_TIME = "the shadow was confirmed, but the cutover did not come in time";
-
-    private static final String REQUEST_SUFFIX = "-probation";
-    private static final String CONFIRMATION_SUFFIX = "-confirmation";
     private static final Set<String> OVERTAKEN = Set.of("MIGRATION_IN_PROGRESS", Cause.MAP_CHANGED.name());
 
     /** How a probation has ended. */
@@ -49,37 +39,37 @@ public final class Probation {
 
     private static boolean isUnneeded(String cause, String detail) {
         return (cause.equals(Cause.DEADLINE.name())
-                        && !detail.equals(NOT_FROZEN_IN_TIME)
+                        && !detail.equals(StoredTexts.NOT_FROZEN_IN_TIME)
                         && MigrationProtocol.lastFailure(detail).isEmpty())
                 || cause.equals(Cause.NOTHING_TO_MOVE.name())
-                || (cause.equals(Cause.ABORT_REQUESTED.name()) && detail.contains(OVERRULED));
+                || (cause.equals(Cause.ABORT_REQUESTED.name()) && detail.contains(StoredTexts.OVERRULED));
     }
 
     /** Returns whether an event only says that the other request of the same move counts, so that it is no attempt of its own. */
     public static boolean isRedundantRefusal(String migrationId, String state, String cause) {
         return state.equals("REFUSED")
-                && (cause.equals(CONFIRMED_EARLY)
+                && (cause.equals(StoredTexts.CONFIRMED_EARLY)
                         || (confirmedBy(migrationId).isPresent() && OVERTAKEN.contains(cause)));
     }
 
     /** Returns the id under which the planner requests a move on probation. */
     public static String requestId(String moveId) {
-        return moveId + REQUEST_SUFFIX;
+        return moveId + StoredTexts.PROBATION_SUFFIX;
     }
 
     /** Returns whether {@link #requestId} has made this id. */
     public static boolean isRequestId(String id) {
-        return id.endsWith(REQUEST_SUFFIX);
+        return id.endsWith(StoredTexts.PROBATION_SUFFIX);
     }
 
     public static String confirmationId(String requestId) {
-        return requestId + CONFIRMATION_SUFFIX;
+        return requestId + StoredTexts.CONFIRMATION_SUFFIX;
     }
 
     /** Returns the id of the request on probation, if this is the id of its confirmation. */
     public static Optional<String> confirmedBy(String id) {
-        return id.endsWith(REQUEST_SUFFIX + CONFIRMATION_SUFFIX)
-                ? Optional.of(id.substring(0, id.length() - CONFIRMATION_SUFFIX.length()))
+        return id.endsWith(StoredTexts.PROBATION_SUFFIX + StoredTexts.CONFIRMATION_SUFFIX)
+                ? Optional.of(id.substring(0, id.length() - StoredTexts.CONFIRMATION_SUFFIX.length()))
                 : Optional.empty();
     }
 }

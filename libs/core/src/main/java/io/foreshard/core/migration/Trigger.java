@@ -1,5 +1,6 @@
 package io.foreshard.core.migration;
 
+import io.foreshard.core.StoredTexts;
 import java.util.Arrays;
 import java.util.Locale;
 
@@ -51,7 +52,13 @@ public enum Trigger {
 
     /** Returns how the id begins if an executor, a sidecar or an operator makes the request. */
     public String idPrefix() {
-        return this == CAPACITY ? "balance-" : name().toLowerCase(Locale.ROOT).replace('_', '-') + "-";
+        return switch (this) {
+            case CAPACITY -> StoredTexts.CAPACITY_PREFIX;
+            case EVACUATION -> StoredTexts.EVACUATION_PREFIX;
+            case SIGN_UP -> StoredTexts.SIGN_UP_PREFIX;
+            case UNKNOWN, SCORE, RUN, FORECAST, ANOMALY, OPERATOR, DRAIN, POLICY ->
+                name().toLowerCase(Locale.ROOT) + "-";
+        };
     }
 
     /** Returns whether the move is meant to save waiting time. The others have to happen whether they pay or not. */
