@@ -40,7 +40,6 @@
     <module>libs/control-plane</module>
     <module>libs/workflows</module>
     <module>libs/operations</module>
-    <module>libs/report</module>
     <module>libs/whatif</module>
     <!-- Tools for trying, testing and measuring; the archive holds none of them -->
     <module>dev/servers</module>
@@ -151,7 +150,6 @@
       <dependency><groupId>io.foreshard</groupId><artifactId>foreshard-logs</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.foreshard</groupId><artifactId>foreshard-analysis</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.foreshard</groupId><artifactId>foreshard-operations</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>io.foreshard</groupId><artifactId>foreshard-report</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.foreshard</groupId><artifactId>foreshard-whatif</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.foreshard</groupId><artifactId>foreshard-demo</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.foreshard</groupId><artifactId>foreshard-system-tests</artifactId><version>${project.version}</version></dependency>

@@ -22,7 +22,6 @@
     <dependency><groupId>io.foreshard</groupId><artifactId>foreshard-local-stack</artifactId></dependency>
     <dependency><groupId>io.foreshard</groupId><artifactId>foreshard-system-tests</artifactId></dependency>
     <dependency><groupId>io.foreshard</groupId><artifactId>foreshard-whatif</artifactId></dependency>
-    <dependency><groupId>io.foreshard</groupId><artifactId>foreshard-report</artifactId></dependency>
     <dependency><groupId>org.openjdk.jmh</groupId><artifactId>jmh-core</artifactId></dependency>
     <dependency><groupId>org.hdrhistogram</groupId><artifactId>HdrHistogram</artifactId></dependency>
     <dependency><groupId>redis.clients</groupId><artifactId>jedis</artifactId></dependency>

@@ -21,7 +21,6 @@
   <dependencies>
     <dependency><groupId>io.foreshard</groupId><artifactId>foreshard-local-stack</artifactId></dependency>
     <dependency><groupId>io.foreshard</groupId><artifactId>foreshard-whatif</artifactId></dependency>
-    <dependency><groupId>io.foreshard</groupId><artifactId>foreshard-report</artifactId></dependency>
   </dependencies>
 
   <build>

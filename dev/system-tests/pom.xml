@@ -20,7 +20,7 @@
 
   <dependencies>
     <dependency><groupId>io.foreshard</groupId><artifactId>foreshard-local-stack</artifactId></dependency>
-    <dependency><groupId>io.foreshard</groupId><artifactId>foreshard-report</artifactId></dependency>
+    <dependency><groupId>io.foreshard</groupId><artifactId>foreshard-whatif</artifactId></dependency>
     <dependency><groupId>org.hdrhistogram</groupId><artifactId>HdrHistogram</artifactId></dependency>
     <!-- LayeringTest reads their classes, so they are built first -->
     <dependency><groupId>io.foreshard</groupId><artifactId>foreshard-demo</artifactId><scope>test</scope></dependency>

@@ -20,8 +20,8 @@
     <dependency><groupId>io.foreshard</groupId><artifactId>foreshard-configuration</artifactId></dependency>
     <dependency><groupId>io.foreshard</groupId><artifactId>foreshard-logs</artifactId></dependency>
     <dependency><groupId>io.foreshard</groupId><artifactId>foreshard-analysis</artifactId></dependency>
-    <dependency><groupId>io.foreshard</groupId><artifactId>foreshard-report</artifactId></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
+    <dependency><groupId>org.webjars.npm</groupId><artifactId>uplot</artifactId></dependency>
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
     <dependency><groupId>com.fasterxml.jackson.dataformat</groupId><artifactId>jackson-dataformat-csv</artifactId></dependency>
     <dependency><groupId>org.apache.logging.log4j</groupId><artifactId>log4j-slf4j2-impl</artifactId><scope>runtime</scope></dependency>

@@ -1,7 +1,7 @@
 package io.foreshard.benchmarks.cost;
 
-import io.foreshard.report.Report;
 import io.foreshard.runtime.TextTable;
+import io.foreshard.whatif.report.Report;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;

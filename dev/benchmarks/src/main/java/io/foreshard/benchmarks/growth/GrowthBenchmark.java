@@ -2,9 +2,9 @@ package io.foreshard.benchmarks.growth;
 
 import io.foreshard.benchmarks.measure.BenchmarkCommand;
 import io.foreshard.benchmarks.measure.Limits;
-import io.foreshard.report.Report;
 import io.foreshard.servers.TemporaryFolder;
 import io.foreshard.stack.report.ProgressLog;
+import io.foreshard.whatif.report.Report;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

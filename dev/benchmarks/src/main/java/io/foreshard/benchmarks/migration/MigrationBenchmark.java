@@ -2,9 +2,9 @@ package io.foreshard.benchmarks.migration;
 
 import io.foreshard.benchmarks.measure.BenchmarkCommand;
 import io.foreshard.benchmarks.measure.Servers;
-import io.foreshard.report.Report;
 import io.foreshard.servers.TemporaryFolder;
 import io.foreshard.stack.report.ProgressLog;
+import io.foreshard.whatif.report.Report;
 import java.nio.file.Path;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

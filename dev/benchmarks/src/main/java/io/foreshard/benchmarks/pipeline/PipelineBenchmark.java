@@ -2,11 +2,11 @@ package io.foreshard.benchmarks.pipeline;
 
 import io.foreshard.benchmarks.measure.BenchmarkCommand;
 import io.foreshard.benchmarks.measure.Limits;
-import io.foreshard.report.Report;
 import io.foreshard.servers.KafkaOptions;
 import io.foreshard.servers.KafkaServer;
 import io.foreshard.servers.TemporaryFolder;
 import io.foreshard.stack.report.ProgressLog;
+import io.foreshard.whatif.report.Report;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -2,10 +2,10 @@ package io.foreshard.benchmarks.sidecar;
 
 import io.foreshard.benchmarks.measure.BenchmarkCommand;
 import io.foreshard.benchmarks.measure.Servers;
-import io.foreshard.report.Report;
 import io.foreshard.servers.TemporaryFolder;
 import io.foreshard.stack.report.ProgressLog;
 import io.foreshard.stack.soak.Cores;
+import io.foreshard.whatif.report.Report;
 import java.nio.file.Path;
 import java.util.EnumSet;
 import java.util.Set;

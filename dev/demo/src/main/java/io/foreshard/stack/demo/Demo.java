@@ -1,11 +1,11 @@
 package io.foreshard.stack.demo;
 
 import io.foreshard.core.Region;
-import io.foreshard.report.Report;
 import io.foreshard.stack.LocalStack;
 import io.foreshard.stack.StoreKind;
 import io.foreshard.stack.TerminalProgress;
 import io.foreshard.stack.report.CommandLines;
+import io.foreshard.whatif.report.Report;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
 package io.foreshard.stack.demo;
 
-import io.foreshard.report.Report;
 import io.foreshard.stack.demo.DemoResult.Placement;
+import io.foreshard.whatif.report.Report;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Locale;

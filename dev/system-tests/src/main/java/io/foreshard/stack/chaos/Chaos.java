@@ -1,10 +1,10 @@
 package io.foreshard.stack.chaos;
 
-import io.foreshard.report.Report;
 import io.foreshard.stack.LocalStack;
 import io.foreshard.stack.TerminalProgress;
 import io.foreshard.stack.report.CommandLines;
 import io.foreshard.stack.report.ProgressLog;
+import io.foreshard.whatif.report.Report;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;

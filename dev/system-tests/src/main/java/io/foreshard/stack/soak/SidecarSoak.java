@@ -1,7 +1,6 @@
 package io.foreshard.stack.soak;
 
 import io.foreshard.core.Region;
-import io.foreshard.report.Report;
 import io.foreshard.servers.TemporaryFolder;
 import io.foreshard.stack.FlinkMode;
 import io.foreshard.stack.LocalStack;
@@ -11,6 +10,7 @@ import io.foreshard.stack.StackOptions;
 import io.foreshard.stack.StoreKind;
 import io.foreshard.stack.report.CommandLines;
 import io.foreshard.stack.report.ProgressLog;
+import io.foreshard.whatif.report.Report;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

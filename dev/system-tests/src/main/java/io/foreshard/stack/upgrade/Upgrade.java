@@ -1,7 +1,6 @@
 package io.foreshard.stack.upgrade;
 
 import io.foreshard.core.Region;
-import io.foreshard.report.Report;
 import io.foreshard.stack.FlinkMode;
 import io.foreshard.stack.LocalStack;
 import io.foreshard.stack.Release;
@@ -12,6 +11,7 @@ import io.foreshard.stack.chaos.LoadResult;
 import io.foreshard.stack.report.CommandLines;
 import io.foreshard.stack.report.ProgressLog;
 import io.foreshard.stack.shop.Shop;
+import io.foreshard.whatif.report.Report;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

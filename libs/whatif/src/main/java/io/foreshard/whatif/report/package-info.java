@@ -4,6 +4,6 @@
  * <p>This package is internal and may change in any release.
  */
 @NullMarked
-package io.foreshard.report;
+package io.foreshard.whatif.report;
 
 import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,4 @@
-package io.foreshard.report;
+package io.foreshard.whatif.report;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.PropertyNamingStrategies;
