@@ -4,15 +4,18 @@
   <Appenders>
     <Console name="console" target="SYSTEM_OUT" direct="true">
       <PatternLayout pattern="%d{ISO8601} %p [%t] %c{1} %m%n%throwable">
-        <!-- A key may be a session's id. The five alternatives hide the two halves of an encoded key, and all but four
-             characters of a long item, of a long customer before its item, and of a long customer that stands alone.
+        <!-- A key may be a session's id. The alternatives hide the two halves of an encoded key, and all but four
+             characters of a long item, of a long customer before its item, of a long customer that stands alone,
+             of a long id behind a brace, a bar or a hash within a key, and of a long hash tag that begins a key.
              They leave out what looks like a server's address. -->
         <Replace replacement="***" regex="(?x)
             (?&lt;!\S) \S+ (?=:\#key\#)
           | (?&lt;=:\#key\#) (?:.*?\#[0-9a-f]{8}\b | \S+)
           | (?&lt;=\S:(?!//|\d{2,5}/)[\w+=/.-]{4}) [\w+=/.-]{12,}
           | (?&lt;=[\s'/.][\w+=-]{4}) [\w+=-]{12,}+ (?=:(?!\d{4,5}(?![\w-]))\S)
-          | (?&lt;=customer\s'?[^\s']{4}) [^\s']{12,}"/>
+          | (?&lt;=customer\s'?[^\s']{4}) [^\s']{12,}
+          | (?&lt;=[{|\#][\w+=-]{4}) (?&lt;=\S:(?!//)\S{5,200}) [\w+=/.-]{12,}
+          | (?&lt;=\{[\w+=-]{4}) [\w+=/.-]{12,}+ (?=\}:\S)"/>
       </PatternLayout>
     </Console>
   </Appenders>

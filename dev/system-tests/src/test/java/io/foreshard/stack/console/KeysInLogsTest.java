@@ -59,6 +59,10 @@ class KeysInLogsTest {
             move of Zk3Qw9tLp0Xy7vB2nM:42 waits                  | move of Zk3Q***:42 waits
             move of Zk3Qw9tLp0Xy7vB2nM:2024-report waits         | move of Zk3Q***:2024-report waits
             of customer %3A1%3Adjango.contrib.sessions.cachek7w2 | of customer %3A1***
+            move of sess:{0123456789abcdef0123}: DONE            | move of sess:{0123***}: DONE
+            move of {0123456789abcdef0123}:cart waits            | move of {0123***}:cart waits
+            "move of anna:token|0123456789abcdef0123 waits"      | "move of anna:token|0123*** waits"
+            move of anna:reset#0123456789abcdef0123 waits        | move of anna:reset#0123*** waits
             customer 'Zk3Qw9tLp0Xy7vB2nM' has got 1000 keys      | customer 'Zk3Q***' has got 1000 keys
             """)
     void an_encoded_key_and_a_long_id_are_hidden(String message, String expected) {
@@ -72,7 +76,9 @@ class KeysInLogsTest {
                 "migration 550e8400-e29b-41d4-a716-446655440000: new items of customer anna are created in eu-west-1",
                 "Kafka at kafka-bootstrap-eu-west:9092 does not answer",
                 "jdbc:postgresql://postgres-primary-eu-west:5432/foreshard_production refuses the login",
-                "see docs/guides/redis-clients.md#frameworks"
+                "see docs/guides/redis-clients.md#frameworks",
+                "see docs/operations/upgrade-notes.md#from-a-release-before-05",
+                "items by partition: {ap-northeast-primary=3}"
             })
     void short_names_and_the_ids_of_migrations_and_the_addresses_of_servers_stay(String message) {
         FILES.forEach(file -> assertEquals(message, written(file, message, null), file));
