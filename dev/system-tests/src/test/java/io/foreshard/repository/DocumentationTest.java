@@ -103,7 +103,7 @@ class DocumentationTest {
 
     @Test
     void every_family_of_etcd_keys_is_described() {
-        String comment = SOURCES.get("EtcdKeys").split("public record EtcdKeys", 2)[0];
+        String comment = SOURCES.getOrDefault("EtcdKeys", "").split("public record EtcdKeys", 2)[0];
         List<String> missing = Stream.concat(
                         matches("\"(/[a-z]+)/", SOURCES.getOrDefault("EtcdKeys", "")),
                         matches("= \"([a-z]+)/", SOURCES.get("EtcdKeys") + SOURCES.get("ControlKeys"))
