@@ -38,8 +38,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
@@ -118,11 +120,17 @@ class PostgresPartitionStoreIT extends PartitionStoreContractTest
                 .toList();
     }
 
-    /** The upper bits of a sequence are the transaction. */
+    /** The upper bits of a sequence are the transaction. The log shows nothing behind a transaction that is open, such as an automatic ANALYZE. */
     private long transactionsOf(PartitionStore store, List<PartitionStore.Write> batch) {
         long start = here.endOfChangeLog();
         store.apply(batch).forEach(StoreFixture::accepted);
-        List<ChangeLogPage.Entry> entries = here.changesSince(start, 1_000).entries();
+        Set<ItemId> items = batch.stream().map(PartitionStore.Write::item).collect(Collectors.toSet());
+        Supplier<List<ChangeLogPage.Entry>> logged = () -> here.changesSince(start, 1_000).entries().stream()
+                .filter(entry -> items.contains(entry.item()))
+                .toList();
+        Await.atMost(Duration.ofSeconds(30))
+                .until("the log shows the batch", () -> logged.get().size() >= batch.size());
+        List<ChangeLogPage.Entry> entries = logged.get();
         assertEquals(batch.size(), entries.size());
         return entries.stream().map(entry -> entry.sequence() >> 20).distinct().count();
     }
@@ -172,8 +180,9 @@ class PostgresPartitionStoreIT extends PartitionStoreContractTest
             assertEquals(1, transactionsOf(service, batch(50)));
             execute(hereServer, DATABASE, List.of("DROP FUNCTION foreshard.number_change"));
             assertEquals(50, transactionsOf(service, batch(50)));
+        } finally {
+            open(HERE, hereServer, OWNER).close();
         }
-        open(HERE, hereServer, OWNER).close();
         assertEquals(1, transactionsOf(here, batch(50)));
     }
 
