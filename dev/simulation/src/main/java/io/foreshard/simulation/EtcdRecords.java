@@ -58,7 +58,7 @@ final class EtcdRecords extends Actor {
         long epoch = 1
                 + (world.has(Bug.EPOCH_REUSED_AFTER_ABORT) ? record.sourceHome().epoch() : etcd.revision());
         return executor.visibleRecord(item).isEmpty()
-                        && !cluster.retirements.excludes(item.customerId())
+                        && !cluster.retirements.excludes(item)
                         && etcd.transact(before.mapUnchanged(), put(record, epoch))
                 ? persisted()
                 : refusal(viewWithParked(), 0);

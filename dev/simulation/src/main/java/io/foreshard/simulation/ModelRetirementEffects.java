@@ -28,13 +28,23 @@ record ModelRetirementEffects(Cluster cluster) {
         return look().head();
     }
 
-    boolean isMarked(String customerId) {
-        return cluster.etcd.get(MARKS + customerId, String.class).isPresent();
+    /** @param name a customer's id, or an item's key */
+    boolean isMarked(String name) {
+        return cluster.etcd.get(MARKS + name, String.class).isPresent();
     }
 
-    /** Returns whether a migration or a change of the customer's home has to wait. */
+    /** Returns whether a change of the customer's home has to wait. */
     boolean excludes(String customerId) {
-        return isMarked(customerId) && !cluster.world.has(Bug.MARKS_IGNORED);
+        return obeys(customerId);
+    }
+
+    /** Returns whether a migration has to wait. */
+    boolean excludes(ItemId item) {
+        return obeys(item.key()) || obeys(new ItemId(item.customerId(), ItemId.WHOLE_CUSTOMER).key());
+    }
+
+    private boolean obeys(String mark) {
+        return isMarked(mark) && !cluster.world.has(Bug.MARKS_IGNORED);
     }
 
     /** Removes the head and all marks. */
@@ -49,7 +59,9 @@ record ModelRetirementEffects(Cluster cluster) {
             return write(write);
         }
         if (effect instanceof RetirementEffect.Mark mark) {
-            return change(mark.head(), mark.customers().stream().map(id -> Write.put(MARKS + id, id)));
+            Stream<String> names = Stream.concat(
+                    mark.customers().stream(), mark.items().stream().map(ItemId::key));
+            return change(mark.head(), names.map(name -> Write.put(MARKS + name, name)));
         }
         if (effect instanceof RetirementEffect.Survey survey) {
             return survey(survey.candidates());

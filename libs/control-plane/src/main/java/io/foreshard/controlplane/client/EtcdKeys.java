@@ -26,7 +26,7 @@ import java.util.stream.IntStream;
  *   <li>{@code /customer-move/CUSTOMER} has the request to move a whole customer.
  *   <li>{@code /erasure/CUSTOMER} says when an erasure began, until it ends. {@code /erased/DIGEST} marks a complete one.
  *   <li>{@code /retirement} has the stage and the epoch of the latest retirement. While that is open, {@code /retirement-plan} and
- *       {@code /retiring/CUSTOMER} name its keys and its customers.
+ *       {@code /retiring/CUSTOMER[:ITEM]} name its keys and its customers.
  *   <li>{@code /stamps} has the deployment's id, each store's address and latest stamp, and the partitions that were given up.
  *   <li>{@code /setback/PARTITION} says when the store was found to have gone back, until the repair.
  *   <li>{@code /policy-version/NAME} has a policy with its version, and after its removal the version alone. {@code /policy/NAME} notes that the topic
@@ -204,13 +204,17 @@ public record EtcdKeys(String prefix) {
         return prefix + "/retirement-plan";
     }
 
-    /** Each customer that the open retirement concerns has an empty key here. */
+    /** Each customer and each item that the open retirement concerns has an empty key here. */
     public String retirementMarks() {
         return prefix + "/retiring/";
     }
 
     public String retirementMark(String customerId) {
         return retirementMarks() + customerId;
+    }
+
+    public String retirementMark(ItemId item) {
+        return retirementMarks() + item.key();
     }
 
     /** Sidecars record here under which key rules the data was written. */

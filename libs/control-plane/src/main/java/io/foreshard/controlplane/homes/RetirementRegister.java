@@ -12,6 +12,7 @@ import io.foreshard.controlplane.client.EtcdKeys;
 import io.foreshard.controlplane.client.Json;
 import io.foreshard.controlplane.client.Ops;
 import io.foreshard.controlplane.shardmap.EpochBase;
+import io.foreshard.core.ItemId;
 import io.foreshard.core.retirement.RetirementHead;
 import io.foreshard.core.retirement.RetirementPlan;
 import io.foreshard.core.retirement.RetirementSignal;
@@ -66,11 +67,13 @@ public record RetirementRegister(EtcdClient client) {
                 : Answered.REFUSED;
     }
 
-    public Answered mark(RetirementHead head, Collection<String> customerIds) {
+    public Answered mark(RetirementHead head, Collection<String> customerIds, Collection<ItemId> items) {
+        Stream<String> marks = Stream.concat(
+                customerIds.stream().map(keys()::retirementMark), items.stream().map(keys()::retirementMark));
         return change(
-                "mark the customers of a retirement",
+                "mark the candidates of a retirement",
                 head,
-                customerIds.stream().map(id -> Ops.put(keys().retirementMark(id), Json.bytes(Json.object()))));
+                marks.map(mark -> Ops.put(mark, Json.bytes(Json.object()))));
     }
 
     public Answered removeEntries(RetirementHead head, RetirementPlan plan) {

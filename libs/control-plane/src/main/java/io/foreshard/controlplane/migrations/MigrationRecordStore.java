@@ -104,14 +104,15 @@ public final class MigrationRecordStore {
         ItemId item = record.item();
         List<Op> reads = new ArrayList<>(lookups(item));
         reads.add(claims.read(item));
-        reads.add(Ops.get(keys.retirementMark(item.customerId())));
+        retirementMarks(item).map(Ops::get).forEach(reads::add);
         return client.readAll("what a migration starts from", reads).thenCompose(before -> {
             Optional<Creation> obstacle = obstacle(record, before);
             if (obstacle.isPresent()) {
                 return CompletableFuture.completedFuture(obstacle.get());
             }
             Cmp free = claims.isStillFree(item, Ops.found(before, 6))
-                    .filter(unused -> Ops.found(before, 7).isEmpty())
+                    .filter(unused -> Ops.found(before, 7).isEmpty()
+                            && Ops.found(before, 8).isEmpty())
                     .orElseThrow(() -> notNow(item));
             return replacedBy(record, before)
                     .map(beforeReplacing)
@@ -131,9 +132,9 @@ public final class MigrationRecordStore {
                 Ops.unchanged(
                         keys.parkedRecord(item),
                         replaced.map(StoredRecord::revision).orElse(0L)),
-                Ops.unchanged(keys.retirementMark(item.customerId()), 0),
                 base.unchanged(),
                 free));
+        retirementMarks(item).forEach(mark -> compares.add(Ops.unchanged(mark, 0)));
         List<Op> changes = new ArrayList<>(
                 List.of(lock, Ops.put(keys.record(item), MigrationCodec.encodeNew(record, base.value()))));
         replaced.ifPresent(parked -> changes.add(ParkedRecords.removing(keys, parked)));
@@ -146,6 +147,12 @@ public final class MigrationRecordStore {
                     long revision = answer.getHeader().getRevision();
                     return new Creation.Created(new StoredRecord(record, revision + base.value(), revision));
                 });
+    }
+
+    /** Returns the keys of which one exists while the item, or its whole customer, is being retired. */
+    private Stream<String> retirementMarks(ItemId item) {
+        return Stream.of(item, new ItemId(item.customerId(), ItemId.WHOLE_CUSTOMER))
+                .map(keys::retirementMark);
     }
 
     /** Returns what prevents the migration, according to the item's {@link #lookups}. */
@@ -171,7 +178,7 @@ public final class MigrationRecordStore {
     private static ControlPlaneException notNow(ItemId item) {
         return new ControlPlaneException(
                 ControlPlaneException.Code.OVERLOADED,
-                "another executor holds the lock of " + item + ", or retires keys of its customer; try again");
+                "another executor holds the lock of " + item + ", or retires it; try again");
     }
 
     /**

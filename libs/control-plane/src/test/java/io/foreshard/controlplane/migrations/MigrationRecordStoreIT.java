@@ -13,9 +13,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcd.jetcd.op.Op;
 import io.etcd.jetcd.options.PutOption;
+import io.foreshard.controlplane.client.ControlPlaneException;
 import io.foreshard.controlplane.client.EtcdClient;
 import io.foreshard.controlplane.client.EtcdKeys;
 import io.foreshard.controlplane.client.Fixtures;
+import io.foreshard.controlplane.homes.RetirementRegister;
 import io.foreshard.controlplane.migrations.MigrationRecordStore.Commit;
 import io.foreshard.controlplane.migrations.MigrationRecordStore.Creation;
 import io.foreshard.controlplane.migrations.MigrationRecordStore.Update;
@@ -29,6 +31,8 @@ import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.migration.MigrationState;
 import io.foreshard.core.migration.StoredRecord;
+import io.foreshard.core.retirement.RetirementCandidates;
+import io.foreshard.core.retirement.RetirementHead;
 import io.foreshard.servers.EtcdServer;
 import io.foreshard.servers.TemporaryFolder;
 import java.util.ArrayList;
@@ -104,6 +108,26 @@ class MigrationRecordStoreIT {
         outcomes.stream()
                 .filter(outcome -> outcome != winners.get(0))
                 .forEach(outcome -> assertEquals(new Creation.InProgress(winner), outcome));
+    }
+
+    /** A store that fails keeps a retirement open, and that must not hold up the keys that are in use. */
+    @Test
+    void aRetirementKeepsOnlyItsCandidatesFromMoving() {
+        ItemId ended = new ItemId(ITEM.customerId(), "ended");
+        ItemId ofEmptyCustomer = new ItemId("c2", "new");
+        var candidates = new RetirementCandidates(List.of(ended), List.of("c2"), 0);
+        var unused = new RetirementRegister(client)
+                .mark(RetirementHead.NONE, candidates.concerned(), candidates.immovable());
+
+        for (ItemId item : List.of(ended, ofEmptyCustomer)) {
+            assertThrows(
+                    ControlPlaneException.class,
+                    () -> now(
+                            records.create(planned("m1", item, map.locate(item).home()), claims)));
+        }
+        assertInstanceOf(
+                Creation.Created.class,
+                now(records.create(planned("m2", ITEM, map.locate(ITEM).home()), claims)));
     }
 
     @Test

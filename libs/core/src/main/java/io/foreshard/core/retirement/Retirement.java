@@ -84,7 +84,7 @@ public record Retirement(
         return switch (phase) {
             case LOOKING -> new RetirementEffect.Look();
             case BEGINNING -> new RetirementEffect.Write(head.in(Stage.MARKING), RetirementPlan.NONE);
-            case MARKING -> new RetirementEffect.Mark(head, candidates.concerned());
+            case MARKING -> new RetirementEffect.Mark(head, candidates.concerned(), candidates.immovable());
             case SURVEYING -> new RetirementEffect.Survey(candidates);
             case COMPARING -> new RetirementEffect.Raise(Horizon.NONE);
             case REGISTERING -> new RetirementEffect.Write(head.in(Stage.FREEZING), plan);

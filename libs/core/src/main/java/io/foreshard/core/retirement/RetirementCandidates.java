@@ -28,6 +28,13 @@ public record RetirementCandidates(List<ItemId> keys, List<String> customers, lo
         return all;
     }
 
+    /** Returns the items that must not begin to move. A customer is named by {@link ItemId#WHOLE_CUSTOMER}, which stands for all its items. */
+    public Set<ItemId> immovable() {
+        Set<ItemId> all = new TreeSet<>(keys);
+        customers.forEach(customerId -> all.add(new ItemId(customerId, ItemId.WHOLE_CUSTOMER)));
+        return all;
+    }
+
     /** @param surveyed must have been read after the customers were marked, etcd first */
     RetirementPlan choose(RetirementSignal.Surveyed surveyed) {
         Map<ItemId, PartitionId> homes = new TreeMap<>();

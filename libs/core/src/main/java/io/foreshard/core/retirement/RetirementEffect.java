@@ -15,8 +15,11 @@ public sealed interface RetirementEffect {
     /** Replaces head and plan, and removes the marks if the head is idle. The answer is {@link RetirementSignal.Seen} with what was written. */
     record Write(RetirementHead head, RetirementPlan plan) implements RetirementEffect {}
 
-    /** Marks customers, so that no migration, change of their home or erasure begins. */
-    record Mark(RetirementHead head, Set<String> customers) implements RetirementEffect {}
+    /**
+     * Marks customers, so that no change of their home and no erasure begins, and items, so that no migration of them does. The other items of these customers
+     * stay free to move, because a store that fails can keep the marks for long.
+     */
+    record Mark(RetirementHead head, Set<String> customers, Set<ItemId> items) implements RetirementEffect {}
 
     /** Reads etcd and then all stores. The answer is {@link RetirementSignal.Surveyed}. */
     record Survey(RetirementCandidates candidates) implements RetirementEffect {}

@@ -88,7 +88,7 @@ public record RetirementDriver(
             return register.write(write.head(), write.plan());
         }
         if (effect instanceof RetirementEffect.Mark mark) {
-            return register.mark(mark.head(), mark.customers());
+            return register.mark(mark.head(), mark.customers(), mark.items());
         }
         if (effect instanceof RetirementEffect.RemoveEntries remove) {
             return register.removeEntries(remove.head(), remove.plan());
