@@ -3,11 +3,11 @@ package io.foreshard.partitions.redis;
 import io.foreshard.core.DefaultRule;
 import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
-import io.foreshard.core.store.ChangeLogPage;
 import io.foreshard.core.store.CommandOutcome;
 import io.foreshard.core.store.Holding;
 import io.foreshard.core.store.ItemContent;
 import io.foreshard.core.store.ItemSnapshot;
+import io.foreshard.core.store.Mutation.Reply;
 import io.foreshard.core.store.OwnerRecord;
 import io.foreshard.core.store.OwnerRules;
 import io.foreshard.core.store.PartitionStore.Held;
@@ -21,7 +21,6 @@ import io.foreshard.core.store.StoreException;
 import io.foreshard.core.store.StoreException.Code;
 import io.foreshard.core.store.WriteOutcome;
 import io.foreshard.partitions.PartitionOptions;
-import io.foreshard.partitions.Trimming;
 import io.foreshard.partitions.codec.FlatReply;
 import io.foreshard.partitions.codec.RuleText;
 import java.util.ArrayList;
@@ -57,6 +56,9 @@ record RedisAnswers(PartitionOptions options) {
     /** Empty if the store goes by another rule, or if the write's deadline has passed. */
     Optional<WriteOutcome> outcome(RedisRows answer, DefaultRule known, ItemId item, long epoch) {
         return switch (answer.text(0)) {
+            case "DONE" ->
+                Optional.of(
+                        new WriteOutcome.Accepted(new Reply.Done(), answer.number(1), answer.optionalLong(2), false));
             case "ACCEPTED" -> Optional.of(accepted(answer));
             case "REFUSED" -> Optional.of(refused(answer, known, item, epoch));
             case "UNKNOWN_CUSTOMER" -> Optional.of(new WriteOutcome.Refused(new Refusal.UnknownCustomer()));
@@ -199,34 +201,6 @@ record RedisAnswers(PartitionOptions options) {
                 .<WriteOutcome>map(WriteOutcome.Refused::new)
                 .orElseGet(() -> new WriteOutcome.Failed(
                         broken("refused what its rules allow: " + effective + " at epoch " + epoch)));
-    }
-
-    static ChangeLogPage page(RedisRows answer, long sequence, int limit) {
-        long end = answer.number(1) + 1;
-        if (end < sequence) {
-            // Restored or replaced by a copy that lags: its numbers go back, so the reader begins anew before it
-            // vouches for anything.
-            return new ChangeLogPage(List.of(), 0, answer.number(0), true, answer.number(2), answer.text(4));
-        }
-        RedisRows found = answer.list(3);
-        boolean full = found.size() > limit;
-        List<ChangeLogPage.Entry> entries = new ArrayList<>();
-        for (int i = 0; i < Math.min(limit, found.size()); i++) {
-            entries.add(entry(found.list(i)));
-        }
-        long next = full ? entries.get(limit - 1).sequence() + 1 : end;
-        return new ChangeLogPage(entries, next, answer.number(0), full, answer.number(2), answer.text(4));
-    }
-
-    private static ChangeLogPage.Entry entry(RedisRows streamed) {
-        String sequence = streamed.text(0);
-        RedisRows fields = streamed.list(1);
-        return new ChangeLogPage.Entry(
-                Long.parseLong(sequence.substring(0, sequence.indexOf('-'))),
-                Trimming.kindOfEntry(fields.text(1)),
-                new ItemId(fields.text(3), fields.text(5)),
-                fields.number(7),
-                fields.number(9));
     }
 
     /** Key, role, version and size of each item, from this column on. */

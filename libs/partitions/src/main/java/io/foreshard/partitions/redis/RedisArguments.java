@@ -25,36 +25,60 @@ final class RedisArguments {
     private RedisArguments() {}
 
     /** @param deadlineMillis by the store's clock */
-    static ScriptArguments apply(PartitionId self, DefaultRule rule, PartitionStore.Write write, long deadlineMillis) {
-        FlatMutation flat = FlatMutation.of(write.mutation());
-        ScriptArguments arguments = item(self, rule, write.item())
-                .number(write.epoch())
-                .operation(write.operation())
+    static ScriptArguments apply(
+            PartitionId self, DefaultRule rule, List<PartitionStore.Write> writes, long deadlineMillis) {
+        ScriptArguments arguments = new ScriptArguments()
+                .text(self.name())
+                .number(rule.epoch())
                 .number(MutationRules.MAX_VALUE_BYTES)
-                .text(flat.kind().name());
-        value(arguments, flat.value())
-                .text(flat.expiry())
-                .number(Math.max(0, flat.expiryMillis()))
-                .text(flat.condition())
-                .flag(flat.flag())
-                .number(flat.amount())
-                .flag(write.onlyIfKnown())
-                .text(
-                        flat.ifVersion().isPresent()
-                                ? Long.toString(flat.ifVersion().getAsLong())
-                                : "")
-                .flag(write.mustBeRemembered())
-                .number(deadlineMillis);
-        fields(arguments, flat.value());
-        flat.names().forEach(arguments::bytes);
+                .number(deadlineMillis)
+                .text(RedisPartitionStore.FORGETTING_SCHEMA);
+        for (PartitionStore.Write write : writes) {
+            FlatMutation flat = FlatMutation.of(write.mutation());
+            arguments
+                    .text(terms(rule, write, flat))
+                    .item(write.item())
+                    .operation(write.operation())
+                    .bytes(string(flat.value()));
+            fields(arguments, flat.value());
+            flat.names().forEach(arguments::bytes);
+        }
         return arguments;
     }
 
-    static ScriptArguments applyAll(
-            PartitionId self, DefaultRule rule, List<PartitionStore.Write> writes, long deadlineMillis) {
-        ScriptArguments arguments = new ScriptArguments();
-        writes.forEach(write -> arguments.all(apply(self, rule, write, deadlineMillis)));
-        return arguments;
+    /** Returns what similar writes have in common as one argument, which the script takes apart only once for all of them. */
+    private static String terms(DefaultRule rule, PartitionStore.Write write, FlatMutation flat) {
+        String ifVersion =
+                flat.ifVersion().isPresent() ? Long.toString(flat.ifVersion().getAsLong()) : "";
+        return flat.kind().name()
+                + '|'
+                + kind(flat.value())
+                + '|'
+                + flat.expiry()
+                + '|'
+                + Math.max(0, flat.expiryMillis())
+                + '|'
+                + flat.condition()
+                + '|'
+                + digit(flat.flag())
+                + '|'
+                + flat.amount()
+                + '|'
+                + ifVersion
+                + '|'
+                + digit(write.onlyIfKnown())
+                + '|'
+                + digit(write.mustBeRemembered())
+                + '|'
+                + (fieldArguments(flat.value()) + flat.names().size())
+                + '|'
+                + write.epoch()
+                + '|'
+                + rule.homeOf(write.item().customerId()).partition().name();
+    }
+
+    private static char digit(boolean flag) {
+        return flag ? '1' : '0';
     }
 
     /** @param most how large a copy may be that the answer brings along, bytes */
@@ -84,10 +108,7 @@ final class RedisArguments {
                         command instanceof Freeze freeze
                                 ? freeze.knownVersion()
                                 : snapshot.map(ItemSnapshot::operationsAfter).orElse(0L))
-                .number(
-                        value.orElse(null) instanceof HashValue hash
-                                ? 2L * hash.fields().size()
-                                : 0);
+                .number(fieldArguments(value));
         fields(arguments, value);
         snapshot.ifPresent(given -> given.operations()
                 .forEach(operation -> arguments.text(operation.id().hex()).bytes(RedisRows.pack(operation))));
@@ -103,9 +124,19 @@ final class RedisArguments {
     }
 
     private static ScriptArguments value(ScriptArguments arguments, Optional<ItemValue> value) {
-        return arguments
-                .text(value.map(given -> given.type().name()).orElse(""))
-                .bytes(value.orElse(null) instanceof StringValue string ? string.bytes() : Bytes.EMPTY);
+        return arguments.text(kind(value)).bytes(string(value));
+    }
+
+    private static String kind(Optional<ItemValue> value) {
+        return value.map(given -> given.type().name()).orElse("");
+    }
+
+    private static Bytes string(Optional<ItemValue> value) {
+        return value.orElse(null) instanceof StringValue string ? string.bytes() : Bytes.EMPTY;
+    }
+
+    private static long fieldArguments(Optional<ItemValue> value) {
+        return value.orElse(null) instanceof HashValue hash ? 2L * hash.fields().size() : 0;
     }
 
     private static void fields(ScriptArguments arguments, Optional<ItemValue> value) {

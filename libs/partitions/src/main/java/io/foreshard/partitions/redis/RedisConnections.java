@@ -111,13 +111,8 @@ final class RedisConnections implements AutoCloseable {
         return run(Call.write(script, arguments));
     }
 
-    /** Runs a script at most once, for a caller that repeats it itself and has to know of every unanswered attempt. */
-    Object writeOnce(RedisScripts script, ScriptArguments arguments) {
-        return attempt(false, () -> once(script, arguments));
-    }
-
     /**
-     * As {@link #writeOnce}, for the same script several times in one pipeline.
+     * Runs a script several times in one pipeline, and each call at most once: the caller repeats them itself, and has to know of every unanswered attempt.
      *
      * @return an answer for each, or a {@link StoreException} in its place
      */

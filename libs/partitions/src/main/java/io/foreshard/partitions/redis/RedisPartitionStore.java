@@ -52,8 +52,8 @@ public final class RedisPartitionStore implements AsyncPartitionStore {
     private static final Logger LOG = LoggerFactory.getLogger(RedisPartitionStore.class);
     private static final String SCHEMA = "1";
 
-    /** A store that forgets has the same layout. Its version keeps releases up to 0.5 from opening it. */
-    private static final String FORGETTING_SCHEMA = "2";
+    /** A store that forgets also logs a batch as one entry. Its version keeps releases up to 0.5 from opening it. */
+    static final String FORGETTING_SCHEMA = "2";
 
     private static final long ANY_SIZE = Long.MAX_VALUE;
 
@@ -347,8 +347,8 @@ public final class RedisPartitionStore implements AsyncPartitionStore {
     public ChangeLogPage changesSince(long sequence, int limit) {
         PartitionStore.requirePage(limit);
         ScriptArguments page =
-                new ScriptArguments().number(Math.max(0, sequence)).number(limit + 1L);
-        return RedisAnswers.page(connections.read(RedisScripts.CHANGES, page), sequence, limit);
+                new ScriptArguments().number(Math.max(0, sequence)).number(limit);
+        return RedisChangeLog.page(connections.read(RedisScripts.CHANGES, page), sequence, limit);
     }
 
     @Override

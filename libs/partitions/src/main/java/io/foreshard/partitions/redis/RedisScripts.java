@@ -11,8 +11,7 @@ import java.util.HexFormat;
 /** The programs of the store, each one atomic step. Loaded by their digest, so releases do not mix them up. */
 enum RedisScripts {
     INITIALIZE("initialize"),
-    APPLY("apply"),
-    APPLY_ALL("apply_all", "local function apply(ARGV)\n" + resource("apply.lua") + "\nend\n"),
+    APPLY("apply", resource("mutation.lua")),
     EXECUTE("execute"),
     READ("read"),
     READ_VALUES("read_values"),

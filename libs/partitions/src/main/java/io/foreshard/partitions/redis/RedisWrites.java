@@ -16,27 +16,16 @@ import java.util.Optional;
 /** Sends clients' writes to their script, once. Thread-safe; calls block. */
 record RedisWrites(PartitionId self, RedisConnections connections, RedisAnswers answers, StoreClock clock) {
 
-    /** See {@link WriteSender.Call#send}. */
+    /** Sends all writes in one pipeline, as the calls that {@link WriteCalls} chooses. See {@link WriteSender.Call#send}. */
     List<Optional<WriteOutcome>> send(DefaultRule rule, List<Write> writes) {
         long deadlineMillis = clock.writeDeadline(writes, System.nanoTime());
-        if (writes.size() > 1) {
-            return sendAll(rule, writes, deadlineMillis);
-        }
-        Write write = writes.get(0);
-        Object answer =
-                connections.writeOnce(RedisScripts.APPLY, RedisArguments.apply(self, rule, write, deadlineMillis));
-        return List.of(answers.outcome(RedisRows.of(answer), rule, write.item(), write.epoch()));
-    }
-
-    /** Sends all writes in one pipeline, as the calls that {@link WriteCalls} chooses. */
-    private List<Optional<WriteOutcome>> sendAll(DefaultRule rule, List<Write> writes, long deadlineMillis) {
         List<List<Integer>> calls = WriteCalls.of(writes);
         List<ScriptArguments> arguments = calls.stream()
-                .map(call -> RedisArguments.applyAll(
+                .map(call -> RedisArguments.apply(
                         self, rule, call.stream().map(writes::get).toList(), deadlineMillis))
                 .toList();
         Iterator<Object> replies =
-                connections.writeAllOnce(RedisScripts.APPLY_ALL, arguments).iterator();
+                connections.writeAllOnce(RedisScripts.APPLY, arguments).iterator();
         List<Optional<WriteOutcome>> outcomes = new ArrayList<>(Collections.nCopies(writes.size(), Optional.empty()));
         for (List<Integer> call : calls) {
             Object reply = replies.next();

@@ -40,13 +40,6 @@ final class ScriptArguments {
         return this;
     }
 
-    /** Those of a call within this one, after their number. */
-    ScriptArguments all(ScriptArguments inner) {
-        number(inner.list.size());
-        list.addAll(inner.list);
-        return this;
-    }
-
     byte[][] toArray() {
         return list.toArray(byte[][]::new);
     }

@@ -11,9 +11,13 @@ local function free_bytes()
     return math.max(0, limit - tonumber(string.match(info, '\nused_memory:(%d+)')))
 end
 
-local kept = math.min(max_entries, math.floor(free_bytes() / free_bytes_per_entry))
-local gap = redis.call('HGET', META, 'gap')
-if redis.call('XLEN', LOG) - (gap and 1 or 0) <= kept then return 0 end
+local length, gap = redis.call('XLEN', LOG), redis.call('HGET', META, 'gap')
+if length == 0 then return 0 end
+-- The changes of a batch share an entry of the stream, so numbers are converted by the average of the log.
+local sequences = tonumber(redis.call('GET', SEQUENCE)) - math.max(1, tonumber(redis.call('HGET', META, 'floor') or '0')) + 1
+local changes_per_entry = math.max(1, sequences / length)
+local kept = math.ceil(math.min(max_entries, math.floor(free_bytes() / free_bytes_per_entry)) / changes_per_entry)
+if length - (gap and 1 or 0) <= kept then return 0 end
 
 continue_when_full()
 if gap then redis.call('XDEL', LOG, gap .. '-0') end
@@ -22,4 +26,4 @@ local dropped = redis.call('XTRIM', LOG, 'MAXLEN', string.format('%.0f', kept))
 log('GAP', '', '', '0', '0')
 local oldest = redis.call('XRANGE', LOG, '-', '+', 'COUNT', 1)[1][1]
 redis.call('HSET', META, 'floor', string.match(oldest, '^%d+'), 'gap', redis.call('GET', SEQUENCE))
-return dropped
+return math.floor(dropped * changes_per_entry + 0.5)

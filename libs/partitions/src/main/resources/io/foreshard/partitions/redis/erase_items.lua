@@ -25,7 +25,7 @@ for i = 5, 4 + items do
 end
 for i = 5 + items, #ARGV do
     -- A write without an effect can be remembered for an item that has no record.
-    replies = replies + redis.call('HDEL', 'fs:o:' .. string.sub(ARGV[i], 33), string.sub(ARGV[i], 1, 32))
+    replies = replies + redis.call('HDEL', OPERATIONS_OF .. string.sub(ARGV[i], 33), string.sub(ARGV[i], 1, 32))
     redis.call('ZREM', OPERATIONS, ARGV[i])
 end
 return {values, replies, records, fences, items > 0 and redis.call('GET', SEQUENCE) or ''}

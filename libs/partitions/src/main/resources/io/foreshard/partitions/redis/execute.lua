@@ -111,7 +111,7 @@ elseif takes then
     if expires ~= '' then redis.call('HSET', key, 'expires', expires) end
     local fields = {}
     for i = 1, field_count do fields[i] = ARGV[18 + i] end
-    if #fields > 0 then set_fields(hash, fields, 1) end
+    call_in_parts('HSET', hash, fields)
     remember(customer, item, ARGV, 19 + field_count)
     redis.call('ZADD', list_key(customer), 0, item)
 end

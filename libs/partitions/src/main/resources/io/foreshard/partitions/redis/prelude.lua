@@ -1,9 +1,10 @@
 -- What all scripts share. Numbers travel as decimal text: Lua's own are exact only up to 2^53.
 local META, SIZE, LOG, SEQUENCE, OPERATIONS = 'fs:meta', 'fs:size', 'fs:log', 'fs:sequence', 'fs:operations'
+local ITEM, FIELDS, OPERATIONS_OF = 'fs:i:', 'fs:h:', 'fs:o:'
 
-local function item_key(customer, item) return 'fs:i:' .. customer .. ':' .. item end
-local function fields_key(customer, item) return 'fs:h:' .. customer .. ':' .. item end
-local function operations_key(customer, item) return 'fs:o:' .. customer .. ':' .. item end
+local function item_key(customer, item) return ITEM .. customer .. ':' .. item end
+local function fields_key(customer, item) return FIELDS .. customer .. ':' .. item end
+local function operations_key(customer, item) return OPERATIONS_OF .. customer .. ':' .. item end
 local function list_key(customer) return 'fs:l:' .. customer end
 local function customer_key(customer) return 'fs:c:' .. customer end
 
@@ -45,6 +46,12 @@ local function add(text, delta)
     return total
 end
 
+-- The next of a non-negative decimal. Formatting a number takes far longer than changing its last digit.
+local function successor(text)
+    local digit = string.byte(text, -1)
+    return digit == string.byte('9') and add(text, '1') or string.sub(text, 1, -2) .. string.char(digit + 1)
+end
+
 -- What is held of an item, its value aside. version '0': no copy; kind nil: absent or a tombstone.
 local function load(customer, item)
     local h = redis.call('HMGET', item_key(customer, item),
@@ -81,38 +88,36 @@ local function version_floor() return redis.call('HGET', META, 'version_floor') 
 local function horizon(kind) return redis.call('HGET', META, kind .. '_horizon') or '0' end
 local function is_past(kind, epoch) return compare(epoch, horizon(kind)) <= 0 end
 
--- Names and values in turn, from this place on.
-local function set_fields(key, pairs_list, first)
-    for from = first, #pairs_list, 1000 do
-        redis.call('HSET', key, unpack(pairs_list, from, math.min(from + 999, #pairs_list)))
+-- Passes a list of any length to a command, from this place on. A part has an even length, so that pairs stay together.
+local function call_in_parts(command, key, list, first)
+    for from = first or 1, #list, 1000 do
+        redis.call(command, key, unpack(list, from, math.min(from + 999, #list)))
     end
 end
 
-local function count(held, kind, size)
-    local items = (kind and 1 or 0) - (held.kind and 1 or 0)
-    local bytes = size - held.size
+local function grow(items, bytes)
     if items ~= 0 then redis.call('HINCRBY', SIZE, 'items', string.format('%.0f', items)) end
     if bytes ~= 0 then redis.call('HINCRBY', SIZE, 'bytes', string.format('%.0f', bytes)) end
 end
 
-local function log(kind, customer, item, epoch, version)
-    local sequence = string.format('%.0f', redis.call('INCR', SEQUENCE))
+local function count(held, kind, size) grow((kind and 1 or 0) - (held.kind and 1 or 0), size - held.size) end
+
+local function log_as(sequence, kind, customer, item, epoch, version)
     redis.call('XADD', LOG, sequence .. '-0', 'kind', kind, 'customer', customer, 'item', item, 'epoch', epoch,
         'version', version)
 end
 
+local function log(...) log_as(string.format('%.0f', redis.call('INCR', SEQUENCE)), ...) end
+
 -- Ids and packed operations in turn, from this place on.
 local function remember(customer, item, operations, first)
-    set_fields(operations_key(customer, item), operations, first)
+    call_in_parts('HSET', operations_key(customer, item), operations, first)
     local owner, ages = customer .. ':' .. item, {}
     for i = first, #operations, 2 do
         ages[#ages + 1] = string.match(operations[i + 1], '^%d+')
         ages[#ages + 1] = operations[i] .. owner
-        if #ages == 1000 or i + 1 == #operations then
-            redis.call('ZADD', OPERATIONS, unpack(ages))
-            ages = {}
-        end
     end
+    call_in_parts('ZADD', OPERATIONS, ages)
 end
 
 -- Ids and packed operations of later versions than this, in turn.

@@ -8,7 +8,7 @@ redis.call('XTRIM', LOG, 'MINID', redis.call('HGET', META, 'floor') or '0')
 local before = string.format('(%.0f', tonumber(now_millis()) - window)
 local old = redis.call('ZRANGEBYSCORE', OPERATIONS, '-inf', before, 'LIMIT', 0, batch)
 for _, member in ipairs(old) do
-    redis.call('HDEL', 'fs:o:' .. string.sub(member, 33), string.sub(member, 1, 32))
-    redis.call('ZREM', OPERATIONS, member)
+    redis.call('HDEL', OPERATIONS_OF .. string.sub(member, 33), string.sub(member, 1, 32))
 end
+if #old > 0 then redis.call('ZREMRANGEBYRANK', OPERATIONS, 0, #old - 1) end
 return #old

@@ -41,6 +41,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -93,6 +94,38 @@ class RedisPartitionStoreIT extends PartitionStoreContractTest
 
             long reads = Long.parseLong(admin.info("stats").replaceAll("(?s).*total_reads_processed:(\\d+).*", "$1"));
             assertTrue(reads < 100, reads + " reads");
+        }
+    }
+
+    /** Each call in a script costs about as much as a plain SET. */
+    @Test
+    void anOverwriteMakesSixCallsAndItsBatchSixMore() {
+        int size = 16;
+        List<ItemId> items = Stream.generate(() -> itemAt(HERE)).limit(size).toList();
+        items.forEach(item -> StoreFixture.write(here, item, 1, StoreFixture.put("one")));
+        try (Jedis admin = new Jedis("127.0.0.1", hereServer.port())) {
+            admin.configResetStat();
+
+            here.apply(items.stream()
+                            .map(item -> new PartitionStore.Write(
+                                    item, 1, StoreFixture.operation(), StoreFixture.put("two")))
+                            .toList())
+                    .forEach(StoreFixture::accepted);
+
+            Map<String, Integer> calls = Pattern.compile("cmdstat_(\\w+):calls=(\\d+)")
+                    .matcher(admin.info("commandstats"))
+                    .results()
+                    .collect(Collectors.toMap(line -> line.group(1), line -> Integer.parseInt(line.group(2))));
+            calls.keySet().removeAll(Set.of("config", "ping"));
+            // A write reads its item, its customer and its operation, and stores its value, its reply and its change.
+            // The batch reads the time, the rule and the schema, indexes the operations, numbers the changes, and asks
+            // for a
+            // primary.
+            assertEquals(
+                    Map.of(
+                            "evalsha", 1, "hmget", 2 * size, "hget", size + 2, "hset", 2 * size, "xadd", size, "time",
+                            1, "zadd", 1, "incrby", 1, "del", 1),
+                    calls);
         }
     }
 
