@@ -1,11 +1,13 @@
 package io.foreshard.sidecar.routing;
 
+import io.foreshard.partitions.calls.GroupCommit;
 import io.foreshard.runtime.DaemonThreads;
 import io.foreshard.runtime.UncaughtErrors;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.ToLongFunction;
 import org.slf4j.Logger;
@@ -20,6 +22,9 @@ public final class BatchWorkerPool<T> implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(BatchWorkerPool.class);
 
+    /** A pool that has ended no batch for this long is not busy. */
+    private static final long BUSY_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
+
     private final Deque<T> queue = new ArrayDeque<>();
     private final int capacity;
     private final long maxBatch;
@@ -27,6 +32,12 @@ public final class BatchWorkerPool<T> implements AutoCloseable {
     private final Consumer<List<T>> work;
     private final List<Thread> workers = new ArrayList<>();
     private volatile boolean closed;
+
+    private boolean commitsInGroups;
+    private long queuedSize;
+    private int underWay;
+    private long takenAtNanos = System.nanoTime();
+    private long endedAtNanos = takenAtNanos;
 
     /** @param work is called by several threads; must end every task it gets, also if it fails */
     public BatchWorkerPool(String name, int workers, int capacity, int maxBatch, Consumer<List<T>> work) {
@@ -48,13 +59,21 @@ public final class BatchWorkerPool<T> implements AutoCloseable {
         }
     }
 
+    /** Lets tasks wait for each other by the rule of {@link GroupCommit}, although a thread is free. */
+    synchronized BatchWorkerPool<T> committingInGroups() {
+        commitsInGroups = true;
+        return this;
+    }
+
     /** @return false if the queue is full */
     public synchronized boolean offer(T piece) {
         if (closed || queue.size() >= capacity) {
             return false;
         }
+        boolean hadRoom = queuedSize < maxBatch;
         queue.add(piece);
-        if (queue.size() == 1) {
+        queuedSize += size.applyAsLong(piece);
+        if (queue.size() == 1 || (commitsInGroups && hadRoom && queuedSize >= maxBatch)) {
             notify(); // one worker takes what gathers meanwhile, and wakes another for what it leaves
         }
         return true;
@@ -64,6 +83,7 @@ public final class BatchWorkerPool<T> implements AutoCloseable {
     synchronized List<T> drain() {
         List<T> waiting = List.copyOf(queue);
         queue.clear();
+        queuedSize = 0;
         return waiting;
     }
 
@@ -76,8 +96,7 @@ public final class BatchWorkerPool<T> implements AutoCloseable {
         List<T> batch = new ArrayList<>();
         while (!closed) {
             try {
-                awaitTask();
-                if (maxBatch > 1) {
+                if (awaitTask() && maxBatch > 1) {
                     Thread.yield(); // the thread that woke this one often adds more, and may wait for this core
                 }
                 take(batch);
@@ -92,26 +111,48 @@ public final class BatchWorkerPool<T> implements AutoCloseable {
             } catch (Error e) {
                 UncaughtErrors.report(e); // in a JVM that continues, nothing would replace this thread
             }
-            batch.clear();
+            end(batch);
         }
     }
 
-    private synchronized void awaitTask() throws InterruptedException {
-        while (queue.isEmpty()) {
-            wait();
+    /** Waits until a batch may be taken, and returns whether the pool is busy. */
+    private synchronized boolean awaitTask() throws InterruptedException {
+        for (long linger = lingerNanos(); queue.isEmpty() || linger > 0; linger = lingerNanos()) {
+            if (linger > 0) {
+                TimeUnit.NANOSECONDS.timedWait(this, linger);
+            } else {
+                wait();
+            }
         }
+        return underWay > 0 || System.nanoTime() - endedAtNanos < BUSY_NANOS;
+    }
+
+    private long lingerNanos() {
+        return commitsInGroups && queuedSize < maxBatch
+                ? GroupCommit.lingerNanos(underWay, queue.size(), System.nanoTime() - takenAtNanos)
+                : 0;
+    }
+
+    private synchronized void end(List<T> batch) {
+        underWay -= batch.size();
+        endedAtNanos = System.nanoTime();
+        batch.clear();
     }
 
     /** Takes nothing if another worker was faster. */
     private synchronized void take(List<T> batch) {
         long taken = 0;
         while (!queue.isEmpty()) {
-            taken += size.applyAsLong(queue.element());
+            long next = size.applyAsLong(queue.element());
+            taken += next;
             if (taken > maxBatch && !batch.isEmpty()) {
                 notify();
                 return;
             }
             batch.add(queue.remove());
+            queuedSize = queue.isEmpty() ? 0 : queuedSize - next;
+            underWay++;
+            takenAtNanos = System.nanoTime();
         }
     }
 

@@ -40,7 +40,7 @@ final class HomeConnection implements AutoCloseable {
     private static final String SEE_LOG = "see the sidecar's log";
 
     /** Writes that share a call are limited to this size by {@link HomeRequest.Write#size}, because the first of them waits for the last. */
-    private static final long INTERACTIVE_BATCH_BYTES = 32 << 10;
+    private static final long INTERACTIVE_BATCH_BYTES = 128 << 10;
 
     private static final long PIPELINE_BATCH_BYTES = WriteSequence.MAX_BATCH_BYTES;
 
@@ -75,7 +75,8 @@ final class HomeConnection implements AutoCloseable {
 
     private BatchWorkerPool<HomeRequest.Write> writes(String name, int threads, long maxBatch) {
         ToLongFunction<HomeRequest.Write> size = write -> write.goesAlone() ? maxBatch : write.size();
-        return new BatchWorkerPool<>(name, threads, settings.maxQueued(), maxBatch, size, this::writeBatch);
+        return new BatchWorkerPool<>(name, threads, settings.maxQueued(), maxBatch, size, this::writeBatch)
+                .committingInGroups();
     }
 
     /** Fails the requests now, so that their clients need not wait until the calls time out. A write that is in flight may still take effect. */

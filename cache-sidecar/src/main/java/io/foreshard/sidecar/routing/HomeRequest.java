@@ -148,7 +148,11 @@ abstract class HomeRequest<R> {
         }
 
         long size() {
-            return remaining().stream().mapToLong(Step::size).sum();
+            long size = 0;
+            for (int i = done; i < steps.size(); i++) {
+                size += steps.get(i).size();
+            }
+            return size;
         }
     }
 

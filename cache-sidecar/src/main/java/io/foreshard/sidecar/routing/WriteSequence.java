@@ -23,10 +23,14 @@ public final class WriteSequence {
     /** One item's batch is limited to this {@link HomeRequest.Write#size}, which is about 250 small writes. */
     static final long MAX_BATCH_BYTES = 256 << 10;
 
+    private static final CompletableFuture<?> NONE = CompletableFuture.completedFuture(null);
+
     private final HomeRouter homes;
 
     /** The items with a batch under way, and what waits for its end. */
     private final Map<Key, Deque<HomeRequest.Step>> waiting = new HashMap<>();
+
+    private CompletableFuture<?> latest = NONE;
 
     public WriteSequence(HomeRouter homes) {
         this.homes = homes;
@@ -36,12 +40,15 @@ public final class WriteSequence {
         HomeRequest.Step step = HomeRequest.Step.of(mutation);
         boolean alone;
         synchronized (this) {
+            CompletableFuture<?> previous = latest;
+            latest = step.written();
             Deque<HomeRequest.Step> behind = waiting.get(key);
             if (behind != null) {
                 behind.add(step);
                 return step.written();
             }
-            alone = waiting.isEmpty();
+            // The client may have the answer to its latest write before that has left this map.
+            alone = waiting.isEmpty() || (waiting.size() == 1 && previous.isDone());
             waiting.put(key, new ArrayDeque<>(0));
         }
         send(new HomeRequest.Write(key, List.of(step), alone));
@@ -86,6 +93,7 @@ public final class WriteSequence {
         Deque<HomeRequest.Step> behind = waiting.get(key);
         if (behind == null || behind.isEmpty()) {
             waiting.remove(key);
+            latest = waiting.isEmpty() ? NONE : latest; // a result may hold a large value
             return List.of();
         }
         HomeRequest.Step last = behind.remove();

@@ -28,6 +28,30 @@ class BatchWorkerPoolTest {
         }
     }
 
+    /** A store that has stopped answering one batch must still get the others, which may concern other items. */
+    @Test
+    void tasksThatWaitForABatchUnderWayLeaveAlthoughItNeverEnds() throws InterruptedException {
+        CountDownLatch started = new CountDownLatch(1);
+        CountDownLatch released = new CountDownLatch(1);
+        CountDownLatch others = new CountDownLatch(20);
+        try (BatchWorkerPool<Runnable> pool = new BatchWorkerPool<Runnable>(
+                        "test", WORKERS, 100, 100, batch -> batch.forEach(Runnable::run))
+                .committingInGroups()) {
+            assertTrue(pool.offer(() -> {
+                started.countDown();
+                Uninterruptibles.awaitUninterruptibly(released);
+            }));
+            assertTrue(started.await(30, SECONDS));
+            for (int i = 0; i < 20; i++) {
+                assertTrue(pool.offer(others::countDown));
+            }
+
+            assertTrue(others.await(30, SECONDS));
+        } finally {
+            released.countDown();
+        }
+    }
+
     private static void meet(CountDownLatch together) {
         together.countDown();
         Uninterruptibles.awaitUninterruptibly(together);

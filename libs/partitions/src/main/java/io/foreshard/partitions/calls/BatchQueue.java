@@ -16,8 +16,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Sends calls to one server in batches, as group commit does: a call leaves immediately while few are under way. Further ones leave together as soon as those are
- * answered, or after a few milliseconds if a connection is free. So a quiet server answers each call alone, and a busy one commits once for many. Thread-safe.
+ * Sends calls to one server in batches, by the rule of {@link GroupCommit}, over a few connections. Thread-safe.
  *
  * @param <C> a call
  * @param <R> its answer
@@ -30,12 +29,6 @@ public final class BatchQueue<C, R> implements AutoCloseable {
     private static final int MAX_WAITING = 10_000;
     private static final long MAX_WAIT_NANOS = TimeUnit.SECONDS.toNanos(3);
     private static final long IDLE_SECONDS = 10;
-
-    /** When this many calls are under way or waiting, it pays to wait for more. */
-    private static final int BUSY_CALLS = 8;
-
-    /** A batch waits this long after the previous one has left. A near server answers sooner, and for a distant one this is a small part of the round trip. */
-    private static final long LINGER_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
     private final Function<List<C>, List<R>> sender;
     private final int maxBatch;
@@ -150,11 +143,7 @@ public final class BatchQueue<C, R> implements AutoCloseable {
 
     /** Waits until the next batch may leave. Returns false if another thread does. */
     private synchronized boolean awaitTurn() {
-        while (isWorthWaiting()) {
-            long left = sentNanos + LINGER_NANOS - ticker.nanos();
-            if (left <= 0) {
-                break;
-            }
+        for (long left = lingerNanos(); left > 0; left = lingerNanos()) {
             if (lingers) {
                 return false;
             }
@@ -171,9 +160,9 @@ public final class BatchQueue<C, R> implements AutoCloseable {
         return true;
     }
 
-    private boolean isWorthWaiting() {
+    private long lingerNanos() {
         int calls = waiting.size();
-        return callsUnderWay > 0 && calls > 0 && calls < maxBatch && callsUnderWay + calls >= BUSY_CALLS;
+        return calls < maxBatch ? GroupCommit.lingerNanos(callsUnderWay, calls, ticker.nanos() - sentNanos) : 0;
     }
 
     private synchronized Batch<C, R> take() {
