@@ -7,7 +7,6 @@ import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.Region;
-import io.foreshard.core.access.Staleness;
 import io.foreshard.core.migration.Trigger;
 import io.foreshard.core.store.PartitionStore;
 import io.foreshard.runtime.CurrentTask;
@@ -136,9 +135,9 @@ final class Messaging {
     }
 
     CacheInvalidator invalidator(StandingIndex index, Set<PartitionId> nearby) {
-        Duration clockSkew = Staleness.clockSkew(configuration.sidecar().stalenessBound());
+        Duration bound = configuration.sidecar().stalenessBound();
         return resources.add(
-                new CacheInvalidator(client, name(Topic.ITEM_CHANGES), index, nearby, clockSkew, schemas, clock));
+                new CacheInvalidator(client, name(Topic.ITEM_CHANGES), index, nearby, bound, schemas, clock));
     }
 
     /** Passes the records of the topic to the handler, in the background. */

@@ -7,6 +7,8 @@ import io.foreshard.core.access.ItemVersion;
 import io.foreshard.sidecar.items.ItemCopy;
 import io.foreshard.sidecar.items.Key;
 import java.time.Duration;
+import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -18,10 +20,13 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LocalCache {
 
+    private static final long BUSY_NANOS = TimeUnit.MICROSECONDS.toNanos(200);
+
     private final Cache<Key, ItemCopy> copies;
     private final Floors floors;
     private final Predicate<Key> allowed;
     private final boolean off;
+    private volatile long maintainedAtNanos = System.nanoTime();
     private volatile Consumer<Key> unusedPrefetch = key -> {};
 
     /**
@@ -34,9 +39,22 @@ public final class LocalCache {
                 .maximumWeight(maxBytes)
                 .weigher((Key key, ItemCopy copy) -> copy.weight())
                 .evictionListener((key, copy, cause) -> dropped(copy))
+                .executor(this::maintain)
                 .build();
         this.floors = floors;
         this.allowed = allowed;
+    }
+
+    /** At a moderate load the upkeep of one change costs less than waking a thread for it. A busy cache must not slow its callers down with it. */
+    private void maintain(Runnable upkeep) {
+        long now = System.nanoTime();
+        boolean isBusy = now - maintainedAtNanos < BUSY_NANOS;
+        maintainedAtNanos = now;
+        if (isBusy) {
+            ForkJoinPool.commonPool().execute(upkeep);
+        } else {
+            upkeep.run();
+        }
     }
 
     /** @param listener gets prefetched copies that are dropped before the first request; must not block */

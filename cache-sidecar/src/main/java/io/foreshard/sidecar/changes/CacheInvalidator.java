@@ -1,6 +1,7 @@
 package io.foreshard.sidecar.changes;
 
 import io.foreshard.core.PartitionId;
+import io.foreshard.core.access.Staleness;
 import io.foreshard.schemas.codec.SchemaSource;
 import io.foreshard.schemas.topics.TopicFollower;
 import io.foreshard.sidecar.items.RegionalCache;
@@ -52,14 +53,14 @@ public final class CacheInvalidator implements AutoCloseable {
             String topic,
             StandingIndex index,
             Set<PartitionId> nearby,
-            Duration clockSkew,
+            Duration stalenessBound,
             SchemaSource schemas,
             InstantSource clock) {
-        this.properties = ChangeReader.consumerProperties(client);
+        this.properties = ChangeReader.consumerProperties(client, stalenessBound);
         this.topic = topic;
         this.index = index;
         this.nearby = Set.copyOf(nearby);
-        this.reader = new ChangeReader(schemas, clockSkew, clock);
+        this.reader = new ChangeReader(schemas, Staleness.clockSkew(stalenessBound), clock);
     }
 
     /** Applies the changes that have arrived, and waits if there are none. After any failure, the next call begins anew from what Redis has stored. */

@@ -20,11 +20,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
-import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
 import org.slf4j.Logger;
@@ -37,7 +35,6 @@ import org.slf4j.LoggerFactory;
 public final class ChangeFollower implements Runnable, ChangeReader.Follower {
 
     private static final Logger LOG = LoggerFactory.getLogger(ChangeFollower.class);
-    private static final Duration GATHERING = Duration.ofMillis(75);
     private static final Duration ASK_TIMEOUT = Duration.ofSeconds(5);
     private static final Duration ELECTION_LOOK = Duration.ofSeconds(1);
 
@@ -78,7 +75,7 @@ public final class ChangeFollower implements Runnable, ChangeReader.Follower {
                 targets.regional(), settings.staleBounds(), targets.holdsLease(), Ticker.SYSTEM);
         this.loop = new ConsumerLoop(
                 new ConsumerLoop.Settings(
-                        ChangeReader.consumerProperties(clientProperties),
+                        ChangeReader.consumerProperties(clientProperties, settings.stalenessBound()),
                         Duration.ZERO,
                         "topic '" + topic + "' cannot be followed, and cached items expire until it can"),
                 this::follow);
@@ -112,18 +109,9 @@ public final class ChangeFollower implements Runnable, ChangeReader.Follower {
         LOG.info("following the changes of all partitions in topic '{}'", topic);
         own.markConnected();
         while (!own.isOver() && !hasTopicGrown) {
-            acceptNext(consumer);
+            consumer.poll(ChangeReader.QUIET_POLL).forEach(this::accept);
+            invalidations.catchUp();
             own.markConnected();
-        }
-    }
-
-    /** A fetch costs as much as hundreds of records, so the next ones gather for a moment unless this process is behind. */
-    private void acceptNext(KafkaConsumer<byte[], byte[]> consumer) {
-        ConsumerRecords<byte[], byte[]> batch = consumer.poll(ChangeReader.QUIET_POLL);
-        batch.forEach(this::accept);
-        invalidations.catchUp();
-        if (!batch.isEmpty() && batch.count() < ChangeReader.BATCH) {
-            LockSupport.parkNanos(GATHERING.toNanos());
         }
     }
 

@@ -64,11 +64,11 @@ final class ChangeReader {
         this.clock = clock;
     }
 
-    /** Returns the properties of a consumer whose fetches wait at Kafka until there is a record. Its owner pauses between polls, so that records gather. */
-    static Map<String, Object> consumerProperties(Map<String, String> client) {
+    /** Returns the properties of a consumer whose fetches wait at Kafka until they are large, or their time is up. A fetch costs as much as hundreds of records. */
+    static Map<String, Object> consumerProperties(Map<String, String> client, Duration stalenessBound) {
         Map<String, Object> properties = TopicFollower.properties(client);
-        properties.put(ConsumerConfig.FETCH_MIN_BYTES_CONFIG, 1);
-        properties.put(ConsumerConfig.FETCH_MAX_WAIT_MS_CONFIG, (int) QUIET_POLL.toMillis());
+        properties.put(ConsumerConfig.FETCH_MAX_WAIT_MS_CONFIG, (int)
+                PublishingPace.of(stalenessBound).poll().toMillis());
         properties.put(ConsumerConfig.MAX_POLL_RECORDS_CONFIG, BATCH);
         return properties;
     }

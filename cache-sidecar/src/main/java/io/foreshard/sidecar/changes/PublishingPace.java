@@ -4,11 +4,11 @@ import com.google.common.collect.Comparators;
 import java.time.Duration;
 
 /**
- * How often a change log is read, vouched for and trimmed. Copies are served only while the latest heartbeat is within the staleness bound, so all of these
+ * How often a change log is read, vouched for, followed and trimmed. Copies are served only while the latest heartbeat is within the staleness bound, so all of these
  * follow that bound.
  *
- * <p>With the default bound, a sidecar reads its partition's log every 200 ms while there are writes. After the last one, it pauses for 200, 400 and 800
- * ms, and from then on for a second. Its own next write ends the pause, and a write through another sidecar is found by the next read. A busy log is
+ * <p>With the default bound, a sidecar reads its partition's log three times per second while there are writes. After the last one, its pauses double
+ * until they last a second. Its own next write ends the pause, and a write through another sidecar is found by the next read. A busy log is
  * trimmed as soon as a page of its entries is due.
  *
  * @param heartbeat the time between two heartbeats, and between two reads of an idle log
@@ -18,7 +18,7 @@ public record PublishingPace(Duration heartbeat) {
     /** The rest of the bound is left for distance, clocks and pauses. */
     private static final int HEARTBEATS_PER_BOUND = 5;
 
-    private static final int POLLS_PER_HEARTBEAT = 5;
+    private static final int POLLS_PER_HEARTBEAT = 3;
     private static final int HEARTBEATS_PER_TRIM = 10;
     private static final Duration MIN_HEARTBEAT = Duration.ofMillis(250);
 
@@ -30,7 +30,7 @@ public record PublishingPace(Duration heartbeat) {
         return new PublishingPace(Comparators.max(MIN_HEARTBEAT, Comparators.min(share, MAX_HEARTBEAT)));
     }
 
-    /** Returns the pause between two reads of a log that has changes. */
+    /** Returns the pause between two reads of a log that has changes. Kafka gathers them for as long for each follower. */
     public Duration poll() {
         return heartbeat.dividedBy(POLLS_PER_HEARTBEAT);
     }

@@ -42,7 +42,7 @@ public final class AccessLogProducer implements AutoCloseable {
     private static final int MAX_PENDING = 100_000;
     private static final int MAX_COLLECTED = 5_000;
     private static final int BATCH = 500;
-    private static final Duration PAUSE = Duration.ofMillis(250);
+    private static final Duration PAUSE = Duration.ofMillis(500);
     private static final long CLOSE_MILLIS = 1000;
     private static final Duration KAFKA_POLL = Duration.ofMillis(100);
 

@@ -28,6 +28,12 @@ public final class PartitionStates implements TopicHandler<PartitionStatus> {
         latest.put(status.getPartition(), status);
     }
 
+    /** The states of all partitions come within moments of each other, and then none for seconds. */
+    @Override
+    public Duration gathering() {
+        return Duration.ofSeconds(1);
+    }
+
     /** Empty if nothing recent is known. */
     public Optional<PartitionState> of(PartitionId partition) {
         return Optional.ofNullable(latest.get(partition.name()))

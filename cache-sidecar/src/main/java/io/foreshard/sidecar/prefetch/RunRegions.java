@@ -29,7 +29,7 @@ public final class RunRegions implements TopicHandler<AccessRun> {
     /** The runs only classify hits for a metric, so no request waits for them. */
     @Override
     public Duration gathering() {
-        return Duration.ofSeconds(1);
+        return Duration.ofSeconds(2);
     }
 
     @Override

@@ -317,7 +317,7 @@ class RecallIT {
             sendHeartbeat(0); // it returns once the partition has a leader
             InstantSource clock = () -> Instant.ofEpochMilli(clockMillis.get());
             invalidator = new CacheInvalidator(
-                    client, STREAM.topic(), index, Set.of(), Duration.ofMillis(250), SchemaSource.NONE, clock);
+                    client, STREAM.topic(), index, Set.of(), Duration.ofSeconds(5), SchemaSource.NONE, clock);
         }
 
         void restartAt(long millis) throws IOException {

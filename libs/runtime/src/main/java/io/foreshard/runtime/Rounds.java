@@ -11,11 +11,11 @@ final class Rounds {
 
     private static final Logger LOG = LoggerFactory.getLogger(Rounds.class);
 
-    /**
-     * A campaign is a request to etcd, which a task with a short interval must not cause in every round. The leader campaigns as often as a standby, so that two
-     * do not lead for long after a key was deleted or restored.
-     */
+    /** A campaign is a request to etcd, which a task with a short interval must not cause in every round. */
     private static final Duration CAMPAIGN_EVERY = Duration.ofSeconds(1);
+
+    /** A term ends with its lease. The leader still campaigns, so that two do not lead for long after a key was deleted or restored. */
+    private static final Duration CONFIRM_EVERY = Duration.ofSeconds(3);
 
     /** Some rounds last for a whole term. One that still makes progress after this time, which exceeds the timeouts of its calls, has overcome the failure before it. */
     private static final Duration RECOVERED_AFTER = Duration.ofMinutes(1);
@@ -113,6 +113,7 @@ final class Rounds {
             campaignDueNanos = now + CAMPAIGN_EVERY.toNanos();
             mayLead = true; // stays so if the call fails
             mayLead = election.campaign();
+            campaignDueNanos = now + (mayLead ? CONFIRM_EVERY : CAMPAIGN_EVERY).toNanos();
         }
         return mayLead && election.term().isPresent();
     }

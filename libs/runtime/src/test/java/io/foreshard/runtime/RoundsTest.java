@@ -145,10 +145,10 @@ class RoundsTest {
     }
 
     @Test
-    void aLeaderConfirmsItsTermEverySecond() throws InterruptedException {
-        take(13);
+    void aLeaderConfirmsItsTermEveryThreeSeconds() throws InterruptedException {
+        take(25);
 
-        assertEquals(List.of(4, 13), List.of(election.campaigns, worked));
+        assertEquals(List.of(3, 25), List.of(election.campaigns, worked));
     }
 
     @Test
