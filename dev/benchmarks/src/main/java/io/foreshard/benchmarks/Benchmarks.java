@@ -14,7 +14,7 @@ import io.foreshard.benchmarks.prefetch.PrefetchBenchmark;
 import io.foreshard.benchmarks.results.ResultsBenchmark;
 import io.foreshard.benchmarks.shift.ShiftBenchmark;
 import io.foreshard.benchmarks.sidecar.SidecarBenchmark;
-import io.foreshard.benchmarks.sidecar.StrictBenchmark;
+import io.foreshard.benchmarks.strict.StrictBenchmark;
 import io.foreshard.benchmarks.tables.BulkBenchmark;
 import io.foreshard.benchmarks.tables.PauseBenchmark;
 import io.foreshard.benchmarks.tables.TablesBenchmark;

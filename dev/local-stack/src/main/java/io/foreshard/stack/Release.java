@@ -36,6 +36,7 @@ public record Release(Path project, String command) {
     private static final String BUILD =
             Launcher.sandbox().isPresent() ? "unpack the archive again" : "build it with: scripts/package";
 
+    private static final String HUGE_PAGES = "-XX:+UseTransparentHugePages";
     private static final String JOBS_JAR = "foreshard-flink-jobs-*-all.jar";
 
     /** Returns an earlier release that was built in this folder. All of them have the main class of the first. */
@@ -46,6 +47,17 @@ public record Release(Path project, String command) {
     /** Returns whether an option of this build's {@code foreshard.yaml} is in the release's reference too. */
     public boolean hasOption(String name) {
         return equals(CURRENT) || read(project.resolve("docs/configuration.md")).contains("`" + name + "`");
+    }
+
+    /** Returns the options that the release's {@code bin/foreshard-sidecar} gives its JVM for speed on this machine. */
+    public List<String> sidecarSpeedOptions() {
+        Path setting = Path.of("/sys/kernel/mm/transparent_hugepage/enabled");
+        boolean asks = Files.isReadable(setting)
+                && read(setting).contains("[madvise]")
+                && (equals(CURRENT)
+                        || read(project.resolve("distribution/src/main/bin/foreshard-sidecar"))
+                                .contains(HUGE_PAGES));
+        return asks ? List.of(HUGE_PAGES) : List.of();
     }
 
     /** The jar of an earlier release comes first, so that its classes hide those of this build. */

@@ -61,7 +61,6 @@ final class CostStacks {
             stack.flinkSettings = FLINK;
             stack.flinkJvmOptions = Stream.concat(NORMAL_COMPILER.stream(), Stream.of("-Xms1g", "-Xmx1g"))
                     .toList();
-            stack.sidecarJvmOptions = NORMAL_COMPILER;
             stack.executorJvmOptions = EXECUTOR;
             stack.kafkaOptimized = true;
             stack.removeDelays();
@@ -74,6 +73,8 @@ final class CostStacks {
     /** Requests arrive at a real rate, so they are batched as in production. Release 0.4 has the same intervals at any time scale. */
     static void useRelease(StackOptions stack, Release release) {
         stack.release = release;
+        stack.sidecarJvmOptions = Stream.concat(NORMAL_COMPILER.stream(), release.sidecarSpeedOptions().stream())
+                .toList();
         if (release.hasOption(REAL_TIME_INTERVALS)) {
             stack.settings.put(REAL_TIME_INTERVALS, "true");
         }

@@ -4,7 +4,11 @@ import io.foreshard.stack.soak.Keys;
 import redis.clients.jedis.Jedis;
 
 /** The reads that a sidecar has served so far, by its own count: from the tier of one group, and from all. */
-record Served(long ofTier, long total) {
+public record Served(long ofTier, long total) {
+
+    public static Served ofHome(int port) {
+        return of(port, Group.HOME);
+    }
 
     static Served of(int port, Group group) {
         try (Jedis jedis = Keys.connect(port)) {
@@ -21,7 +25,7 @@ record Served(long ofTier, long total) {
     }
 
     /** Of what was served since then, by the tier of the group. */
-    double shareSince(Served before) {
+    public double shareSince(Served before) {
         return total == before.total ? 0 : (double) (ofTier - before.ofTier) / (total - before.total);
     }
 }

@@ -4,7 +4,6 @@ import io.foreshard.benchmarks.measure.Program;
 import io.foreshard.benchmarks.measure.Servers;
 import io.foreshard.benchmarks.measure.Stopwatch;
 import io.foreshard.configuration.document.ConfigurationDocument;
-import io.foreshard.servers.Disk;
 import io.foreshard.servers.HealthChecks;
 import io.foreshard.servers.JavaProgram;
 import io.foreshard.servers.PortLease;
@@ -15,10 +14,9 @@ import io.foreshard.stack.Release;
 import io.foreshard.stack.soak.Cores;
 import io.foreshard.stack.soak.Keys;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.Socket;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
@@ -80,45 +78,12 @@ final class SidecarDeployment {
         return file;
     }
 
-    /** A sidecar on the core of the servers, once it answers; the caller closes it before the next one. bin/foreshard-sidecar gives no JVM options. */
+    /** A sidecar on the core of the servers, once it answers; the caller closes it before the next one. */
     Program startSidecar(Group group, int homePort, String... jvmOptions) throws IOException, InterruptedException {
-        return startSidecar(write(group, homePort), jvmOptions);
-    }
-
-    /** Starts a sidecar whose reads are strict. It has both caches, which its writes have to invalidate. */
-    Program startStrictSidecar() throws IOException, InterruptedException {
-        Path file = write(Group.LOCAL, home.port());
-        ConfigurationDocument.read(file).set("sidecar.defaultMode", "strict").write(file);
-        return startSidecar(file, "-XX:-UseDynamicNumberOfCompilerThreads");
-    }
-
-    /** Starts nutcracker in front of the Redis to compare with, on the core of the servers. It ends with them. */
-    Program startProxy(Path nutcracker) throws InterruptedException {
-        PortLease port = PortLease.take();
-        Path file = Disk.write(
-                folder.resolve("nutcracker.yml"),
-                List.of(
-                        "direct:",
-                        "  listen: 127.0.0.1:" + port.port(),
-                        "  redis: true",
-                        "  servers:",
-                        "   - 127.0.0.1:" + direct.port() + ":1"));
-        int statistics = servers.opened(PortLease.take()).port();
-        List<String> command = List.of(
-                nutcracker.toString(), "--conf-file=" + file, "--stats-addr=127.0.0.1", "--stats-port=" + statistics);
-        Program proxy =
-                servers.opened(new Program("nutcracker", Cores.on(Cores.SERVER, command), Map.of(), port, folder));
-        proxy.await(() -> {
-            try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port.port())) {
-                return socket.isConnected();
-            }
-        });
-        return proxy;
-    }
-
-    private Program startSidecar(Path file, String... jvmOptions) throws InterruptedException {
-        List<String> command =
-                JavaProgram.command(List.of(jvmOptions), CacheSidecar.class, "--config", file, "--region", REGION);
+        Path file = write(group, homePort);
+        List<String> options = new ArrayList<>(Release.CURRENT.sidecarSpeedOptions());
+        options.addAll(List.of(jvmOptions));
+        List<String> command = JavaProgram.command(options, CacheSidecar.class, "--config", file, "--region", REGION);
         PortLease port = PortLease.take();
         Map<String, String> environment = Map.of("FORESHARD_SIDECARS_EU_WEST_PORT", Integer.toString(port.port()));
         Program sidecar = new Program("sidecar", Cores.on(Cores.SERVER, command), environment, port, folder);

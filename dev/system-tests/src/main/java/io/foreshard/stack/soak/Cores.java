@@ -33,7 +33,20 @@ public final class Cores {
 
     /** Puts a running process with all its threads onto one core. */
     public static void pin(long processId, int core) {
-        run(List.of(taskset(), "-a", "-c", "-p", Integer.toString(core), Long.toString(processId)));
+        run(pinning(processId, core));
+    }
+
+    /** Does the same for the processes that it has started too. Later ones inherit the core. */
+    public static void pinWithChildren(long processId, int core) {
+        pin(processId, core);
+        for (ProcessHandle child :
+                ProcessHandle.of(processId).orElseThrow().descendants().toList()) {
+            var unused = Programs.run(pinning(child.pid(), core)); // it may have ended since the listing
+        }
+    }
+
+    private static List<String> pinning(long processId, int core) {
+        return List.of(taskset(), "-a", "-c", "-p", Integer.toString(core), Long.toString(processId));
     }
 
     /** Lets a running process have both. */

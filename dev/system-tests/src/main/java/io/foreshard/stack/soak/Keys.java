@@ -12,6 +12,7 @@ import java.util.function.BiFunction;
 import java.util.function.BiPredicate;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
+import redis.clients.jedis.ClientSetInfoConfig;
 import redis.clients.jedis.DefaultJedisClientConfig;
 import redis.clients.jedis.HostAndPort;
 import redis.clients.jedis.Jedis;
@@ -35,7 +36,7 @@ public record Keys(int port, int count) {
     private static final int PIPELINE = 64;
     private static final int TIMEOUT_MILLIS = 30_000;
 
-    static byte[] name(int number) {
+    public static byte[] name(int number) {
         return String.format(Locale.ROOT, "cust%012d:x", number).getBytes(US_ASCII);
     }
 
@@ -48,11 +49,13 @@ public record Keys(int port, int count) {
         return value;
     }
 
+    /** Opens a connection without a greeting, which a plain proxy would refuse. */
     public static Jedis connect(int port) {
         return new Jedis(
                 new HostAndPort("127.0.0.1", port),
                 DefaultJedisClientConfig.builder()
-                        .resp2()
+                        .serverDefaultProtocol()
+                        .clientSetInfoConfig(ClientSetInfoConfig.DISABLED)
                         .timeoutMillis(TIMEOUT_MILLIS)
                         .build());
     }
