@@ -67,8 +67,12 @@ final class ChangeReader {
     /** Returns the properties of a consumer whose fetches wait at Kafka until they are large, or their time is up. A fetch costs as much as hundreds of records. */
     static Map<String, Object> consumerProperties(Map<String, String> client, Duration stalenessBound) {
         Map<String, Object> properties = TopicFollower.properties(client);
-        properties.put(ConsumerConfig.FETCH_MAX_WAIT_MS_CONFIG, (int)
-                PublishingPace.of(stalenessBound).poll().toMillis());
+        PublishingPace pace = PublishingPace.of(stalenessBound);
+        if (pace.isTight()) {
+            properties.put(ConsumerConfig.FETCH_MIN_BYTES_CONFIG, 1);
+        }
+        Duration wait = pace.isTight() ? QUIET_POLL : pace.poll();
+        properties.put(ConsumerConfig.FETCH_MAX_WAIT_MS_CONFIG, (int) wait.toMillis());
         properties.put(ConsumerConfig.MAX_POLL_RECORDS_CONFIG, BATCH);
         return properties;
     }

@@ -21,6 +21,7 @@ public record PublishingPace(Duration heartbeat) {
     private static final int POLLS_PER_HEARTBEAT = 3;
     private static final int HEARTBEATS_PER_TRIM = 10;
     private static final Duration MIN_HEARTBEAT = Duration.ofMillis(250);
+    private static final Duration TIGHT_POLL = Duration.ofMillis(50);
 
     /** A longer bound is a reserve for outages. It should not make every change arrive later. */
     private static final Duration MAX_HEARTBEAT = Duration.ofSeconds(1);
@@ -30,9 +31,14 @@ public record PublishingPace(Duration heartbeat) {
         return new PublishingPace(Comparators.max(MIN_HEARTBEAT, Comparators.min(share, MAX_HEARTBEAT)));
     }
 
-    /** Returns the pause between two reads of a log that has changes. Kafka gathers them for as long for each follower. */
+    /** Returns the pause between two reads of a log that has changes. Kafka gathers them for as long for each follower, unless the bound is tight. */
     public Duration poll() {
-        return heartbeat.dividedBy(POLLS_PER_HEARTBEAT);
+        return isTight() ? TIGHT_POLL : heartbeat.dividedBy(POLLS_PER_HEARTBEAT);
+    }
+
+    /** Returns whether the bound leaves no time to gather changes, because the heartbeats cannot follow it further down. */
+    boolean isTight() {
+        return heartbeat.compareTo(MIN_HEARTBEAT) <= 0;
     }
 
     Duration trim() {

@@ -1,9 +1,11 @@
 package io.foreshard.sidecar.routing;
 
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.common.util.concurrent.Uninterruptibles;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Test;
 
@@ -30,23 +32,28 @@ class BatchWorkerPoolTest {
 
     /** A store that has stopped answering one batch must still get the others, which may concern other items. */
     @Test
-    void tasksThatWaitForABatchUnderWayLeaveAlthoughItNeverEnds() throws InterruptedException {
+    void aTaskWaitsForALargeBatchUnderWayButOnlyForMoments() throws Exception {
         CountDownLatch started = new CountDownLatch(1);
         CountDownLatch released = new CountDownLatch(1);
-        CountDownLatch others = new CountDownLatch(20);
+        CompletableFuture<Long> doneAtNanos = new CompletableFuture<>();
         try (BatchWorkerPool<Runnable> pool = new BatchWorkerPool<Runnable>(
                         "test", WORKERS, 100, 100, batch -> batch.forEach(Runnable::run))
                 .committingInGroups()) {
-            assertTrue(pool.offer(() -> {
+            Runnable blocking = () -> {
                 started.countDown();
                 Uninterruptibles.awaitUninterruptibly(released);
-            }));
-            assertTrue(started.await(30, SECONDS));
-            for (int i = 0; i < 20; i++) {
-                assertTrue(pool.offer(others::countDown));
+            };
+            Runnable later = () -> doneAtNanos.complete(System.nanoTime());
+            long beganAtNanos = System.nanoTime();
+            synchronized (pool) { // they form one batch
+                for (int i = 0; i < 8; i++) {
+                    assertTrue(pool.offer(blocking));
+                }
             }
+            assertTrue(started.await(30, SECONDS));
+            assertTrue(pool.offer(later));
 
-            assertTrue(others.await(30, SECONDS));
+            assertTrue(doneAtNanos.get(30, SECONDS) - beganAtNanos >= MILLISECONDS.toNanos(10));
         } finally {
             released.countDown();
         }

@@ -35,7 +35,7 @@ public record RetirementCandidates(List<ItemId> keys, List<String> customers, lo
         return all;
     }
 
-    /** @param surveyed must have been read after the customers were marked, etcd first */
+    /** @param surveyed must have been read after the candidates were marked, etcd first */
     RetirementPlan choose(RetirementSignal.Surveyed surveyed) {
         Map<ItemId, PartitionId> homes = new TreeMap<>();
         surveyed.keys().forEach((key, evidence) -> {
