@@ -9,8 +9,10 @@ public final class Stopwatch {
     private static final OperatingSystemMXBean SYSTEM =
             (OperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean();
 
-    private final long wallNanos = System.nanoTime();
     private final long cpuNanos = cpuNanos();
+
+    /** This is read last, because the CPU time takes a third of a millisecond to read. */
+    private final long wallNanos = System.nanoTime();
 
     public Speed after(long events) {
         return new Speed(events, (cpuNanos() - cpuNanos) / 1e9, (System.nanoTime() - wallNanos) / 1e9);

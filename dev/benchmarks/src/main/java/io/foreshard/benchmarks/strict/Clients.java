@@ -1,6 +1,5 @@
 package io.foreshard.benchmarks.strict;
 
-import io.foreshard.benchmarks.measure.Stopwatch;
 import io.foreshard.stack.report.Percentiles;
 import java.io.IOException;
 import java.util.Arrays;
@@ -27,9 +26,9 @@ interface Clients {
             double[] micros = new double[requests];
             for (int i = 0; i < requests; i++) {
                 int key = random.nextInt(keys);
-                Stopwatch since = new Stopwatch();
+                long sentNanos = System.nanoTime(); // a Stopwatch takes longer to start than a request
                 request.accept(key);
-                micros[i] = since.seconds() * 1e6;
+                micros[i] = (System.nanoTime() - sentNanos) / 1e3;
             }
             return new Speed(
                     requests * 1e6 / Arrays.stream(micros).sum(),

@@ -11,7 +11,7 @@ enum Load {
     SINGLE_SET(true, 1, 1);
 
     /** One client is much slower than many, and sends this part of their requests. */
-    private static final int SINGLE_DIVISOR = 10;
+    private static final int SINGLE_DIVISOR = 4;
 
     final boolean writes;
     final int connections;

@@ -55,7 +55,8 @@ public final class StrictBenchmark extends BenchmarkCommand {
 
     @Option(
             names = "--requests",
-            description = "requests per measurement, of which a single client sends a tenth; default ${DEFAULT-VALUE}")
+            description =
+                    "requests per measurement, of which a single client sends a quarter; default ${DEFAULT-VALUE}")
     private int requests = 20_000;
 
     @Option(names = "--keys", description = "number of keys; default ${DEFAULT-VALUE}")
