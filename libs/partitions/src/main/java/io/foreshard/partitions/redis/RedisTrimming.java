@@ -46,7 +46,10 @@ final class RedisTrimming implements Trimming {
 
     @Override
     public long capLog(long maxEntries) {
-        ScriptArguments arguments = new ScriptArguments().number(maxEntries).number(FREE_BYTES_PER_ENTRY);
+        ScriptArguments arguments = new ScriptArguments()
+                .number(maxEntries)
+                .number(FREE_BYTES_PER_ENTRY)
+                .text(RedisPartitionStore.FORGETTING_SCHEMA);
         return (Long) connections.write(RedisScripts.CAP_LOG, arguments);
     }
 
