@@ -36,7 +36,8 @@ public final class TopicFollower<T extends SpecificRecord> implements Runnable {
     /** As a look-back: from the beginning of the topic. */
     public static final Duration FROM_THE_BEGINNING = Duration.ofDays(365_000);
 
-    private static final Duration POLL = Duration.ofMillis(500);
+    /** A record ends a poll at once, so this only bounds how long a stop takes. */
+    private static final Duration POLL = Duration.ofSeconds(1);
 
     /** Kafka holds a fetch for this long unless a record arrives, so that a quiet topic costs next to nothing. */
     private static final Duration QUIET_FETCH = Duration.ofSeconds(2);
