@@ -68,7 +68,7 @@ final class Customer {
 
         private final StateCache cache;
         private final CachedValueState<CustomerAgenda> agendas;
-        private final StateLayout layout;
+        private final int maxListedItems;
         private final IndexedDueTimes.IndexState index;
         private final TrackedItemStore items;
 
@@ -80,12 +80,12 @@ final class Customer {
 
         private final CachedValueState<ShardMapChange> entry;
 
-        Store(RuntimeContext context, StateLayout layout, int cacheCapacity) {
-            cache = new StateCache(context, cacheCapacity);
+        Store(RuntimeContext context, StateLimits limits) {
+            cache = new StateCache(context, limits.cachedEntries());
             agendas = cache.valueState(AGENDA);
-            this.layout = layout;
+            maxListedItems = limits.listedItems();
             index = new IndexedDueTimes.IndexState(context, cache);
-            items = new TrackedItemStore(context, cache, layout);
+            items = new TrackedItemStore(context, cache);
             RecordType<ShardMapChange> change = RecordType.ofRecord(ShardMapChange.class);
             itemEntries = context.getMapState(new MapStateDescriptor<>("item-entries", Types.STRING, change));
             entry = cache.valueState(new ValueStateDescriptor<>("customer-entry", change));
@@ -127,7 +127,7 @@ final class Customer {
         } else {
             store.entry.update(change);
         }
-        boolean holdsForAll = !ofItem && store.layout == StateLayout.SPLIT && store.itemEntries.isEmpty();
+        boolean holdsForAll = !ofItem && store.itemEntries.isEmpty();
         commonHome = holdsForAll ? MapCheck.home(change).orElse(null) : null;
         return true;
     }
@@ -286,9 +286,7 @@ final class Customer {
 
     /** Leaves the timer as it is. Most accesses do not change the agenda, which is then not written. */
     void save() throws Exception {
-        if (dues instanceof ListedDueTimes
-                && dues.size() > ListedDueTimes.MAX_ITEMS
-                && store.layout == StateLayout.SPLIT) {
+        if (dues instanceof ListedDueTimes && dues.size() > store.maxListedItems) {
             dues = IndexedDueTimes.of(store.index, dues.all());
         }
         // Without items there is nothing to catch up, so a new revision causes no write.

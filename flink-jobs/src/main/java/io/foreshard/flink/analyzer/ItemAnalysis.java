@@ -8,7 +8,6 @@ import io.foreshard.core.DefaultRule;
 import io.foreshard.flink.queries.ErasureMemory;
 import io.foreshard.flink.queries.Queries;
 import io.foreshard.flink.state.BoundedVisits;
-import io.foreshard.flink.state.StateCache;
 import io.foreshard.flink.state.UpgradePass;
 import io.foreshard.flink.wire.Outgoing;
 import io.foreshard.flink.wire.OutgoingCodec;
@@ -57,8 +56,7 @@ final class ItemAnalysis
 
     private final AnalyzerSettings settings;
     private final HomeSource homes;
-    private final StateLayout layout;
-    private final int cacheCapacity;
+    private final StateLimits limits;
     private transient ListState<RegionSnapshot> profileState;
     private transient RegionProfiles profiles;
     private transient DirectiveState directives;
@@ -71,14 +69,13 @@ final class ItemAnalysis
     private transient UpgradePass upgrade;
 
     ItemAnalysis(AnalyzerSettings settings, HomeSource homes) {
-        this(settings, homes, StateLayout.SPLIT, StateCache.CAPACITY);
+        this(settings, homes, StateLimits.DEFAULT);
     }
 
-    ItemAnalysis(AnalyzerSettings settings, HomeSource homes, StateLayout layout, int cacheCapacity) {
+    ItemAnalysis(AnalyzerSettings settings, HomeSource homes, StateLimits limits) {
         this.settings = settings;
         this.homes = homes;
-        this.layout = layout;
-        this.cacheCapacity = cacheCapacity;
+        this.limits = limits;
     }
 
     /** Every instance gets the profiles of all, since there may be more or fewer of them than before. */
@@ -109,7 +106,7 @@ final class ItemAnalysis
 
     @Override
     public void open(OpenContext context) {
-        customers = new Customer.Store(getRuntimeContext(), layout, cacheCapacity);
+        customers = new Customer.Store(getRuntimeContext(), limits);
         metrics = new AnalyzerMetrics(getRuntimeContext().getMetricGroup());
         timerSpread = new TimerSpread(settings);
         untimed = new UntimedCustomers(getRuntimeContext());

@@ -11,9 +11,6 @@ import org.jspecify.annotations.Nullable;
 /** The due times of a customer with few items. They stand in the agenda itself, and so cost no further look-up. */
 final class ListedDueTimes implements DueTimes {
 
-    /** Every access reads the agenda, so a customer with more items gets {@link IndexedDueTimes}. */
-    static final int MAX_ITEMS = 8;
-
     /** These are the agenda's own until they change, since Flink may be writing that to a checkpoint. */
     private Map<String, Due> items;
 

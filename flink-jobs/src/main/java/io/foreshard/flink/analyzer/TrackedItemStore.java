@@ -20,15 +20,13 @@ import org.apache.flink.api.common.typeinfo.Types;
  */
 final class TrackedItemStore {
 
-    private final StateLayout layout;
     private final CachedMapState<String, TrackedItem> items;
     private final CachedMapState<String, ItemModels> models;
 
     /** Release 0.1 stored the items here. Each is moved when it is needed. */
     private final MapState<String, byte[]> packedItems;
 
-    TrackedItemStore(RuntimeContext context, StateCache cache, StateLayout layout) {
-        this.layout = layout;
+    TrackedItemStore(RuntimeContext context, StateCache cache) {
         items = cache.mapState(new MapStateDescriptor<>(
                 "tracked-items", context.createSerializer(Types.STRING), new TrackedItemSerializer()));
         models = cache.mapState(new MapStateDescriptor<>(
@@ -75,7 +73,7 @@ final class TrackedItemStore {
     }
 
     void put(String itemId, TrackedItem item) throws Exception {
-        Optional<ItemModels> loaded = layout == StateLayout.SPLIT ? item.state.detachModels() : Optional.empty();
+        Optional<ItemModels> loaded = item.state.detachModels();
         if (loaded.isPresent()) {
             models.put(itemId, loaded.get());
         }

@@ -31,7 +31,7 @@ class AccessCostHarnessTest {
     }
 
     private AnalysisHarness open(Map<String, String> settings) throws Exception {
-        return AnalysisHarness.open(settings, traffic.backend(), StateLayout.SPLIT, AnalysisHarness.NO_CACHE)
+        return AnalysisHarness.open(settings, traffic.backend(), AnalysisHarness.NO_CACHE)
                 .rule(1, EUROPE + "-1");
     }
 

@@ -5,7 +5,6 @@ import io.foreshard.analysis.AnalyzerSettings;
 import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.flink.TestConfiguration;
 import io.foreshard.flink.queries.Queries;
-import io.foreshard.flink.state.StateCache;
 import io.foreshard.flink.wire.Outgoing;
 import io.foreshard.flink.wire.OutgoingCodec;
 import io.foreshard.flink.wire.Received;
@@ -46,7 +45,7 @@ import org.apache.flink.util.OutputTag;
 public final class AnalysisHarness implements AutoCloseable {
 
     static final long HOUR = 3_600_000;
-    static final int NO_CACHE = 0;
+    static final StateLimits NO_CACHE = StateLimits.DEFAULT.caching(0);
 
     /** A whole hour, and midnight. */
     public static final long START = 20_000L * 24 * HOUR;
@@ -67,7 +66,7 @@ public final class AnalysisHarness implements AutoCloseable {
     }
 
     static AnalysisHarness open(ForeshardConfiguration configuration) throws Exception {
-        return open(create(configuration, 0, new HashMapStateBackend(), StateLayout.SPLIT, StateCache.CAPACITY));
+        return open(create(configuration, 0, new HashMapStateBackend(), StateLimits.DEFAULT));
     }
 
     private static AnalysisHarness open(AnalysisHarness created) throws Exception {
@@ -77,18 +76,16 @@ public final class AnalysisHarness implements AutoCloseable {
 
     /** With state in RocksDB, which keeps copies: what is changed and not put back is lost. */
     public static AnalysisHarness openOnDisk(Map<String, ?> settings) throws Exception {
-        return open(settings, new EmbeddedRocksDBStateBackend(), StateLayout.SPLIT, NO_CACHE);
+        return open(settings, new EmbeddedRocksDBStateBackend(), NO_CACHE);
     }
 
-    static AnalysisHarness open(Map<String, ?> settings, StateBackend state, StateLayout layout, int cacheCapacity)
-            throws Exception {
-        return open(create(TestConfiguration.with(settings), 0, state, layout, cacheCapacity));
+    static AnalysisHarness open(Map<String, ?> settings, StateBackend state, StateLimits limits) throws Exception {
+        return open(create(TestConfiguration.with(settings), 0, state, limits));
     }
 
     /** Closes this instance, and returns one that continues from its snapshot. */
-    AnalysisHarness restart(Map<String, ?> settings, StateBackend state, StateLayout layout, int cacheCapacity)
-            throws Exception {
-        AnalysisHarness next = create(TestConfiguration.with(settings), offset, state, layout, cacheCapacity);
+    AnalysisHarness restart(Map<String, ?> settings, StateBackend state, StateLimits limits) throws Exception {
+        AnalysisHarness next = create(TestConfiguration.with(settings), offset, state, limits);
         next.harness.initializeState(snapshot());
         next.harness.open();
         next.clock(harness.getProcessingTime());
@@ -105,8 +102,7 @@ public final class AnalysisHarness implements AutoCloseable {
     static AnalysisHarness restore(
             ForeshardConfiguration configuration, OperatorSubtaskState state, long offset, long clock)
             throws Exception {
-        AnalysisHarness restored =
-                create(configuration, offset, new HashMapStateBackend(), StateLayout.SPLIT, StateCache.CAPACITY);
+        AnalysisHarness restored = create(configuration, offset, new HashMapStateBackend(), StateLimits.DEFAULT);
         restored.harness.initializeState(state);
         restored.harness.open();
         restored.clock(clock);
@@ -114,17 +110,13 @@ public final class AnalysisHarness implements AutoCloseable {
     }
 
     private static AnalysisHarness create(
-            ForeshardConfiguration configuration,
-            long offset,
-            StateBackend state,
-            StateLayout layout,
-            int cacheCapacity)
+            ForeshardConfiguration configuration, long offset, StateBackend state, StateLimits limits)
             throws Exception {
         AnalyzerSettings given = AnalyzerSettings.of(configuration);
         var harness =
                 new KeyedTwoInputStreamOperatorTestHarness<String, CustomerInput, Directive, Outgoing<MobilityScore>>(
                         new CoBroadcastWithKeyedOperator<>(
-                                new ItemAnalysis(given, HomeSource.of(configuration), layout, cacheCapacity),
+                                new ItemAnalysis(given, HomeSource.of(configuration), limits),
                                 List.of(DirectiveState.states())),
                         CustomerInput::customerId,
                         null,

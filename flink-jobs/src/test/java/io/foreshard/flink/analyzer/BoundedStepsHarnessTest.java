@@ -9,7 +9,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.foreshard.configuration.LiveParameters;
 import io.foreshard.flink.StateTraffic;
 import io.foreshard.flink.TestConfiguration;
-import io.foreshard.flink.state.StateCache;
 import io.foreshard.schemas.MobilityScore;
 import io.foreshard.schemas.QueryKind;
 import java.time.Instant;
@@ -33,7 +32,7 @@ class BoundedStepsHarnessTest {
 
     /** Returns an operator whose items were used once from afar, and rest since the first window's end. */
     private static AnalysisHarness resting(StateBackend backend, int customers, int itemsEach) throws Exception {
-        AnalysisHarness analysis = AnalysisHarness.open(SETTINGS, backend, StateLayout.SPLIT, StateCache.CAPACITY);
+        AnalysisHarness analysis = AnalysisHarness.open(SETTINGS, backend, StateLimits.DEFAULT);
         analysis.rule(1, "eu-west-1").reach(START);
         for (int item = 0; item < customers * itemsEach; item++) {
             analysis.access("customer-" + item % customers, "item-" + item, ASIA, START)
@@ -104,8 +103,7 @@ class BoundedStepsHarnessTest {
     void oneAccessLetsALargeCustomerCatchUpWindowByWindowAlsoAfterARestart() throws Exception {
         AnalysisHarness first = resting(new HashMapStateBackend(), 1, 2500);
         checkCall(first.rule(2, "us-east-1"), 2);
-        try (AnalysisHarness analysis =
-                first.restart(SETTINGS, new HashMapStateBackend(), StateLayout.SPLIT, StateCache.CAPACITY)) {
+        try (AnalysisHarness analysis = first.restart(SETTINGS, new HashMapStateBackend(), StateLimits.DEFAULT)) {
             analysis.reach(START + HOUR).access("customer-0", "item-0", ASIA, START + HOUR);
             checkCall(analysis, 2);
             checkCall(analysis.reach(START + 2 * HOUR), 2);
@@ -119,7 +117,7 @@ class BoundedStepsHarnessTest {
     void aRestartReadsNoCustomer() throws Exception {
         StateTraffic traffic = new StateTraffic();
         try (AnalysisHarness analysis = resting(new EmbeddedRocksDBStateBackend(), 100, 1)
-                .restart(SETTINGS, traffic.backend(), StateLayout.SPLIT, StateCache.CAPACITY)) {
+                .restart(SETTINGS, traffic.backend(), StateLimits.DEFAULT)) {
             analysis.reach(START + HOUR);
             long before = traffic.bytes();
             analysis.tick();

@@ -25,8 +25,13 @@ import org.apache.flink.state.rocksdb.EmbeddedRocksDBStateBackend;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The split and cached state gives the same records, in the same order and hour, as state that every access reads and writes whole. */
-class StateLayoutPropertyTest {
+/** Indexed and cached state gives the same records, in the same order and hour, as plain lists that every access reads and writes. */
+class StateLimitsPropertyTest {
+
+    private static final StateLimits PLAIN = new StateLimits(Integer.MAX_VALUE, 0);
+
+    /** The cache is so small that entries come and go. */
+    private static final StateLimits TIGHT = StateLimits.DEFAULT.caching(24);
 
     private static final int HOURS = 240;
     private static final int HOURS_PER_START = 80;
@@ -69,14 +74,13 @@ class StateLayoutPropertyTest {
         }
     }
 
-    /** With an even seed, the first snapshot has the layout of the earlier releases. */
+    /** With an even seed, the first snapshot has all due times in the agendas, as those of releases up to 0.4 have. */
     private static void compare(long seed, Supplier<StateBackend> backend) throws Exception {
-        List<Object> whole = run(seed, backend, StateLayout.WHOLE, StateLayout.WHOLE);
-        List<Object> split =
-                run(seed, backend, seed % 2 == 0 ? StateLayout.WHOLE : StateLayout.SPLIT, StateLayout.SPLIT);
-        assertIterableEquals(whole, split, "seed " + seed);
+        List<Object> plain = run(seed, backend, PLAIN, PLAIN);
+        List<Object> limited = run(seed, backend, seed % 2 == 0 ? PLAIN : TIGHT, TIGHT);
+        assertIterableEquals(plain, limited, "seed " + seed);
         Set<AnomalyKind> kinds = EnumSet.noneOf(AnomalyKind.class);
-        for (Object output : whole) {
+        for (Object output : plain) {
             if (output instanceof Outgoing<?> sent && sent.value() instanceof AccessAnomaly anomaly) {
                 kinds.add(anomaly.getKind());
             }
@@ -87,11 +91,6 @@ class StateLayoutPropertyTest {
                 "only " + kinds);
     }
 
-    /** The reference has no cache. The other one is so small that entries come and go. */
-    private static int cacheCapacityOf(StateLayout layout) {
-        return layout == StateLayout.WHOLE ? AnalysisHarness.NO_CACHE : 24;
-    }
-
     private static Map<String, String> settingsFrom(int hour, long seed) {
         Map<String, String> settings = new HashMap<>(MixedTraffic.SETTINGS);
         if (hour == HOURS - HOURS_PER_START) {
@@ -100,16 +99,15 @@ class StateLayoutPropertyTest {
         return settings;
     }
 
-    private static List<Object> run(long seed, Supplier<StateBackend> backend, StateLayout first, StateLayout later)
+    private static List<Object> run(long seed, Supplier<StateBackend> backend, StateLimits first, StateLimits later)
             throws Exception {
         MixedTraffic traffic = new MixedTraffic(seed);
         List<Object> outputs = new ArrayList<>();
-        AnalysisHarness analysis =
-                AnalysisHarness.open(MixedTraffic.SETTINGS, backend.get(), first, cacheCapacityOf(first));
+        AnalysisHarness analysis = AnalysisHarness.open(MixedTraffic.SETTINGS, backend.get(), first);
         try {
             for (int hour = 0; hour < HOURS; hour++) {
                 if (hour > 0 && hour % HOURS_PER_START == 0) {
-                    analysis = analysis.restart(settingsFrom(hour, seed), backend.get(), later, cacheCapacityOf(later));
+                    analysis = analysis.restart(settingsFrom(hour, seed), backend.get(), later);
                 }
                 traffic.sendHour(analysis, hour);
                 outputs.addAll(analysis.takeAll());
