@@ -1,4 +1,4 @@
-package io.foreshard.core.placement;
+package io.foreshard.whatif;
 
 import io.foreshard.core.ItemId;
 import io.foreshard.core.Region;
@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.SplittableRandom;
 
-/** Accesses of customers with the habits that the demo shows, three items each; the same seed gives the same ones. */
+/** Accesses of customers with the habits that the demo shows, three items each, from the epoch on; the same seed gives the same ones. */
 final class HabitWorkload {
 
     /** Who asks for their items where and when. */
@@ -25,9 +25,6 @@ final class HabitWorkload {
         /** One home, and an hour or two in which another region reads very often. */
         BURST
     }
-
-    /** One access, at an offset from the start. */
-    record Access(long offsetMillis, ItemId item, Region region, boolean write) {}
 
     private static final List<String> ITEMS = List.of("profile", "cart", "journal");
     private static final long HOUR = Duration.ofHours(1).toMillis();
@@ -49,7 +46,7 @@ final class HabitWorkload {
         for (int customer = 0; customer < customers; customer++) {
             workload.customer(customer, days);
         }
-        workload.accesses.sort(Comparator.comparingLong(Access::offsetMillis).thenComparing(Access::item));
+        workload.accesses.sort(Comparator.comparingLong(Access::timestampMillis).thenComparing(Access::item));
         return workload.accesses;
     }
 
