@@ -3,10 +3,10 @@ package io.foreshard.sidecar;
 import io.foreshard.configuration.ConfigurationLoader;
 import io.foreshard.configuration.NeededSecrets;
 import io.foreshard.core.Region;
+import io.foreshard.runtime.ConfigurationOption;
 import io.foreshard.runtime.Service;
 import io.foreshard.runtime.UncaughtErrors;
 import io.foreshard.runtime.VersionProvider;
-import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.concurrent.Callable;
 import picocli.CommandLine;
@@ -18,12 +18,8 @@ import picocli.CommandLine;
         description = "The Redis-protocol service of one region: answers from nearby what was asked or will be.")
 public final class CacheSidecar implements Callable<Integer> {
 
-    @CommandLine.Option(
-            names = "--config",
-            paramLabel = "FILE",
-            defaultValue = "${env:FORESHARD_CONFIG:-foreshard.yaml}",
-            description = "Configuration; default: $FORESHARD_CONFIG or foreshard.yaml.")
-    private Path config = Path.of("foreshard.yaml");
+    @CommandLine.Mixin
+    private ConfigurationOption config = new ConfigurationOption();
 
     @CommandLine.Option(names = "--region", required = true, description = "Region that this sidecar serves")
     private String region = "";
@@ -55,7 +51,8 @@ public final class CacheSidecar implements Callable<Integer> {
     public Integer call() throws InterruptedException {
         return Service.run(() -> {
             Region own = new Region(region);
-            return new SidecarProcess(ConfigurationLoader.loadFor(NeededSecrets.ofSidecar(own), config), own, clock);
+            return new SidecarProcess(
+                    ConfigurationLoader.loadFor(NeededSecrets.ofSidecar(own), config.file()), own, clock);
         });
     }
 }

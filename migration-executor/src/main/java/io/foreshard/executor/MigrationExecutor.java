@@ -4,10 +4,10 @@ import io.foreshard.configuration.ConfigurationLoader;
 import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.configuration.NeededSecrets;
 import io.foreshard.core.Region;
+import io.foreshard.runtime.ConfigurationOption;
 import io.foreshard.runtime.Service;
 import io.foreshard.runtime.UncaughtErrors;
 import io.foreshard.runtime.VersionProvider;
-import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import picocli.CommandLine;
 
@@ -19,12 +19,8 @@ import picocli.CommandLine;
         description = "Takes migration requests and runs them; several executors share the work.")
 public final class MigrationExecutor implements Callable<Integer> {
 
-    @CommandLine.Option(
-            names = "--config",
-            paramLabel = "FILE",
-            defaultValue = "${env:FORESHARD_CONFIG:-foreshard.yaml}",
-            description = "Configuration; default: $FORESHARD_CONFIG or foreshard.yaml.")
-    private Path config = Path.of("foreshard.yaml");
+    @CommandLine.Mixin
+    private ConfigurationOption config = new ConfigurationOption();
 
     @CommandLine.Option(
             names = "--id",
@@ -49,7 +45,7 @@ public final class MigrationExecutor implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         return Service.run(() -> {
-            ForeshardConfiguration configuration = ConfigurationLoader.loadFor(NeededSecrets.EXECUTOR, config);
+            ForeshardConfiguration configuration = ConfigurationLoader.loadFor(NeededSecrets.EXECUTOR, config.file());
             return ExecutorProcess.start(configuration, id, region(configuration));
         });
     }

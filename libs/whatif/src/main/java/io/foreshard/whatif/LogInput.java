@@ -154,14 +154,6 @@ public final class LogInput {
         command.getErr().flush();
     }
 
-    /** Returns the failure to report when a log does not fit into the heap. */
-    public static IllegalArgumentException tooLarge(OutOfMemoryError cause) {
-        return new IllegalArgumentException(
-                (Runtime.getRuntime().maxMemory() >> 20) + " MB of memory are not enough for this log. Set"
-                        + " JAVA_OPTS=-Xmx4g for example, or replay fewer customers",
-                cause);
-    }
-
     private Stream<PolicyConfiguration> withRoundTrips() {
         return configurations.stream().filter(one -> !one.roundTrips().isEmpty());
     }

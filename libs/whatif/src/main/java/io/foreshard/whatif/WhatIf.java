@@ -12,7 +12,6 @@ import io.foreshard.whatif.files.LogFile;
 import io.foreshard.whatif.report.Report;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,7 +26,6 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /** {@code foreshard whatif} and {@code scripts/whatif}: replays access logs, and answers whether Foreshard would have helped. One thread. */
@@ -56,11 +54,8 @@ public final class WhatIf implements Callable<Integer> {
     @Spec
     private CommandSpec spec = CommandSpec.create();
 
-    @Parameters(
-            paramLabel = "LOG",
-            description =
-                    "A file, a folder, a pattern, - for the standard input, or REGION=FILE if all its accesses come from that region")
-    private List<String> logs = List.of();
+    @Mixin
+    private LogArguments logs = new LogArguments();
 
     @Mixin
     private MappingOptions mapping = new MappingOptions();
@@ -115,32 +110,27 @@ public final class WhatIf implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        PrintWriter out = spec.commandLine().getOut();
-        try {
-            LogFile.check(logs);
-            WhatIfReport answer = answer();
-            answer.print(out);
-            out.flush();
-            if (json != null) {
-                Report.writeJson(answer, json);
-            }
-            Report.writeHtml(WhatIf.class, "whatif.html", answer, html);
-            out.println("Charts: " + html.toAbsolutePath());
-            out.flush();
-            return CommandLine.ExitCode.OK;
-        } catch (NoSuchFileException e) {
-            throw new IllegalArgumentException("no file " + e.getMessage(), e);
-        } catch (OutOfMemoryError e) {
-            throw LogInput.tooLarge(e);
+        logs.process(() -> report(spec.commandLine().getOut()));
+        return CommandLine.ExitCode.OK;
+    }
+
+    private void report(PrintWriter out) throws IOException {
+        WhatIfReport answer = answer();
+        answer.print(out);
+        out.flush();
+        if (json != null) {
+            Report.writeJson(answer, json);
         }
+        Report.writeHtml(WhatIf.class, "whatif.html", answer, html);
+        out.println("Charts: " + html.toAbsolutePath());
+        out.flush();
     }
 
     private WhatIfReport answer() throws IOException {
         List<PolicyConfiguration> configurations = configurations();
         model.check();
         LogInput input = new LogInput(spec.commandLine(), mapping, configurations, roundTrips);
-        AccessLog log = input.read(Stream.concat(
-                        logs.stream().map(LogFile::parse), traces.stream().map(path -> new LogFile(path, null)))
+        AccessLog log = input.read(Stream.concat(logs.files(), traces.stream().map(path -> new LogFile(path, null)))
                 .toList());
         Assumptions assumptions = model.assumptions(home == null ? null : input.home(home, log), isPlain());
         SortedSet<Region> regions = LogInput.regions(log, assumptions.home());

@@ -67,12 +67,7 @@ final class AdaptiveDecider implements PlacementDecider {
 
     @Override
     public List<PlacementDecision> onScore(ItemPlacement item, ScoreObservation score, Instant now) {
-        if (score.homeEpoch() != item.home().epoch()) {
-            return List.of();
-        }
-        item.score = score.score();
-        item.expect(score.demand());
-        return consider(item, score.anomaly() ? MoveTrigger.ANOMALY : MoveTrigger.SCORE, now);
+        return item.take(score).map(trigger -> consider(item, trigger, now)).orElse(List.of());
     }
 
     @Override

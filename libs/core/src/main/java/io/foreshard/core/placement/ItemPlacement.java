@@ -9,6 +9,7 @@ import io.foreshard.core.forecast.ExpectedDemand;
 import io.foreshard.core.placement.habits.DwellTable;
 import io.foreshard.core.placement.habits.Timetable;
 import io.foreshard.core.placement.ledger.StayReasons;
+import io.foreshard.core.placement.observations.ScoreObservation;
 import io.foreshard.core.placement.prices.ItemPrice;
 import io.foreshard.core.placement.prices.RegionPrices;
 import io.foreshard.core.placement.prices.RegionTable;
@@ -154,6 +155,16 @@ public final class ItemPlacement {
     /** The accesses that are expected from a region in the next 24 hours; empty before there is a forecast. */
     Optional<AccessForecast> forecast(Region region, Instant now) {
         return demand.accesses(region, now.toEpochMilli(), now.toEpochMilli() + DAY_MILLIS);
+    }
+
+    /** Takes a score in, and returns the trigger of a move that may follow. A score for another home is ignored. */
+    Optional<MoveTrigger> take(ScoreObservation observed) {
+        if (observed.homeEpoch() != home().epoch()) {
+            return Optional.empty();
+        }
+        score = observed.score();
+        expect(observed.demand());
+        return Optional.of(observed.anomaly() ? MoveTrigger.ANOMALY : MoveTrigger.SCORE);
     }
 
     /** No decision needs the forecast of an item that only its own region uses. The score that shows a second region brings it again. */

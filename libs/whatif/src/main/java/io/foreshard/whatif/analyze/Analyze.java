@@ -15,15 +15,13 @@ import io.foreshard.core.Topology;
 import io.foreshard.runtime.ExpectedFailures;
 import io.foreshard.runtime.VersionProvider;
 import io.foreshard.whatif.AccessLog;
+import io.foreshard.whatif.LogArguments;
 import io.foreshard.whatif.LogInput;
 import io.foreshard.whatif.MappingOptions;
-import io.foreshard.whatif.files.LogFile;
 import io.foreshard.whatif.report.Report;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.EnumMap;
 import java.util.List;
@@ -35,7 +33,6 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /** {@code foreshard analyze}: runs the analyzer over access logs, and shows its scores, forecasts and anomalies. One thread. */
@@ -62,11 +59,8 @@ public final class Analyze implements Callable<Integer> {
     @Spec
     private CommandSpec spec = CommandSpec.create();
 
-    @Parameters(
-            paramLabel = "LOG",
-            description =
-                    "A file, a folder, a pattern, - for the standard input, or REGION=FILE if all its accesses come from that region")
-    private List<String> logs = List.of();
+    @Mixin
+    private LogArguments logs = new LogArguments();
 
     @Option(
             names = "--show",
@@ -139,24 +133,21 @@ public final class Analyze implements Callable<Integer> {
         checkOptions();
         PrintWriter out = spec.commandLine().getOut();
         try {
-            LogFile.check(logs);
-            AnalysisReport report = analyze();
-            new AnalysisText(report, top, out).print();
-            Report.writeHtml(Analyze.class, "page.html", report, html);
-            out.println("Charts: " + html.toAbsolutePath());
-            folders()
-                    .forEach((format, folder) ->
-                            out.println("All results as " + format.title() + ": " + folder.toAbsolutePath()));
+            logs.process(() -> report(out));
             return CommandLine.ExitCode.OK;
-        } catch (NoSuchFileException e) {
-            throw new IllegalArgumentException("no file " + e.getMessage(), e);
-        } catch (AccessDeniedException e) {
-            throw new IllegalArgumentException("no permission for " + e.getMessage(), e);
-        } catch (OutOfMemoryError e) {
-            throw LogInput.tooLarge(e);
         } finally {
             out.flush();
         }
+    }
+
+    private void report(PrintWriter out) throws IOException {
+        AnalysisReport report = analyze();
+        new AnalysisText(report, top, out).print();
+        Report.writeHtml(Analyze.class, "page.html", report, html);
+        out.println("Charts: " + html.toAbsolutePath());
+        folders()
+                .forEach((format, folder) ->
+                        out.println("All results as " + format.title() + ": " + folder.toAbsolutePath()));
     }
 
     /** Refuses wrong flags before a long log is read. */
@@ -182,7 +173,7 @@ public final class Analyze implements Callable<Integer> {
                 : ConfigurationLoader.loadPolicy(configurationFile);
         AnalyzerConfiguration options = analyzerOptions(configuration);
         LogInput input = new LogInput(spec.commandLine(), mapping, List.of(configuration), roundTrips);
-        AccessLog log = input.read(logs.stream().map(LogFile::parse).toList());
+        AccessLog log = input.read(logs.files().toList());
         Selection selection = Selection.of(customers, top, log);
         Region home = homeName == null ? null : input.home(homeName, log);
         AnalyzerSettings settings = settings(configuration, options, input.topology(log, home));
