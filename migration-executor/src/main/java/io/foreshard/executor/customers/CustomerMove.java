@@ -61,6 +61,7 @@ final class CustomerMove {
 
     private final Deque<Map.Entry<ItemId, Home>> toRequest = new ArrayDeque<>();
     private final Map<String, ItemId> requested = new ConcurrentHashMap<>();
+    private final Set<ItemId> arrived = ConcurrentHashMap.newKeySet();
 
     /** These items were outside the target when this executor first looked. */
     private @Nullable Set<ItemId> firstItems;
@@ -128,7 +129,10 @@ final class CustomerMove {
                 notBefore = clock.instant().plus(PAUSE);
                 requested.remove(event.getMigrationId());
             }
-            case COOLDOWN, CLEANING, DONE -> requested.remove(event.getMigrationId());
+            case COOLDOWN, CLEANING, DONE -> {
+                arrived.add(item);
+                requested.remove(event.getMigrationId());
+            }
             default -> {}
         }
     }
@@ -174,7 +178,7 @@ final class CustomerMove {
             end(unread.isEmpty() ? servers.reportNoData() : servers.reportStopped(String.join("; ", unread)));
             return;
         }
-        Map<ItemId, Home> left = steps.itemsLeft(all);
+        Map<ItemId, Home> left = steps.withoutArrived(steps.itemsLeft(all), arrived);
         Set<ItemId> first = firstItems == null ? Set.copyOf(left.keySet()) : firstItems;
         firstItems = first;
         CustomerSteps.Step step = steps.next(home.partition(), left, first);

@@ -41,12 +41,16 @@ class CustomerMoveTest {
 
     private final FakeServers servers = new FakeServers();
     private Instant now = Instant.EPOCH;
-    private final CustomerMove move = new CustomerMove(
-            new Move("m1", "ann", SOURCE.partition(), TARGET.partition(), "OPERATOR", DEADLINE, "a test"),
-            servers,
-            new Targets(PartitionChooser.ignoringStates(configuration().toTopology()), item -> Optional.empty()),
-            TimeScale.REAL,
-            () -> now);
+    private CustomerMove move = moveFor("OPERATOR");
+
+    private CustomerMove moveFor(String trigger) {
+        return new CustomerMove(
+                new Move("m1", "ann", SOURCE.partition(), TARGET.partition(), trigger, DEADLINE, "a test"),
+                servers,
+                new Targets(PartitionChooser.ignoringStates(configuration().toTopology()), item -> Optional.empty()),
+                TimeScale.REAL,
+                () -> now);
+    }
 
     private static final class FakeServers implements CustomerMove.Servers {
         final Map<ItemId, Home> items = new TreeMap<>(Map.of(CART, SOURCE));
@@ -175,6 +179,30 @@ class CustomerMoveTest {
 
         assertEquals(List.of("move cart", "hand over", "move late", "moved", "remove record"), servers.steps);
         assertFalse(move.isDue());
+    }
+
+    @Test
+    void anItemThatThePlannerHasTakenBackIsNotRequestedAgain() {
+        moveAndTakeBack();
+        move.advance();
+        move.advance();
+
+        assertEquals(List.of("move cart", "hand over", "moved", "remove record"), servers.steps);
+    }
+
+    @Test
+    void aMandatoryMoveRequestsAnItemThatHasComeBackAgain() {
+        move = moveFor("POLICY");
+        moveAndTakeBack();
+        move.advance();
+
+        assertEquals(List.of("move cart", "move cart"), servers.steps);
+    }
+
+    private void moveAndTakeBack() {
+        move.advance();
+        answerLastRequest(MigrationState.COOLDOWN, "");
+        servers.items.put(CART, new Home(SOURCE.partition(), TARGET.epoch() + 1));
     }
 
     @Test

@@ -71,6 +71,18 @@ public record CustomerSteps(
         return left;
     }
 
+    /**
+     * Returns the items that are left, without those that this move has already brought to the target. The planner has taken such an item elsewhere since,
+     * and would do so after each further request. Only a mandatory move insists.
+     */
+    public Map<ItemId, Home> withoutArrived(Map<ItemId, Home> left, Set<ItemId> arrived) {
+        Map<ItemId, Home> due = new LinkedHashMap<>(left);
+        if (!trigger.isMandatory()) {
+            due.keySet().removeAll(arrived);
+        }
+        return due;
+    }
+
     /** Rows that the target cannot hold go to another partition of its region. */
     public Optional<PartitionId> targetOf(ItemId item) {
         Topology topology = targets.chooser().topology();
