@@ -83,7 +83,7 @@ final class StatusText {
     }
 
     /** What the component's usual client takes: redis-cli -p, psql, etcdctl --endpoints, kcat -b, curl. */
-    private static String value(ComponentRecord component) {
+    static String value(ComponentRecord component) {
         return switch (component.kind()) {
             case "sidecar", "redis-cache" -> Integer.toString(component.port());
             case "postgres", "redis-store" -> withLogin(component);
@@ -93,7 +93,9 @@ final class StatusText {
 
     private static String withLogin(ComponentRecord component) {
         String scheme = component.kind().equals("postgres") ? "postgresql" : "redis";
-        return scheme + "://" + component.user() + ":" + component.password() + "@" + component.host() + ":"
-                + component.port() + "/" + component.database();
+        // redis-cli would send an empty name as it is, and Redis calls that user "default".
+        String user = component.user().isEmpty() ? "default" : component.user();
+        return scheme + "://" + user + ":" + component.password() + "@" + component.host() + ":" + component.port()
+                + "/" + component.database();
     }
 }
