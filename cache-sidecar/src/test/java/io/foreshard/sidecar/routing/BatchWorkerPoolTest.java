@@ -5,6 +5,8 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.common.util.concurrent.Uninterruptibles;
+import io.foreshard.servers.Await;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Test;
@@ -37,13 +39,14 @@ class BatchWorkerPoolTest {
         CountDownLatch released = new CountDownLatch(1);
         CompletableFuture<Long> doneAtNanos = new CompletableFuture<>();
         try (BatchWorkerPool<Runnable> pool = new BatchWorkerPool<Runnable>(
-                        "test", WORKERS, 100, 100, batch -> batch.forEach(Runnable::run))
+                        "grouping", WORKERS, 100, 100, batch -> batch.forEach(Runnable::run))
                 .committingInGroups()) {
             Runnable blocking = () -> {
                 started.countDown();
                 Uninterruptibles.awaitUninterruptibly(released);
             };
             Runnable later = () -> doneAtNanos.complete(System.nanoTime());
+            awaitIdleWorkers("grouping");
             long beganAtNanos = System.nanoTime();
             synchronized (pool) { // they form one batch
                 for (int i = 0; i < 8; i++) {
@@ -57,6 +60,17 @@ class BatchWorkerPoolTest {
         } finally {
             released.countDown();
         }
+    }
+
+    /** A worker that is still starting sees the first batch too. Having lost that to another, it takes the next task without waiting. */
+    private static void awaitIdleWorkers(String pool) {
+        Await.atMost(Duration.ofSeconds(30)).until("all workers wait", () -> countIdleWorkers(pool) == WORKERS);
+    }
+
+    private static long countIdleWorkers(String pool) {
+        return Thread.getAllStackTraces().keySet().stream()
+                .filter(thread -> thread.getName().startsWith(pool + "-") && thread.getState() == Thread.State.WAITING)
+                .count();
     }
 
     private static void meet(CountDownLatch together) {
