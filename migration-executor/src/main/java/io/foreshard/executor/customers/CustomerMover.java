@@ -192,6 +192,11 @@ public final class CustomerMover implements AutoCloseable {
         private volatile boolean following;
 
         @Override
+        public boolean needsEveryRecord() {
+            return true;
+        }
+
+        @Override
         public void accept(MigrationEvent event) {
             CustomerMove move = moving.get(event.getCustomerId());
             if (move != null) {

@@ -167,6 +167,12 @@ public final class MandatoryMigrations implements TopicHandler<MigrationEvent>, 
         }
     }
 
+    /** A migration whose outcome is missed keeps its place among those under way for minutes. */
+    @Override
+    public boolean needsEveryRecord() {
+        return true;
+    }
+
     @Override
     public void accept(MigrationEvent event) {
         if (!underWay.containsKey(event.getMigrationId())) {

@@ -26,8 +26,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Hands every record of a topic to a handler, from some time ago on, and again from there after a failure. Logs a failure once and
- * keeps trying. Runs on one thread, the handler's calls too.
+ * Hands every record of a topic to a handler, from some time ago on. After a failure it looks back as far again, or further if the handler
+ * {@linkplain TopicHandler#needsEveryRecord needs every record}. Logs a failure once and keeps trying. Runs on one thread, the handler's calls too.
  */
 public final class TopicFollower<T extends SpecificRecord> implements Runnable {
 
@@ -63,6 +63,9 @@ public final class TopicFollower<T extends SpecificRecord> implements Runnable {
     private final TopicHandler<T> handler;
     private final InstantSource clock;
     private final ConsumerLoop loop;
+
+    /** The offset of the next record in each partition, if the handler needs every record. */
+    private final Map<TopicPartition, Long> unread = new HashMap<>();
 
     /** @param schemas where other versions of the record are looked up */
     public TopicFollower(Subject<T> subject, SchemaSource schemas, TopicHandler<T> handler, InstantSource clock) {
@@ -123,6 +126,9 @@ public final class TopicFollower<T extends SpecificRecord> implements Runnable {
         consumer.assign(partitions);
         Map<TopicPartition, Long> ends = consumer.endOffsets(partitions, ASK_TIMEOUT);
         seek(consumer, partitions, ends);
+        if (handler.needsEveryRecord()) {
+            rewindToUnread(consumer, partitions);
+        }
         if (subject.lookback().equals(FROM_THE_BEGINNING)) {
             TopicChecks.reportUnlessCompacted(subject.client(), subject.topic(), ASK_TIMEOUT);
         }
@@ -134,6 +140,9 @@ public final class TopicFollower<T extends SpecificRecord> implements Runnable {
         while (!own.isOver() && !hasGrown(consumer, partitions.size())) {
             ConsumerRecords<byte[], byte[]> records = consumer.poll(caughtUp ? POLL : CATCH_UP_POLL);
             records.forEach(this::accept);
+            if (handler.needsEveryRecord()) {
+                records.nextOffsets().forEach((partition, next) -> unread.put(partition, next.offset()));
+            }
             if (!caughtUp
                     && ends.entrySet().stream().allMatch(end -> consumer.position(end.getKey()) >= end.getValue())) {
                 caughtUp = true;
@@ -184,6 +193,18 @@ public final class TopicFollower<T extends SpecificRecord> implements Runnable {
         for (TopicPartition partition : partitions) {
             OffsetAndTimestamp found = offsets.get(partition);
             consumer.seek(partition, found == null ? ends.getOrDefault(partition, 0L) : found.offset());
+        }
+    }
+
+    /**
+     * Goes back to the first record that was not handed over, as far as Kafka still has it. A look-back alone would miss the records that their producers have kept
+     * during an outage, because these carry the time at which they were first sent.
+     */
+    private void rewindToUnread(Consumer<byte[], byte[]> consumer, List<TopicPartition> partitions) {
+        Map<TopicPartition, Long> beginnings = consumer.beginningOffsets(partitions, ASK_TIMEOUT);
+        for (TopicPartition partition : partitions) {
+            long next = unread.merge(partition, consumer.position(partition, ASK_TIMEOUT), Math::min);
+            consumer.seek(partition, Math.max(next, beginnings.getOrDefault(partition, 0L)));
         }
     }
 

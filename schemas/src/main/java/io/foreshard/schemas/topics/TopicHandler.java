@@ -9,6 +9,11 @@ public interface TopicHandler<T extends SpecificRecord> {
     /** Records come from the start again: at first, and after something may have been missed. */
     default void begin() {}
 
+    /** Whether the records of an outage matter however old they are. Some records may then come twice. */
+    default boolean needsEveryRecord() {
+        return false;
+    }
+
     /** @throws IllegalArgumentException if it makes no sense */
     void accept(T value);
 

@@ -11,11 +11,14 @@ import io.foreshard.servers.Await;
 import io.foreshard.servers.KafkaServer;
 import io.foreshard.servers.SharedKafka;
 import java.lang.management.ManagementFactory;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import javax.management.AttributeNotFoundException;
@@ -29,6 +32,7 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class TopicFollowerIT {
 
@@ -45,15 +49,7 @@ class TopicFollowerIT {
             TopicFollower<ItemChange> follower = follower(kafka, read);
             Thread thread = new Thread(follower);
             thread.start();
-            byte[] change = RecordCodec.of(ItemChange.class)
-                    .encode(ItemChange.newBuilder()
-                            .setPartition("eu-1")
-                            .setKind(ChangeKind.HEARTBEAT)
-                            .setEpoch(0)
-                            .setVersion(0)
-                            .setSequence(0)
-                            .setWatermark(0)
-                            .build());
+            byte[] change = changeOf("eu-1");
             producer.send(new ProducerRecord<>(TOPIC, 0, null, change)).get();
             assertEquals("eu-1", read.poll(30, TimeUnit.SECONDS));
             admin.createPartitions(Map.of(TOPIC, NewPartitions.increaseTo(2)))
@@ -70,6 +66,94 @@ class TopicFollowerIT {
             follower.stop();
             thread.join();
         }
+    }
+
+    /** A producer that has kept a record during the outage delivers it with its old time, here before the follower is back. */
+    @Test
+    void reads_the_records_of_an_outage_if_the_handler_needs_every_one(@TempDir Path folder) throws Exception {
+        try (KafkaServer kafka = KafkaServer.start(folder)) {
+            Map<String, String> client = Map.of("bootstrap.servers", kafka.bootstrapServers());
+            try (Admin admin = Admin.create(Map.copyOf(client))) {
+                TopicCreation.create(admin, List.of(new NewTopic(TOPIC, 2, (short) 1)));
+            }
+            sendOld(client, 1, "before the start");
+            EveryRecord handler = new EveryRecord();
+            var follower = new TopicFollower<>(
+                    new TopicFollower.Subject<>(client, TOPIC, ItemChange.class, Duration.ofSeconds(5)),
+                    SchemaSource.NONE,
+                    handler,
+                    InstantSource.system());
+            CompletableFuture<Boolean> failed = new CompletableFuture<>();
+            CompletableFuture<Boolean> delivered = new CompletableFuture<>();
+            Thread thread = new Thread(() -> follower.runObserved(() -> {}, () -> {
+                failed.complete(true);
+                delivered.join();
+            }));
+            thread.start();
+            try {
+                handler.following.get(1, TimeUnit.MINUTES);
+                sendOld(client, 0, "before the outage");
+                assertEquals("before the outage", handler.read.poll(30, TimeUnit.SECONDS));
+
+                kafka.kill();
+                failed.get(1, TimeUnit.MINUTES);
+                kafka.restart();
+                sendOld(client, 0, "kept for a partition that was read");
+                sendOld(client, 1, "kept for a quiet partition");
+                delivered.complete(true);
+
+                Await.atMost(Duration.ofSeconds(30)).until("both records", () -> handler.read.size() >= 2);
+                assertEquals(
+                        List.of("kept for a partition that was read", "kept for a quiet partition"),
+                        handler.read.stream().sorted().toList());
+            } finally {
+                delivered.complete(true);
+                follower.stop();
+                thread.join();
+            }
+        }
+    }
+
+    private static final class EveryRecord implements TopicHandler<ItemChange> {
+
+        private final BlockingQueue<String> read = new LinkedBlockingQueue<>();
+        private final CompletableFuture<Boolean> following = new CompletableFuture<>();
+
+        @Override
+        public boolean needsEveryRecord() {
+            return true;
+        }
+
+        @Override
+        public void accept(ItemChange change) {
+            read.add(change.getPartition());
+        }
+
+        @Override
+        public void caughtUp() {
+            following.complete(true);
+        }
+    }
+
+    private static void sendOld(Map<String, String> client, int partition, String label) throws Exception {
+        long time = Instant.now().minus(Duration.ofMinutes(1)).toEpochMilli();
+        try (var producer = new KafkaProducer<>(
+                Map.<String, Object>copyOf(client), new ByteArraySerializer(), new ByteArraySerializer())) {
+            producer.send(new ProducerRecord<>(TOPIC, partition, time, null, changeOf(label)))
+                    .get();
+        }
+    }
+
+    private static byte[] changeOf(String partition) {
+        return RecordCodec.of(ItemChange.class)
+                .encode(ItemChange.newBuilder()
+                        .setPartition(partition)
+                        .setKind(ChangeKind.HEARTBEAT)
+                        .setEpoch(0)
+                        .setVersion(0)
+                        .setSequence(0)
+                        .setWatermark(0)
+                        .build());
     }
 
     /** A busy machine can only lower the count. */
