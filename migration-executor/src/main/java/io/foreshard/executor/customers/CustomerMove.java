@@ -34,7 +34,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Moves one customer by the steps that {@link CustomerSteps} decides on. Each item is an ordinary migration with
- * its own request, so limits, pauses and policies apply to it. What is left to do is read from the map and the stores, so a successor needs no state.
+ * its own request, so limits, pauses and policies apply to it. What is left to do is read from the map and the stores, so a successor can continue.
+ * It does not know which items have arrived before, and may bring one again that the planner has taken back.
  *
  * <p>{@link #advance} blocks, and one thread at a time may call it. Any thread may call {@link #onEvent}.
  */
@@ -115,6 +116,9 @@ final class CustomerMove {
     }
 
     void onEvent(MigrationEvent event) {
+        if (hasBroughtItem(event)) {
+            arrived.add(new ItemId(event.getCustomerId(), event.getItemId()));
+        }
         ItemId item = requested.get(event.getMigrationId());
         if (item == null) {
             return;
@@ -129,12 +133,21 @@ final class CustomerMove {
                 notBefore = clock.instant().plus(PAUSE);
                 requested.remove(event.getMigrationId());
             }
-            case COOLDOWN, CLEANING, DONE -> {
-                arrived.add(item);
-                requested.remove(event.getMigrationId());
-            }
+            case COOLDOWN, CLEANING, DONE -> requested.remove(event.getMigrationId());
             default -> {}
         }
+    }
+
+    /** Returns whether the event says that a request of this move has succeeded, including one that was given up after a silence. */
+    private boolean hasBroughtItem(MigrationEvent event) {
+        return switch (event.getState()) {
+            case COOLDOWN, CLEANING, DONE -> event.getMigrationId().startsWith(requestPrefix());
+            default -> false;
+        };
+    }
+
+    private String requestPrefix() {
+        return move.id() + "/";
     }
 
     boolean isDue() {
@@ -237,7 +250,7 @@ final class CustomerMove {
 
     private MigrationRequest request(ItemId item, Home home) {
         return requests.of(steps.trigger(), item, home, steps.targetOf(item).orElseThrow(), move.reason())
-                .setId(move.id() + "/" + UUID.randomUUID())
+                .setId(requestPrefix() + UUID.randomUUID())
                 .setGroup(move.id())
                 .build();
     }

@@ -31,6 +31,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class CustomerMoveTest {
 
@@ -191,8 +193,22 @@ class CustomerMoveTest {
     }
 
     @Test
-    void aMandatoryMoveRequestsAnItemThatHasComeBackAgain() {
-        move = moveFor("POLICY");
+    void anItemThatArrivesAfterALongSilenceIsNotRequestedAgainEither() {
+        move.advance();
+        servers.storeAnswers = false;
+        now = now.plusSeconds(31);
+        assertThrows(StoreException.class, move::advance);
+        servers.storeAnswers = true;
+        arriveAndTakeBack();
+        move.advance();
+
+        assertEquals(List.of("move cart", "hand over"), servers.steps);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"POLICY", "DRAIN"})
+    void aMoveThatInsistsRequestsAnItemThatHasComeBackAgain(String trigger) {
+        move = moveFor(trigger);
         moveAndTakeBack();
         move.advance();
 
@@ -201,6 +217,10 @@ class CustomerMoveTest {
 
     private void moveAndTakeBack() {
         move.advance();
+        arriveAndTakeBack();
+    }
+
+    private void arriveAndTakeBack() {
         answerLastRequest(MigrationState.COOLDOWN, "");
         servers.items.put(CART, new Home(SOURCE.partition(), TARGET.epoch() + 1));
     }

@@ -73,11 +73,11 @@ public record CustomerSteps(
 
     /**
      * Returns the items that are left, without those that this move has already brought to the target. The planner has taken such an item elsewhere since,
-     * and would do so after each further request. Only a mandatory move insists.
+     * and would do so after each further request. A mandatory move insists, and so does one that empties a partition.
      */
     public Map<ItemId, Home> withoutArrived(Map<ItemId, Home> left, Set<ItemId> arrived) {
         Map<ItemId, Home> due = new LinkedHashMap<>(left);
-        if (!trigger.isMandatory()) {
+        if (!trigger.isMandatory() && trigger != Trigger.DRAIN) {
             due.keySet().removeAll(arrived);
         }
         return due;
