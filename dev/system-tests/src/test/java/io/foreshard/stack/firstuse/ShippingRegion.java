@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.foreshard.core.Region;
+import io.foreshard.schemas.topics.TopicFollower;
+import io.foreshard.servers.Await;
 import io.foreshard.servers.ChildProcess;
 import io.foreshard.servers.NginxServer;
 import io.foreshard.servers.Programs;
@@ -16,6 +18,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 
 /** The nginx of one region, and an rsyslog that sends its log to Kafka with the unchanged file of {@code examples/shipping}. Not thread-safe. */
 final class ShippingRegion implements AutoCloseable {
@@ -31,17 +36,34 @@ final class ShippingRegion implements AutoCloseable {
 
     ShippingRegion(LocalStack stack, Region region, Duration batch, Path folder) throws IOException {
         List<String> command = command();
-        Object brokers = stack.configuration().kafka().clientProperties(region).get("bootstrap.servers");
+        Map<String, String> client = stack.configuration().kafka().clientProperties(region);
+        String topic = "nginx-" + region;
         this.nginx = NginxServer.start(folder);
         this.rsyslog = ChildProcess.Spec.of("rsyslog of " + region, command, folder, folder.resolve("rsyslog.log"))
                 .withStop("TERM", Duration.ofMinutes(1))
                 .withEnvironment(Map.of(
                         "ACCESS_LOG", nginx.accessLog().toString(),
-                        "KAFKA", String.valueOf(brokers),
-                        "TOPIC", "nginx-" + region,
+                        "KAFKA", String.valueOf(client.get("bootstrap.servers")),
+                        "TOPIC", topic,
                         "BATCH_SECONDS", Long.toString(batch.toSeconds()),
                         "STATE_FOLDER", folder.toString()));
+        // rsyslog reads the file once as it starts. A line without a customer shows when that is over, so that the
+        // first batch of the traffic is a whole one.
+        assertEquals(200, nginx.get("/", "192.0.2.7"));
         this.shipper = ChildProcess.start(rsyslog);
+        awaitFirstRecord(client, topic);
+    }
+
+    private static void awaitFirstRecord(Map<String, String> client, String topic) {
+        try (var consumer = new KafkaConsumer<>(
+                TopicFollower.properties(client), new ByteArrayDeserializer(), new ByteArrayDeserializer())) {
+            List<TopicPartition> partitions = TopicFollower.partitions(consumer, topic);
+            Await.atMost(Duration.ofMinutes(1))
+                    .until(
+                            "the first line in " + topic,
+                            () -> consumer.endOffsets(partitions).values().stream()
+                                    .anyMatch(end -> end > 0));
+        }
     }
 
     private static List<String> command() throws IOException {

@@ -150,6 +150,16 @@ class UnorderedLogsTest {
         assertEquals(List.of(1L), lengths, "the regions take turns");
     }
 
+    /** A first batch that ends before the other region begins overlaps nothing, and so looks like a visit. */
+    @Test
+    void a_short_first_batch_costs_a_shared_item_one_more_way_there_and_back_at_most() {
+        List<Line> lines = byTime(List.of(every(200, US, 0, 600_000), every(200, EU, 100, 600_000)));
+        Map<Region, Shipper> shippers = Map.of(US, new Shipper(10_000, 50, 0, 0), EU, new Shipper(1000, 0, 0, 0));
+        Loop loop = new Loop().deliver(ShippedLog.shipped(lines, shippers, 1));
+        assertTrue(loop.moves <= 4, loop.moves + " moves");
+        assertTrue(loop.movedMillis < 60_000, "moved at " + loop.movedMillis);
+    }
+
     @Test
     void an_item_goes_to_the_region_that_uses_it_most_although_that_region_is_always_late() {
         List<Line> lines = byTime(List.of(every(20_000, EU, 0, 900_000), every(100, US, 50, 900_000)));
