@@ -558,6 +558,8 @@
                   <doclint>all,-missing</doclint>
                   <quiet>true</quiet>
                   <notimestamp>true</notimestamp>
+                  <!-- The pages on the uses of a class would link to classes that are not API. -->
+                  <use>false</use>
                   <bottom>Foreshard ${project.version}</bottom>
                   <detectOfflineLinks>false</detectOfflineLinks>
                   <sourceFileIncludes>

@@ -17,7 +17,7 @@ class VersionTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            CHANGELOG.md                                             | \\A[^#]*#[^#]*## ([\\d.]+)
+            CHANGELOG.md                                             | \\A[^#]*#[^#]*## Release ([\\d.]+)
             distribution/src/main/helm/foreshard/Chart.yaml          | ^version: (.*)
             distribution/src/main/helm/foreshard/Chart.yaml          | ^appVersion: (.*)
             distribution/src/main/helm/foreshard/values.example.yaml | foreshard/\\w+:([\\d.]+)

@@ -2,11 +2,12 @@ package io.foreshard.executor.cli;
 
 import java.io.PrintWriter;
 
-/** The command line under the name that it has in release 0.1. Both methods call {@link io.foreshard.cli.Foreshard}. */
+/** Runs the commands of {@code foreshard} from a Java program. The class keeps the package that it has had since release 0.1. */
 public final class Foreshard {
 
     private Foreshard() {}
 
+    /** Runs one command as {@code bin/foreshard} does, and ends the process with its exit code. */
     public static void main(String[] arguments) {
         io.foreshard.cli.Foreshard.main(arguments);
     }
