@@ -552,7 +552,7 @@
             <executions>
               <execution>
                 <id>api</id>
-                <phase>verify</phase>
+                <phase>post-integration-test</phase>
                 <goals><goal>jar</goal></goals>
                 <configuration>
                   <doclint>all,-missing</doclint>
@@ -577,6 +577,31 @@
                     <include>io/foreshard/core/forecast/arima/ArimaForecast.java</include>
                     <include>io/foreshard/executor/cli/*.java</include>
                   </sourceFileIncludes>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <!-- On its page of constants, the javadoc of JDK 17 links to the packages' common prefix, but names that section after the first package. -->
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-antrun-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>anchor-of-constants</id>
+                <inherited>true</inherited>
+                <phase>verify</phase>
+                <goals><goal>run</goal></goals>
+                <configuration>
+                  <target xmlns:if="ant:if">
+                    <property name="page" location="${project.build.directory}/reports/apidocs/constant-values.html"/>
+                    <available property="has-constants" file="${page}"/>
+                    <sequential if:set="has-constants">
+                      <replaceregexp file="${page}" encoding="UTF-8" match="(constants-summary. id=.io\.foreshard)[\w.]*" replace="\1"/>
+                      <zip destfile="${project.build.directory}/${project.build.finalName}-javadoc.jar" update="true" modificationtime="${project.build.outputTimestamp}">
+                        <fileset file="${page}"/>
+                      </zip>
+                    </sequential>
+                  </target>
                 </configuration>
               </execution>
             </executions>

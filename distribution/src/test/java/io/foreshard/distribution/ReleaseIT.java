@@ -9,6 +9,10 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.foreshard.servers.Disk;
 import io.foreshard.servers.TemporaryFolder;
 import java.io.IOException;
+import java.net.URLDecoder;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
@@ -18,6 +22,7 @@ import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Set;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
@@ -36,6 +41,9 @@ import org.junit.jupiter.params.provider.EnumSource;
 class ReleaseIT {
 
     private static final Pattern LINK = Pattern.compile("]\\(([^)#:\\s]+)(#[^)]*)?\\)");
+
+    /** This matches the links that name no other site: the file, which is empty for the page itself, and the anchor. */
+    private static final Pattern HTML_LINK = Pattern.compile("href=\"([^\"#:]*)(?:#([^\"]+))?\"");
 
     /** This matches the lines of types. The main classes have none, since only scripts start them. */
     private static final Pattern API_TYPE = Pattern.compile("^(io\\.foreshard\\.[\\w.$]+) : ");
@@ -146,6 +154,41 @@ class ReleaseIT {
         assertEquals(
                 List.of(),
                 types.stream().filter(type -> !pages.contains(type + ".html")).toList());
+    }
+
+    @Test
+    void every_link_of_the_javadoc_leads_to_its_page_and_anchor() throws IOException {
+        List<Path> jars = files(repository(), "-javadoc.jar");
+        List<String> dead = new ArrayList<>();
+        for (Path jar : jars) {
+            try (FileSystem pages = FileSystems.newFileSystem(jar)) {
+                for (Path page : files(pages.getPath("/"), ".html")) {
+                    deadLinks(page).forEach(link -> dead.add(jar.getFileName() + "!" + page + ": " + link));
+                }
+            }
+        }
+
+        assertFalse(jars.isEmpty());
+        assertEquals(List.of(), dead);
+    }
+
+    private static List<String> deadLinks(Path page) throws IOException {
+        List<String> dead = new ArrayList<>();
+        for (Matcher link = HTML_LINK.matcher(Files.readString(page)); link.find(); ) {
+            Path target = link.group(1).isEmpty() ? page : page.resolveSibling(link.group(1));
+            if (!Files.exists(target) || (link.group(2) != null && !hasAnchor(target, link.group(2)))) {
+                dead.add(link.group());
+            }
+        }
+        return dead;
+    }
+
+    /** The anchor of a constructor has angle brackets, which a link and an attribute escape differently. */
+    private static boolean hasAnchor(Path page, String fragment) throws IOException {
+        String id = URLDecoder.decode(fragment, StandardCharsets.UTF_8)
+                .replace("<", "&lt;")
+                .replace(">", "&gt;");
+        return Files.readString(page).contains("id=\"" + id + "\"");
     }
 
     private Path home(Archive archive) {
