@@ -155,6 +155,10 @@ final class AdaptiveDecider implements PlacementDecider {
 
     /** Records can overtake ticks, for example after an outage. The rules with foresight must not be judged by moves that they had no chance to make. */
     private void makeUpTicks(ItemPlacement item, long untilMillis) {
+        if (!item.hasPlan()) {
+            return; // An item can change its home before its first run. It has had no ticks then, and would make them
+            // up since 1970.
+        }
         while (item.quietUntil > item.run.lastMillis()
                 && item.quietUntil < untilMillis
                 && isShared(item, item.quietUntil)) {

@@ -64,7 +64,7 @@ public final class ItemPlacement {
     final DwellTable dwell = new DwellTable();
     final LearnedRule learned = new LearnedRule();
 
-    /** Event time until which only a new record can make a move worth its price. */
+    /** Event time until which only a new record can make a move worth its price; 0 before the first plan. */
     long quietUntil;
 
     /** The latest mobility score for the present home; 0 before there is one. */
@@ -131,6 +131,11 @@ public final class ItemPlacement {
     /** Returns the configured prices, adjusted to what was measured of this item's accesses and size. */
     public RegionPrices prices(RegionPrices configured, double moveCostPerMiB) {
         return price.apply(configured, moveCostPerMiB);
+    }
+
+    /** Returns whether a plan has ever set {@link #quietUntil}. */
+    boolean hasPlan() {
+        return quietUntil != 0;
     }
 
     /** A new decision begins, which names again what it has to wait for. */

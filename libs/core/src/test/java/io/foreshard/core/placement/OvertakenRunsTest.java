@@ -1,15 +1,19 @@
 package io.foreshard.core.placement;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.foreshard.core.Home;
 import io.foreshard.core.Region;
+import io.foreshard.core.forecast.ExpectedDemand;
 import io.foreshard.core.placement.observations.RunObservation;
 import io.foreshard.core.placement.prices.ItemPrice;
 import io.foreshard.core.placement.rules.Rule;
 import io.foreshard.core.placement.rules.RuleStatistics;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 
@@ -24,6 +28,22 @@ class OvertakenRunsTest {
 
         assertTrue(inTime > 0);
         assertEquals(inTime, gainOfHabit(time -> Fixture.START.plus(Duration.ofDays(DAYS + 1))), 1e-6);
+    }
+
+    /** With windows of a second, a plan takes milliseconds. One for each day since 1970 would hold the whole job up for about a minute. */
+    @Test
+    void aFirstRunThatAMoveHasOvertakenMakesUpNoTicks() {
+        Fixture planner = new Fixture(Fixture.SETTINGS);
+        Instant now = Fixture.START;
+        float[][] means = {{1}, {1}};
+        planner.item.expect(
+                new ExpectedDemand(now.toEpochMilli(), 1_000, List.of(Fixture.EU, Fixture.US), means, new float[2]));
+        planner.decider.onHomeChanged(planner.item, new Home(Fixture.partition(Fixture.US), 2), now);
+
+        assertTimeoutPreemptively(
+                Duration.ofSeconds(5),
+                () -> planner.decider.onRun(planner.item, new RunObservation(Fixture.US, now, now, 1, null), now));
+        assertEquals(1, planner.item.run.length());
     }
 
     private static double gainOfHabit(UnaryOperator<Instant> readAt) {
