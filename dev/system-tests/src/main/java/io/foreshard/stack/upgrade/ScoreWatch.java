@@ -20,7 +20,7 @@ final class ScoreWatch {
     private final List<Violation> violations = new ArrayList<>();
     private Set<ItemId> inSavepoint = Set.of();
     private long startMillis;
-    private boolean works;
+    private boolean hasClosedWindow;
 
     /** Those of accesses before the last start say nothing about it. */
     synchronized void onScore(MobilityScore score) {
@@ -32,7 +32,7 @@ final class ScoreWatch {
             violations.add(new Violation(Kind.LOST, item.key(), "the analyzer has forgotten this item"));
         }
         scored.add(item);
-        works = true;
+        hasClosedWindow |= score.getTrigger() == ScoreTrigger.SCHEDULED;
     }
 
     /** Those that a savepoint of this moment contains. */
@@ -46,18 +46,18 @@ final class ScoreWatch {
         scored.clear();
         scored.addAll(items);
         startMillis = nowMillis;
-        works = false;
+        hasClosedWindow = false;
     }
 
-    /** Waits until accesses since the last start are scored. */
+    /** Waits until a window that ended after the last start is scored. */
     synchronized void awaitScores(Duration timeout) throws InterruptedException {
         long deadline = System.nanoTime() + timeout.toNanos();
-        while (!works) {
+        while (!hasClosedWindow) {
             if (System.nanoTime() >= deadline) {
                 violations.add(new Violation(
                         Kind.STUCK,
                         "analyzer",
-                        "no access was scored in the " + timeout.toSeconds() + " s since its start"));
+                        "no window was scored in the " + timeout.toSeconds() + " s since its start"));
                 return;
             }
             wait(POLL_MILLIS);

@@ -94,7 +94,7 @@ public final class Upgrade implements Callable<Integer> {
         return result.isClean() ? 0 : VIOLATED;
     }
 
-    /** Two partitions, a Flink cluster, and windows that end within seconds. One partition is a Redis unless a table group needs both. */
+    /** Two partitions, a Flink cluster, and windows that end during the run. One partition is a Redis unless a table group needs both. */
     private StackOptions options(Release earlier) {
         return StackOptions.defaults(runFolder).with(stack -> {
             stack.regions = List.of(NEAR, FAR);
@@ -109,8 +109,9 @@ public final class Upgrade implements Callable<Integer> {
             // With this deadline, most moves on probation end by themselves before the final audit would cancel them.
             stack.settings.put("planner.requestDeadline", "45s");
             stack.settings.put("sidecar.stalenessBound", UpgradeRun.STALENESS_BOUND.toMillis() + "ms");
-            stack.settings.put("analyzer.window", "5s");
-            stack.settings.put("analyzer.horizon", "60s");
+            // With windows of seconds, release 0.5's planner can miss its savepoint; see upgrade-notes.md.
+            stack.settings.put("analyzer.window", "1m");
+            stack.settings.put("analyzer.horizon", "12m");
             stack.settings.put("analyzer.lateness", "1s");
         });
     }

@@ -35,8 +35,8 @@ final class UpgradeRun {
 
     private static final int CLIENTS = 16;
 
-    /** For the first score after a start. */
-    private static final Duration TIMEOUT = Duration.ofMinutes(2);
+    /** For the scores of the first window after a start: the window's own minute, and two more. */
+    private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
     /** With all processes of one release. */
     private static final Duration PAUSE = Duration.ofSeconds(15);

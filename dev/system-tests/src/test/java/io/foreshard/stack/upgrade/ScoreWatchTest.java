@@ -35,9 +35,18 @@ class ScoreWatchTest {
     void scores_of_earlier_accesses_do_not_show_that_the_job_works() throws Exception {
         watch.onStart(Set.of(CART), 200);
         watch.onScore(score(CART, ScoreTrigger.NEW, 200));
+        watch.onScore(score(CART, ScoreTrigger.SCHEDULED, 200));
         watch.awaitScores(Duration.ZERO);
         assertEquals(List.of(Kind.STUCK), kinds());
         assertEquals(Set.of(CART), watch.scored());
+    }
+
+    @Test
+    void the_score_of_a_new_item_does_not_show_that_windows_close() throws Exception {
+        watch.onStart(Set.of(CART), 200);
+        watch.onScore(score(PROFILE, ScoreTrigger.NEW, 300));
+        watch.awaitScores(Duration.ZERO);
+        assertEquals(List.of(Kind.STUCK), kinds());
     }
 
     private List<Kind> kinds() {
