@@ -156,8 +156,8 @@ final class AdaptiveDecider implements PlacementDecider {
     /** Records can overtake ticks, for example after an outage. The rules with foresight must not be judged by moves that they had no chance to make. */
     private void makeUpTicks(ItemPlacement item, long untilMillis) {
         if (!item.hasPlan()) {
-            return; // An item can change its home before its first run. It has had no ticks then, and would make them
-            // up since 1970.
+            // An item can change its home before its first run, and would then make up every tick since 1970.
+            return;
         }
         while (item.quietUntil > item.run.lastMillis()
                 && item.quietUntil < untilMillis
