@@ -14,6 +14,11 @@ import java.util.Set;
 /** Sees by the scores whether the analyzer works, and whether it still knows the items that it knew. Thread-safe. */
 final class ScoreWatch {
 
+    /** With windows of a few seconds, the planners of releases 0.3 to 0.5 can miss their savepoint; see {@code upgrade-notes.md}. */
+    static final Duration WINDOW = Duration.ofMinutes(1);
+
+    static final Duration LATENESS = Duration.ofSeconds(1);
+
     private static final long POLL_MILLIS = 200;
 
     private final Set<ItemId> scored = new HashSet<>();
@@ -32,7 +37,13 @@ final class ScoreWatch {
             violations.add(new Violation(Kind.LOST, item.key(), "the analyzer has forgotten this item"));
         }
         scored.add(item);
-        hasClosedWindow |= score.getTrigger() == ScoreTrigger.SCHEDULED;
+        hasClosedWindow |= isOfWindowSinceStart(score);
+    }
+
+    /** A move brings a scheduled score too. That of a window is dated exactly the lateness after the window's end. */
+    private boolean isOfWindowSinceStart(MobilityScore score) {
+        long end = score.getWindowEnd() - LATENESS.toMillis();
+        return score.getTrigger() == ScoreTrigger.SCHEDULED && end % WINDOW.toMillis() == 0 && end > startMillis;
     }
 
     /** Those that a savepoint of this moment contains. */

@@ -109,10 +109,10 @@ public final class Upgrade implements Callable<Integer> {
             // With this deadline, most moves on probation end by themselves before the final audit would cancel them.
             stack.settings.put("planner.requestDeadline", "45s");
             stack.settings.put("sidecar.stalenessBound", UpgradeRun.STALENESS_BOUND.toMillis() + "ms");
-            // With windows of seconds, release 0.5's planner can miss its savepoint; see upgrade-notes.md.
-            stack.settings.put("analyzer.window", "1m");
-            stack.settings.put("analyzer.horizon", "12m");
-            stack.settings.put("analyzer.lateness", "1s");
+            stack.settings.put("analyzer.window", ScoreWatch.WINDOW.toSeconds() + "s");
+            stack.settings.put(
+                    "analyzer.horizon", ScoreWatch.WINDOW.multipliedBy(12).toSeconds() + "s");
+            stack.settings.put("analyzer.lateness", ScoreWatch.LATENESS.toSeconds() + "s");
         });
     }
 }

@@ -17,6 +17,9 @@ class ScoreWatchTest {
     private static final ItemId CART = new ItemId("alice", "cart");
     private static final ItemId PROFILE = new ItemId("alice", "profile");
 
+    /** The date of the scores of the first window: a minute, and a second of lateness. */
+    private static final long FIRST_WINDOW = 61_000;
+
     private final ScoreWatch watch = new ScoreWatch();
 
     @Test
@@ -24,7 +27,7 @@ class ScoreWatchTest {
         watch.onScore(score(CART, ScoreTrigger.NEW, 100));
         watch.onStart(watch.scored(), 200);
         watch.onScore(score(PROFILE, ScoreTrigger.NEW, 300));
-        watch.onScore(score(CART, ScoreTrigger.SCHEDULED, 300));
+        watch.onScore(score(CART, ScoreTrigger.SCHEDULED, FIRST_WINDOW));
         watch.awaitScores(Duration.ZERO);
         assertEquals(List.of(), watch.violations());
         watch.onScore(score(CART, ScoreTrigger.NEW, 400));
@@ -35,16 +38,24 @@ class ScoreWatchTest {
     void scores_of_earlier_accesses_do_not_show_that_the_job_works() throws Exception {
         watch.onStart(Set.of(CART), 200);
         watch.onScore(score(CART, ScoreTrigger.NEW, 200));
-        watch.onScore(score(CART, ScoreTrigger.SCHEDULED, 200));
         watch.awaitScores(Duration.ZERO);
         assertEquals(List.of(Kind.STUCK), kinds());
         assertEquals(Set.of(CART), watch.scored());
     }
 
     @Test
-    void the_score_of_a_new_item_does_not_show_that_windows_close() throws Exception {
+    void scores_of_new_or_moved_items_do_not_show_that_windows_close() throws Exception {
         watch.onStart(Set.of(CART), 200);
-        watch.onScore(score(PROFILE, ScoreTrigger.NEW, 300));
+        watch.onScore(score(PROFILE, ScoreTrigger.NEW, FIRST_WINDOW));
+        watch.onScore(score(CART, ScoreTrigger.SCHEDULED, 12_345));
+        watch.awaitScores(Duration.ZERO);
+        assertEquals(List.of(Kind.STUCK), kinds());
+    }
+
+    @Test
+    void a_window_that_ended_before_the_start_does_not_count() throws Exception {
+        watch.onStart(Set.of(CART), FIRST_WINDOW - 500);
+        watch.onScore(score(CART, ScoreTrigger.SCHEDULED, FIRST_WINDOW));
         watch.awaitScores(Duration.ZERO);
         assertEquals(List.of(Kind.STUCK), kinds());
     }
