@@ -1,7 +1,7 @@
 # Two regions with a PostgreSQL partition each. Install it with --set region=us-east, and then with --set region=eu-west.
 images:
-  services: registry.example/foreshard/services:0.6.0
-  flink: registry.example/foreshard/flink:0.6.0
+  services: registry.example/foreshard/services:0.7.0
+  flink: registry.example/foreshard/flink:0.7.0
 
 secrets:
   kafka: [init, executor, sidecar, jobs]
