@@ -96,21 +96,18 @@
     <nullaway.version>0.14.3</nullaway.version>
     <palantir-java-format.version>2.103.0</palantir-java-format.version>
 
-    <!-- Which JUnit tags run, and which list in scripts/programs they need. Without a profile, the first two tiers run,
-         except for the tests that need Helm, which Debian lacks. -->
-    <test.tier>second</test.tier>
-    <unit.groups>!release</unit.groups>
-    <test.groups>!release &amp; !kubernetes</test.groups>
+    <!-- Which JUnit tags run, and which list in scripts/programs they need. Without a profile, the first tier runs. -->
+    <test.tier>first</test.tier>
+    <unit.groups>!slow &amp; !release</unit.groups>
+    <test.groups>essential</test.groups>
     <test.groups.excluded>soak</test.groups.excluded>
     <skipUnitTests>${skipTests}</skipUnitTests>
     <skipTests>false</skipTests>
-    <!-- The profiles that need no check of the installed programs set another phase. -->
-    <check-programs.phase>pre-integration-test</check-programs.phase>
     <!-- scripts/test lets static analysis compile into another folder, beside the running tests. -->
     <build.folder>target</build.folder>
     <!-- Integration tests mostly wait for servers, so two JVMs run their classes side by side. Modules that start whole stacks set 1. -->
     <integration.forks>2</integration.forks>
-    <!-- scripts/test runs several Mavens at a time, and each writes its reports into a folder of this name. -->
+    <!-- For the later tiers, scripts/test runs several Mavens at a time, and each writes its reports into a folder of this name. -->
     <test.job></test.job>
     <!-- A test that hangs fails after this time, with a dump of all threads. -->
     <test.timeouts>disabled_on_debug</test.timeouts>
@@ -322,32 +319,6 @@
         </executions>
       </plugin>
       <plugin>
-        <!-- The root is built first, so "verify" names all missing servers once, before it compiles anything. -->
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-antrun-plugin</artifactId>
-        <inherited>false</inherited>
-        <executions>
-          <execution>
-            <id>check-programs</id>
-            <phase>${check-programs.phase}</phase>
-            <goals><goal>run</goal></goals>
-            <configuration>
-              <target xmlns:unless="ant:unless">
-                <condition property="skipped">
-                  <or><istrue value="${skipTests}"/><istrue value="${skipITs}"/><istrue value="${maven.test.skip}"/></or>
-                </condition>
-                <exec unless:set="skipped" executable="${project.basedir}/scripts/test-programs" outputproperty="advice" resultproperty="status">
-                  <arg line="check ${test.tier}"/>
-                </exec>
-                <fail unless:set="skipped" message="${advice}">
-                  <condition><isfailure code="${status}"/></condition>
-                </fail>
-              </target>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-source-plugin</artifactId>
         <executions>
@@ -433,9 +404,8 @@
   <profiles>
     <profile>
       <!-- The format check, and Error Prone and NullAway with warnings as errors. They run inside Maven's JVM, which .mvn/jvm.config
-           opens for them. -Dquick leaves them out, and so does a JDK after 21, whose compiler they do not support. -->
+           opens for them, and need a JDK up to 21. Continuous integration switches this profile on. -->
       <id>static-analysis</id>
-      <activation><jdk>[17,22)</jdk><property><name>!quick</name></property></activation>
       <build>
         <plugins>
           <plugin>
@@ -484,7 +454,6 @@
         <license.skipAddThirdParty>true</license.skipAddThirdParty>
         <assembly.skipAssembly>true</assembly.skipAssembly>
         <avro.phase>none</avro.phase>
-        <check-programs.phase>none</check-programs.phase>
       </properties>
       <build>
         <pluginManagement>
@@ -647,21 +616,11 @@
       </properties>
     </profile>
     <profile>
-      <!-- The same holds for an integration test, for which only the servers are checked. -->
+      <!-- The same holds for an integration test. -->
       <id>named-integration-test</id>
       <activation><property><name>it.test</name></property></activation>
       <properties>
-        <test.tier>first</test.tier>
         <test.groups></test.groups>
-      </properties>
-    </profile>
-    <profile>
-      <!-- This is the first tier, which scripts/test runs without options. -->
-      <id>essential</id>
-      <properties>
-        <test.tier>first</test.tier>
-        <unit.groups>!slow &amp; !release</unit.groups>
-        <test.groups>essential</test.groups>
       </properties>
     </profile>
     <profile>
@@ -685,7 +644,6 @@
     <profile>
       <id>soak</id>
       <properties>
-        <check-programs.phase>none</check-programs.phase>
         <test.timeouts>disabled</test.timeouts>
         <test.groups>soak</test.groups>
         <test.groups.excluded></test.groups.excluded>

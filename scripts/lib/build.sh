@@ -72,7 +72,7 @@ build() {
     fi
 }
 
-# package [MODULE...]: builds these modules with those that they need, or a whole release; without tests and static analysis, one build at a time.
+# package [MODULE...]: builds these modules with those that they need, or a whole release; without tests, one build at a time.
 package() {
     local goal=("${release_goal[@]}")
     [ $# -eq 0 ] || goal=(-pl "$(IFS=,; echo "$*")" -am package)
@@ -80,7 +80,7 @@ package() {
     (
         ! has_program flock || flock 9
         say "Building Foreshard (the first time takes a few minutes) ..."
-        maven -B -T 1C -Dquick -Dmaven.test.skip -Dstyle.color=never "${goal[@]}" 2>&1 9>&- \
+        maven -B -T 1C -Dmaven.test.skip -Dstyle.color=never "${goal[@]}" 2>&1 9>&- \
             | tee "$project/target/build.log" | show_progress \
             || fail "the build failed; its whole output is in $project/target/build.log"
         mark_built "$@"

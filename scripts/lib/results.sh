@@ -17,9 +17,12 @@ record_failure() {
     failed_jobs+=("$1")
 }
 
-# Reads Maven's output and shows each test that fails, with its message, because a run that is cut short prints no summary.
-show_failed_tests() {
-    sed -unE '/Time elapsed.*<<< (FAILURE|ERROR)!$/ {
+# show_news JOB: reads Maven's output and shows each test that fails, with its message, because a run that is cut short prints no summary. The first
+# tier is one long job, so it also shows the modules that Maven begins.
+show_news() {
+    local modules=""
+    [ "$1" != first/verify ] || modules='s/^\[INFO\] Building Foreshard :: (.*) [0-9][^ ]* +\[[0-9]+\/[0-9]+\]$/  \1/p'
+    sed -unE -e "$modules" -e '/Time elapsed.*<<< (FAILURE|ERROR)!$/ {
         s/^\[ERROR\] (io\.foreshard\.([a-z]+\.)*)?([^ ].*) -- Time elapsed.*/failed: \3/p
         n
         /: $/ N
@@ -55,16 +58,11 @@ skips_tests() {
 
 # Prints a line for each module in which this job ran tests.
 show_modules() {
-    local kind=integration
-    case $1 in
-        */unit) kind=unit ;;
-        */stacks) kind=stack ;;
-    esac
-    reports "$1" | read_reports | awk -v kind="$kind" '
+    reports "$1" | read_reports | awk '
         { tests[$1] += $3; failed[$1] += $4; seconds[$1] += $6 }
         END {
             for (module in tests) {
-                printf "%-22s %5d %-17s %5d s%s\n", module, tests[module], kind " tests", seconds[module], failed[module] ? "  " failed[module] " FAILED" : ""
+                printf "%-28s %5d tests %5d s%s\n", module, tests[module], seconds[module], failed[module] ? "  " failed[module] " FAILED" : ""
             }
         }' | sort >&2
 }

@@ -28,7 +28,7 @@ class CommandReferenceTest {
             # Commands
 
             <!-- Generated from the declarations of the commands. To update it:
-                 ./mvnw -Dquick -pl clients/command-line -am test -Dtest=CommandReferenceTest -Dforeshard.docs.write=true -->
+                 ./mvnw -pl clients/command-line -am test -Dtest=CommandReferenceTest -Dforeshard.docs.write=true -->
 
             The command is `bin/foreshard` in the archive, and `scripts/foreshard` in a checkout. [Everyday tasks](../operations/operations.md) shows it in use.
 

@@ -29,7 +29,7 @@ class ApiTest {
 
     private static final Path RECORDED = Path.of("src/test/resources/api-signatures.txt");
     private static final String RECORD_COMMAND =
-            "./mvnw -Dquick -pl dev/system-tests -am test -Dtest=ApiTest -Dforeshard.api.write=true";
+            "./mvnw -pl dev/system-tests -am test -Dtest=ApiTest -Dforeshard.api.write=true";
 
     private static final String API_MARK = "This package is API";
     private static final String INTERNAL_MARK = "This package is internal";

@@ -10,7 +10,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -34,18 +33,7 @@ class OtherSystemsScriptTest {
     }
 
     @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "demo --tables",
-                "test",
-                "stack up",
-                "flink list",
-                "chaos",
-                "soak",
-                "upgrade-test",
-                "bench cost",
-                "test-programs check first"
-            })
+    @ValueSource(strings = {"demo --tables", "stack up", "flink list", "chaos", "soak", "upgrade-test", "bench cost"})
     void aMacIsSentToDockerBeforeAnythingElse(String command) throws IOException {
         addProgram("uname", "Darwin");
 
@@ -61,15 +49,6 @@ class OtherSystemsScriptTest {
     })
     void onlyTheProgramsOfThisCommandAreDemanded(String command, String programs) {
         assertEquals(programs, refusal(command).replaceFirst(".*apt-get: ", ""));
-    }
-
-    @Test
-    void theTestsNameTheirFurtherProgramsButNoInstalledOne() throws IOException {
-        addProgram("redis-server", "");
-
-        String refusal = refusal("test");
-
-        assertTrue(refusal.contains(" etcd redis-cli redis-benchmark postgres "), refusal);
     }
 
     private void addProgram(String name, String output) throws IOException {

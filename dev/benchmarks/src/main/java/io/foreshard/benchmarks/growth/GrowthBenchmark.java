@@ -88,9 +88,6 @@ public final class GrowthBenchmark extends BenchmarkCommand {
             Report.writeJson(results, out);
         }
         console().getOut().print(GrowthTable.of(results));
-        if (results.size() > 1) {
-            console().getOut().print(GrowthCurves.of(results));
-        }
     }
 
     private void runShortLivedKeys(int perSecond, ProgressLog progress) throws Exception {
