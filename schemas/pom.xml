@@ -37,7 +37,6 @@
                 <import>${project.basedir}/src/main/avro/MobilityScore.avsc</import>
                 <import>${project.basedir}/src/main/avro/MigrationEvent.avsc</import>
               </imports>
-              <templateDirectory>${project.basedir}/src/main/templates/</templateDirectory>
               <stringType>String</stringType>
               <fieldVisibility>PRIVATE</fieldVisibility>
               <createSetters>false</createSetters>

@@ -60,7 +60,7 @@ public final class TopicTail<T extends SpecificRecord> implements AutoCloseable 
                 schemas) {
             while (!closed) {
                 for (ConsumerRecord<byte[], byte[]> message : consumer.poll(POLL)) {
-                    codec.tryDecode(message.value()).ifDecodedOrElse(sink, rejected -> {});
+                    codec.tryDecode(message.value(), message.headers()).ifDecodedOrElse(sink, rejected -> {});
                 }
             }
         } catch (WakeupException e) {

@@ -103,7 +103,7 @@ public final class RequestQueue {
     void received(ConsumerRecord<byte[], byte[]> record) {
         TopicPartition partition = new TopicPartition(record.topic(), record.partition());
         offsets.received(partition, record.offset());
-        Decoded<MigrationRequest> decoded = codec.tryDecode(record.value());
+        Decoded<MigrationRequest> decoded = codec.tryDecode(record.value(), record.headers());
         decoded.ifDecodedOrElse(
                 request -> received(partition, record.offset(), request),
                 rejected -> settle(

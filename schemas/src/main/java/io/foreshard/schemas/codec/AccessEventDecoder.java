@@ -15,10 +15,6 @@ public final class AccessEventDecoder {
     /** What an access may take by default: identity, region and a dozen numbers fit many times. */
     public static final int MAX_BYTES = 16 * 1024;
 
-    /** @deprecated Use {@link #MAX_BYTES}. */
-    @Deprecated
-    public static final int DEFAULT_MAX_BYTES = MAX_BYTES;
-
     private final RecordCodec<AccessEvent> avro;
     private final RegistryAccessEvents registered;
     private final int maxBytes;

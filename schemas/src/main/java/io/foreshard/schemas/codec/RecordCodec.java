@@ -1,5 +1,6 @@
 package io.foreshard.schemas.codec;
 
+import io.foreshard.schemas.upgrade.RecordUpgrades;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -21,6 +22,8 @@ import org.apache.avro.specific.SpecificData;
 import org.apache.avro.specific.SpecificDatumReader;
 import org.apache.avro.specific.SpecificDatumWriter;
 import org.apache.avro.specific.SpecificRecord;
+import org.apache.kafka.common.header.Headers;
+import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,6 +31,7 @@ import org.slf4j.LoggerFactory;
 /**
  * One kind of record as Avro single-object bytes and back. A record of another writer's version is resolved by
  * its fingerprint in a {@link SchemaSource}, so old readers survive new writers and new readers old records.
+ * The fields that an old record lacks are filled from what it has, as far as that is possible.
  *
  * <p>Thread-safe; a thread alone reuses one buffer, encoder and decoder. Remembers at most {@value #MAX_WRITERS}
  * versions of writers, and asks the source again for those beyond.
@@ -35,6 +39,7 @@ import org.slf4j.LoggerFactory;
 public final class RecordCodec<T extends SpecificRecord> {
 
     private static final Logger LOG = LoggerFactory.getLogger(RecordCodec.class);
+    private static final Headers NO_HEADERS = new RecordHeaders();
     private static final int MAX_WRITERS = 64;
     private static final int INITIAL_BUFFER_BYTES = 256;
     private static final int MAX_BUFFER_KEPT_BYTES = 1 << 20;
@@ -47,8 +52,11 @@ public final class RecordCodec<T extends SpecificRecord> {
     private final DatumReader<T> reader;
     private final SchemaSource source;
     private final AtomicBoolean hasReportedUnknownSchema = new AtomicBoolean();
-    private final Map<Long, DatumReader<T>> otherReaders = new ConcurrentHashMap<>();
+    private final Map<Long, Version<T>> otherVersions = new ConcurrentHashMap<>();
     private final AtomicReference<@Nullable Workspace> idle = new AtomicReference<>();
+
+    /** The schema of a writer, and the reader that turns its bytes into present records. */
+    private record Version<T>(Schema written, DatumReader<T> reader) {}
 
     private RecordCodec(Class<T> type, SchemaSource source) {
         this.model = SpecificData.getForClass(type);
@@ -68,7 +76,7 @@ public final class RecordCodec<T extends SpecificRecord> {
         return fast;
     }
 
-    /** A codec that reads the records of this version and of earlier releases only. */
+    /** A codec that reads only the versions that are built in: the present one and all released ones. */
     public static <T extends SpecificRecord> RecordCodec<T> of(Class<T> type) {
         return of(type, SchemaSource.NONE);
     }
@@ -106,12 +114,18 @@ public final class RecordCodec<T extends SpecificRecord> {
         return tryDecode(bytes).orElseThrow();
     }
 
+    /** As {@link #tryDecode(byte[], Headers)}, for bytes that have no headers. */
+    public Decoded<T> tryDecode(byte @Nullable [] bytes) {
+        return tryDecode(bytes, NO_HEADERS);
+    }
+
     /**
      * The record, or why there is none.
      *
+     * @param headers those of the Kafka record, where a stored record may have facts that are now fields
      * @throws SchemaUnavailableException if the schema is unknown here and the source cannot be asked
      */
-    public Decoded<T> tryDecode(byte @Nullable [] bytes) {
+    public Decoded<T> tryDecode(byte @Nullable [] bytes, Headers headers) {
         if (bytes == null || bytes.length == 0) {
             return Decoded.rejected(RejectionReason.EMPTY, "no value; expected a record " + schema.getName());
         }
@@ -124,11 +138,11 @@ public final class RecordCodec<T extends SpecificRecord> {
         if (writtenWith == fingerprint) {
             return read(reader, bytes);
         }
-        DatumReader<T> known = otherReaders.get(writtenWith);
-        return known != null ? read(known, bytes) : resolveAndRead(writtenWith, bytes);
+        Version<T> known = otherVersions.get(writtenWith);
+        return known != null ? readAndFill(known, bytes, headers) : resolveAndRead(writtenWith, bytes, headers);
     }
 
-    private Decoded<T> resolveAndRead(long writtenWith, byte[] bytes) {
+    private Decoded<T> resolveAndRead(long writtenWith, byte[] bytes, Headers headers) {
         Optional<Schema> found = released(writtenWith).or(() -> source.find(writtenWith));
         if (found.isEmpty() && source.equals(SchemaSource.NONE)) {
             return rejectWithoutSource(writtenWith);
@@ -147,11 +161,19 @@ public final class RecordCodec<T extends SpecificRecord> {
                     "schema " + SingleObject.hex(writtenWith) + " (" + writtenSchema.getFullName()
                             + ") cannot be read as " + schema.getFullName());
         }
-        DatumReader<T> resolving = new SpecificDatumReader<>(writtenSchema, schema, model);
-        if (otherReaders.size() < MAX_WRITERS) {
-            otherReaders.put(writtenWith, resolving);
+        Version<T> other = new Version<>(writtenSchema, new SpecificDatumReader<>(writtenSchema, schema, model));
+        if (otherVersions.size() < MAX_WRITERS) {
+            otherVersions.put(writtenWith, other);
         }
-        return read(resolving, bytes);
+        return readAndFill(other, bytes, headers);
+    }
+
+    private Decoded<T> readAndFill(Version<T> version, byte[] bytes, Headers headers) {
+        Decoded<T> decoded = read(version.reader(), bytes);
+        if (decoded instanceof Decoded.Value<T> found) {
+            RecordUpgrades.fill(found.value(), version.written(), headers);
+        }
+        return decoded;
     }
 
     /** After an upgrade of the writers this meets every record, and a consumer that skips rejections would not notice. */
@@ -165,7 +187,7 @@ public final class RecordCodec<T extends SpecificRecord> {
         return Decoded.rejected(RejectionReason.UNKNOWN_SCHEMA, why);
     }
 
-    /** The version of an earlier release: programs written against it had no need to publish it. */
+    /** Released versions are built in, because savepoints hold them too, and their writers need not have published them. */
     private Optional<Schema> released(long writtenWith) {
         String name = "released/" + schema.getName() + "-" + SingleObject.hex(writtenWith) + ".avsc";
         try (InputStream json = RecordCodec.class.getResourceAsStream(name)) {

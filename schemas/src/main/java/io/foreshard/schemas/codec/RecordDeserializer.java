@@ -1,6 +1,7 @@
 package io.foreshard.schemas.codec;
 
 import org.apache.avro.specific.SpecificRecord;
+import org.apache.kafka.common.header.Headers;
 import org.apache.kafka.common.serialization.Deserializer;
 import org.jspecify.annotations.Nullable;
 
@@ -21,5 +22,11 @@ public final class RecordDeserializer<T extends SpecificRecord> implements Deser
     @SuppressWarnings("NullAway") // Kafka's tombstone
     public @Nullable Decoded<T> deserialize(String topic, byte @Nullable [] bytes) {
         return bytes == null ? null : codec.tryDecode(bytes);
+    }
+
+    @Override
+    @SuppressWarnings("NullAway") // Kafka's tombstone
+    public @Nullable Decoded<T> deserialize(String topic, Headers headers, byte @Nullable [] bytes) {
+        return bytes == null ? null : codec.tryDecode(bytes, headers);
     }
 }

@@ -7,7 +7,7 @@ import org.apache.avro.Schema;
 @FunctionalInterface
 public interface SchemaSource {
 
-    /** Knows none: readers understand their own schema and those of earlier releases only. */
+    /** Knows none: readers understand only the schemas that are built in, and reject the records of a later release. */
     SchemaSource NONE = fingerprint -> Optional.empty();
 
     /**

@@ -87,13 +87,6 @@ public final class ConsumerLoop implements Runnable {
         return outage.ends();
     }
 
-    /** @deprecated Use {@link #markConnected}. */
-    @Deprecated
-    @SuppressWarnings("InlineMeSuggester") // the API does not depend on Error Prone's annotations
-    public boolean goesOn() {
-        return markConnected();
-    }
-
     /**
      * Runs the loop, and reports on its thread how it fares.
      *

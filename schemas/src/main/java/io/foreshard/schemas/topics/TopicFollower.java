@@ -215,7 +215,7 @@ public final class TopicFollower<T extends SpecificRecord> implements Runnable {
             }
             return;
         }
-        codec.tryDecode(from.value())
+        codec.tryDecode(from.value(), from.headers())
                 .ifDecodedOrElse(value -> handle(from, value), rejected -> refuse(from, rejected.detail()));
     }
 

@@ -75,7 +75,7 @@ class SchemaCompatibilityTest {
                 Optional.of(schema),
                 newestStored(schema),
                 schema.getName()
-                        + " changed: if no release has it (see FrozenSchemasTest), store it as the next version with"
+                        + " changed: put its released form into codec/released, and store it as the next version with"
                         + " -D" + STORE_AS + "=N -Dtest=SchemaCompatibilityTest");
     }
 

@@ -35,7 +35,7 @@ final class ScoreNotes {
     private void see(ConsumerRecord<byte[], byte[]> record) {
         hasSeenRecord = true;
         if (!hasNotedAssumedHomes) {
-            codec.tryDecode(record.value()).ifDecodedOrElse(this::noteIfAssumed, rejected -> {});
+            codec.tryDecode(record.value(), record.headers()).ifDecodedOrElse(this::noteIfAssumed, rejected -> {});
         }
     }
 

@@ -78,7 +78,7 @@ abstract class TopicCommand extends DeploymentCommand {
                     follow || limit == null ? printer : record -> keepWithinLimit(latest, record);
             readUnlimited(
                     reading,
-                    record -> codec.tryDecode(record.value())
+                    record -> codec.tryDecode(record.value(), record.headers())
                             .ifDecodedOrElse(
                                     score -> {
                                         if (wanted.test(score)) {

@@ -138,20 +138,21 @@ public record JobQueries(Servers servers, Duration timeout) {
             servers.publish(Topic.CUSTOMER_QUERIES, key, CustomerQuery.class, List.of(query));
             RecordCodec<CustomerReport> codec = RecordCodec.of(CustomerReport.class, reports.schemas());
             List<JobReply> replies = new ArrayList<>();
-            Consumer<ConsumerRecord<byte[], byte[]>> reader = record -> codec.tryDecode(record.value())
-                    .ifDecodedOrElse(
-                            report -> {
-                                if (report.getQueryId().equals(query.getId())) {
-                                    JobReply reply = new JobReply(
-                                            report,
-                                            optionsOf(record),
-                                            SubmissionHeader.read(record.headers()),
-                                            ExcludedHeader.read(record.headers()));
-                                    replies.removeIf(reply::isFromSameJobAs);
-                                    replies.add(reply);
-                                }
-                            },
-                            unreadable -> {});
+            Consumer<ConsumerRecord<byte[], byte[]>> reader =
+                    record -> codec.tryDecode(record.value(), record.headers())
+                            .ifDecodedOrElse(
+                                    report -> {
+                                        if (report.getQueryId().equals(query.getId())) {
+                                            JobReply reply = new JobReply(
+                                                    report,
+                                                    optionsOf(record),
+                                                    SubmissionHeader.read(record.headers()),
+                                                    ExcludedHeader.read(record.headers()));
+                                            replies.removeIf(reply::isFromSameJobAs);
+                                            replies.add(reply);
+                                        }
+                                    },
+                                    unreadable -> {});
             if (reports.pollUntil(() -> isComplete.test(replies), timeout, reader)) {
                 boolean unused = reports.pollUntil(() -> false, grace, reader);
             }

@@ -64,7 +64,7 @@ public final class TopicReading implements AutoCloseable {
     public <T extends SpecificRecord> Consumer<ConsumerRecord<byte[], byte[]>> decoding(
             Class<T> type, Consumer<T> onValue, Consumer<String> onUnreadable) {
         RecordCodec<T> codec = RecordCodec.of(type, schemas);
-        return record -> codec.tryDecode(record.value())
+        return record -> codec.tryDecode(record.value(), record.headers())
                 .ifDecodedOrElse(onValue, rejected -> onUnreadable.accept("unreadable: " + rejected.detail()));
     }
 

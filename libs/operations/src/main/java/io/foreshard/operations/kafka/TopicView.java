@@ -94,7 +94,7 @@ public final class TopicView<T extends SpecificRecord, V> {
         if (partitionsAfterGap.remove(record.partition())) {
             noteMissing(published);
         }
-        codec.tryDecode(record.value())
+        codec.tryDecode(record.value(), record.headers())
                 .ifDecodedOrElse(
                         decoded -> reduction.valueOf(decoded, record).ifPresent(value -> keep(value, published)),
                         rejected -> latestUnreadable = Comparators.max(latestUnreadable, published));

@@ -64,7 +64,7 @@ final class PolicyMessages {
                 continue;
             }
             try {
-                codec.tryDecode(record.value())
+                codec.tryDecode(record.value(), record.headers())
                         .ifDecodedOrElse(
                                 policy -> add(record, policy, policies), rejected -> refuse.accept(rejected.detail()));
             } catch (IllegalArgumentException e) {

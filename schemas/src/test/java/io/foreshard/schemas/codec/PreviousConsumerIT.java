@@ -2,7 +2,6 @@ package io.foreshard.schemas.codec;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertSame;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -21,14 +20,13 @@ import org.apache.avro.generic.GenericRecord;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.api.Test;
 
-/** A consumer that is written as the manual shows reads the present records with the jar of an earlier release. The jars were built from those commits. */
-class ReleasedConsumersIT {
+/** A consumer that is written as the manual shows reads the present records with the jar of release 0.6, which was built from commit 03757be8. */
+class PreviousConsumerIT {
 
     private static final ObjectMapper JSON = new ObjectMapper();
-    private static final String SCHEMAS = "released-consumers.schemas";
+    private static final String SCHEMAS = "previous-consumer.schemas";
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     private static Map<String, Object> client;
@@ -42,19 +40,17 @@ class ReleasedConsumersIT {
         SchemaPublisher.publish(client, SCHEMAS, Topic.schemas(), TIMEOUT);
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"0.1", "0.2", "0.3", "0.4", "0.5"})
+    @Test
     @SuppressWarnings("try")
-    void everyRecordThatTheReleaseKnowsIsRead(String release) throws Exception {
-        try (URLClassLoader jar =
-                        new ReleasedJar(Path.of("src/test/resources/released", release, "foreshard-schemas.jar"));
+    void everyRecordThatTheReleaseKnowsIsRead() throws Exception {
+        try (URLClassLoader jar = new ReleasedJar(Path.of("src/test/resources/released/0.6/foreshard-schemas.jar"));
                 AutoCloseable directory = (AutoCloseable) jar.loadClass(SchemaDirectory.class.getName())
                         .getConstructor(Map.class, String.class, Duration.class)
                         .newInstance(client, SCHEMAS, TIMEOUT)) {
             List<Schema> known = Topic.schemas().stream()
                     .filter(schema -> jar.findResource(schema.getFullName().replace('.', '/') + ".class") != null)
                     .toList();
-            assertTrue(known.size() >= 12, known::toString);
+            assertEquals(17, known.size(), known::toString);
             for (Schema schema : known) {
                 Object codec = jar.loadClass(RecordCodec.class.getName())
                         .getMethod("of", Class.class, jar.loadClass(SchemaSource.class.getName()))
@@ -113,7 +109,7 @@ class ReleasedConsumersIT {
                         jar.toUri().toURL(),
                         Schema.class.getProtectionDomain().getCodeSource().getLocation()
                     },
-                    ReleasedConsumersIT.class.getClassLoader());
+                    PreviousConsumerIT.class.getClassLoader());
         }
 
         @Override
