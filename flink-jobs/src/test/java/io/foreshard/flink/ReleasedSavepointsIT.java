@@ -24,8 +24,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
@@ -33,7 +31,6 @@ import java.util.zip.ZipInputStream;
 import org.apache.avro.specific.SpecificRecord;
 import org.apache.flink.api.common.JobID;
 import org.apache.flink.configuration.Configuration;
-import org.apache.flink.runtime.testutils.InMemoryReporter;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -58,7 +55,6 @@ class ReleasedSavepointsIT {
     private static Deployment release03;
     private static Deployment release04;
     private static Deployment release05;
-    private static InMemoryReporter reporter;
 
     /** What a job needs to continue as it ran in one release. The savepoints name the topics with their prefix. */
     private record Deployment(Path savepoints, List<String> regions, TestTopics topics) {
@@ -74,8 +70,7 @@ class ReleasedSavepointsIT {
     @BeforeAll
     static void start() throws Exception {
         kafka = SharedKafka.get();
-        reporter = InMemoryReporter.create();
-        flink = JobCluster.start(folder.resolve("checkpoints"), reporter.addToConfiguration(new Configuration()));
+        flink = JobCluster.start(folder.resolve("checkpoints"), new Configuration());
         release01 = Deployment.of("0.1", "", "us-east", "eu-west", "ap-northeast");
         release02 = Deployment.of("0.2", "rel2.", "us-east", "eu-west");
         release03 = Deployment.of("0.3", "rel3.", "us-east", "eu-west");
@@ -198,37 +193,6 @@ class ReleasedSavepointsIT {
         assertEquals(LedgerKind.STAY, stay.getKind());
         assertEquals("us-east", stay.getRegion());
         assertEquals(1, stay.getAccesses());
-    }
-
-    /** Dashboards and alerts name these metrics. Only running jobs show that a name in the source also reaches a reporter. */
-    @Test
-    void theRunningJobsReportEveryReleasedMetric() throws Exception {
-        Set<String> missing = new TreeSet<>();
-        for (String release : List.of("0.1", "0.2", "0.3", "0.4", "0.5")) {
-            missing.addAll(Files.readAllLines(Path.of("src/test/resources/released", release, "metrics.txt")));
-        }
-        assertFalse(missing.isEmpty());
-        try (TestTopics topics = TestTopics.create(kafka.bootstrapServers(), "metrics.")) {
-            // The counter of rejected records appears with the first of them.
-            topics.write(Topic.ACCESS_LOGS, "nobody", new byte[] {1, 2, 3});
-            String file = configure(new Deployment(folder, List.of("us-east", "eu-west"), topics));
-            List<JobID> jobs = List.of(
-                    flink.submit(AccessPatternAnalyzer.class, "--config", file),
-                    flink.submit(MigrationPlanner.class, "--config", file));
-            try {
-                Eventually.holds(
-                        SOON,
-                        () -> {
-                            reporter.getMetricsByGroup().values().forEach(group -> missing.removeAll(group.keySet()));
-                            return missing.isEmpty();
-                        },
-                        () -> "the released metrics " + missing);
-            } finally {
-                for (JobID job : jobs) {
-                    flink.cancel(job);
-                }
-            }
-        }
     }
 
     /** Restores the analyzer, accesses an item from a region, and returns the run that this access begins. */

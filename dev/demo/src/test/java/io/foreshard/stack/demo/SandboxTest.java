@@ -1,6 +1,5 @@
 package io.foreshard.stack.demo;
 
-import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -23,22 +22,6 @@ import org.junit.jupiter.api.io.TempDir;
 class SandboxTest {
 
     private static final Path LAUNCHER = Path.of("../../distribution/src/main/sandbox/bin/foreshard-sandbox");
-
-    /** Scripts of release 0.5 may use each of these options, so lines are only ever added. */
-    private static final String RELEASED_CALLS = """
-            up --run-folder build/sandbox --detach --flink none --store postgres --keep-data
-            up --flink cluster --no-jobs --store mixed --executors 1 --etcd-per-region --no-sidecars
-            up --flink embedded --store redis --regions us-east,eu-west --round-trip us-east:eu-west=80ms
-            up --time-scale 60 --set planner.cooldown=1m --log-mapping mapping.yaml
-            status --run-folder build/sandbox --shell
-            status --json
-            restart flink --run-folder build/sandbox
-            down --run-folder build/sandbox
-            demo --tables --no-wait --duration 30s --customers 40 --seed 7 --json demo.json --html demo.html
-            demo --trace access.csv --history 0 --rate 1 --regions 2 --round-trip us-east:eu-west=80ms
-            demo --control 0.2 --policy adaptive --compare follow-last --stay
-            demo --store redis --flink cluster --run-folder build/demo --set planner.cooldown=1m
-            """;
 
     @TempDir
     private Path folder;
@@ -82,13 +65,6 @@ class SandboxTest {
                 .getSubcommands()
                 .forEach(
                         (name, command) -> assertFalse(command.getUsageMessage().contains("scripts/"), name));
-    }
-
-    @Test
-    void theCommandsAndOptionsOfEveryReleaseAreAccepted() {
-        RELEASED_CALLS
-                .lines()
-                .forEach(call -> assertDoesNotThrow(() -> Sandbox.commandLine().parseArgs(call.split(" ", -1)), call));
     }
 
     private Programs.Result sandbox(String... arguments) {

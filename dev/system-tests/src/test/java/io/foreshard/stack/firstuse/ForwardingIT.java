@@ -374,11 +374,7 @@ class ForwardingIT {
         ComponentRecord store = store(place.region());
         String url = "postgresql://%s:%s@127.0.0.1:%d/%s"
                 .formatted(store.user(), store.password(), store.port(), store.database());
-        // Sites keep the nginx.conf that they have copied, so one region runs a released one.
-        Path example = place.region().equals(US)
-                ? ForwardingRegion.exampleWithReleasedProxy(folder.resolve("example-" + place.port()))
-                : ForwardingRegion.EXAMPLE;
-        return open(ForwardingRegion.start(example, place, sidecarPort, url, folder.resolve("shop-" + place.port())));
+        return open(ForwardingRegion.start(place, sidecarPort, url, folder.resolve("shop-" + place.port())));
     }
 
     private int forwardingPort(Region region) {

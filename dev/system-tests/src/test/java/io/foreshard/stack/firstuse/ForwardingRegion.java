@@ -24,12 +24,12 @@ record ForwardingRegion(Region region, int port, Path folder, ChildProcess proce
     /** The ports of a region's nginx, and the region and port to which it forwards. */
     record Place(Region region, int port, int portForProxies, Region other, int otherPort) {}
 
-    static ForwardingRegion start(Path example, Place place, int sidecarPort, String databaseUrl, Path folder)
+    static ForwardingRegion start(Place place, int sidecarPort, String databaseUrl, Path folder)
             throws IOException, InterruptedException {
         Files.createDirectories(folder);
         List<String> command = List.of(
                 "bash", // A temporary folder need not allow programs to run.
-                example.resolve("run-region").toString(),
+                EXAMPLE.resolve("run-region").toString(),
                 place.region().name(),
                 Integer.toString(place.port()),
                 Integer.toString(place.portForProxies()),
@@ -46,16 +46,6 @@ record ForwardingRegion(Region region, int port, Path folder, ChildProcess proce
         HealthCheck answers = () -> HealthChecks.status(place.port(), "/") == 404;
         answers.await("the shop of " + place.region(), process, Duration.ofMinutes(2));
         return new ForwardingRegion(place.region(), place.port(), folder, process);
-    }
-
-    /** Copies the example into a folder, with the nginx.conf of release 0.4, and returns that folder. */
-    static Path exampleWithReleasedProxy(Path folder) throws IOException {
-        Files.createDirectories(folder);
-        for (String file : List.of("run-region", "shop.py")) {
-            Files.copy(EXAMPLE.resolve(file), folder.resolve(file));
-        }
-        Files.copy(Path.of("src/test/resources/released/0.4/nginx.conf"), folder.resolve("nginx.conf"));
-        return folder;
     }
 
     /** The lines of {@code arrived.log} or {@code forwarded.log} about a customer. nginx writes one just after it has answered. */

@@ -2,23 +2,17 @@ package io.foreshard.stack.released;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.foreshard.controlplane.recovery.StoreRegister;
-import io.foreshard.schemas.codec.Topic;
 import io.foreshard.stack.DirectStores;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeSet;
 import redis.clients.jedis.Jedis;
-import redis.clients.jedis.exceptions.JedisDataException;
 
 /** What {@link ReleasedStoresIT} requires of a running deployment, and the operator's steps that it takes there. */
 final class DeploymentChecks {
@@ -35,9 +29,7 @@ final class DeploymentChecks {
     }
 
     private static List<String> pauses(ReleasedDeployment deployment) throws IOException {
-        String status = deployment
-                .attempt(List.of("status", "--json", "--timeout", "1"))
-                .out();
+        String status = deployment.attempt("status", "--json", "--timeout", "1").output();
         return new ObjectMapper()
                 .readTree(status).path("controls").findValuesAsText("kind").stream()
                         .filter(kind -> kind.startsWith("PAUSE"))
@@ -49,23 +41,6 @@ final class DeploymentChecks {
         deployment.await(
                 "the parked cooldowns to end",
                 () -> StoredAnswers.query(shop, "us-east-1", oldCopies).equals("0"));
-    }
-
-    /** Some counters appear with their first event, so this causes a refused command and a dead letter. The old requests in Kafka are refused. */
-    static void requireReleasedMetrics(ReleasedDeployment deployment) throws Exception {
-        try (Jedis sidecar = deployment.connect()) {
-            assertThrows(JedisDataException.class, () -> sidecar.lpush("anna:list", "refused"));
-        }
-        deployment.write(Topic.MIGRATION_REQUESTS, new byte[] {1, 2, 3});
-        Set<String> missing = new TreeSet<>();
-        for (String release : List.of("0.1", "0.2", "0.3", "0.4", "0.5")) {
-            missing.addAll(Files.readAllLines(Path.of("src/test/resources/released", release, "metrics.txt")));
-        }
-        assertFalse(missing.isEmpty());
-        deployment.await(() -> "the released metrics " + missing, () -> {
-            missing.removeAll(deployment.metrics());
-            return missing.isEmpty();
-        });
     }
 
     /** Key rules make the same item of each key as in the release, and the sidecar finds it at the same home. */

@@ -18,7 +18,9 @@ import io.foreshard.servers.HealthChecks;
 import io.foreshard.servers.JavaProgram;
 import io.foreshard.servers.KafkaServer;
 import io.foreshard.servers.PortLease;
+import io.foreshard.servers.Programs;
 import io.foreshard.stack.PrometheusText;
+import io.foreshard.stack.Release;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -30,12 +32,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.EnumMap;
-import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Future;
 import java.util.function.Supplier;
@@ -69,7 +69,6 @@ final class ReleasedDeployment implements AutoCloseable {
     /** The memory of a script is a share of the heap. This is the heap on the 512 MB that the manual of release 0.3 recommends. */
     private static final String SIDECAR_HEAP = "256m";
 
-    private final Build build;
     private final Path folder;
     private final Path configuration;
     private final EtcdServer etcd;
@@ -77,10 +76,9 @@ final class ReleasedDeployment implements AutoCloseable {
     private final String prefix;
     private final HttpClient http = HttpClient.newHttpClient();
     private final Map<Port, PortLease> ports = new EnumMap<>(Port.class);
-    private final Map<String, ChildProcess> services = new HashMap<>();
+    private final List<ChildProcess> services = new ArrayList<>();
 
-    private ReleasedDeployment(Build build, Path folder, KafkaServer kafka, String prefix) {
-        this.build = build;
+    private ReleasedDeployment(Path folder, KafkaServer kafka, String prefix) {
         this.folder = folder;
         this.configuration = folder.resolve("foreshard.yaml");
         this.etcd = EtcdServer.start(folder.resolve("etcd"));
@@ -95,14 +93,12 @@ final class ReleasedDeployment implements AutoCloseable {
     /**
      * Starts an empty etcd.
      *
-     * @param build the programs that run
      * @param prefix of all keys in etcd
      * @param settings regions and partitions, as lines of foreshard.yaml
      */
-    static ReleasedDeployment start(Build build, Path folder, KafkaServer kafka, String prefix, String settings)
-            throws IOException {
+    static ReleasedDeployment start(Path folder, KafkaServer kafka, String prefix, String settings) throws IOException {
         Files.createDirectories(folder);
-        ReleasedDeployment deployment = new ReleasedDeployment(build, folder, kafka, prefix);
+        ReleasedDeployment deployment = new ReleasedDeployment(folder, kafka, prefix);
         Files.writeString(
                 deployment.configuration,
                 settings
@@ -168,14 +164,13 @@ final class ReleasedDeployment implements AutoCloseable {
     }
 
     /** Writes the saved records of a release, one file per topic, to the topics that {@link #load} has created. */
-    void loadTopics(Path saved, Topic... leftOut) throws Exception {
+    void loadTopics(Path saved) throws Exception {
         ObjectMapper json = new ObjectMapper();
         List<Future<RecordMetadata>> sent = new ArrayList<>();
         try (var producer = producer()) {
             for (Topic topic : Topic.values()) {
                 Path file = saved.resolve(topic.topicName() + ".jsonl");
-                boolean wanted = Files.exists(file) && !List.of(leftOut).contains(topic);
-                List<String> lines = wanted ? Files.readAllLines(file) : List.of();
+                List<String> lines = Files.exists(file) ? Files.readAllLines(file) : List.of();
                 // The option --limit takes the latest records, and those of one millisecond have no order.
                 long timestamp = System.currentTimeMillis() - lines.size();
                 for (String line : lines) {
@@ -201,13 +196,6 @@ final class ReleasedDeployment implements AutoCloseable {
             record.headers().add(header.getKey(), header.getValue().binaryValue());
         }
         return record;
-    }
-
-    /** Writes one record as it is. */
-    void write(Topic topic, byte[] value) throws Exception {
-        try (var producer = producer()) {
-            producer.send(new ProducerRecord<>(nameOf(topic), value)).get();
-        }
     }
 
     private KafkaProducer<byte[], byte[]> producer() {
@@ -257,22 +245,10 @@ final class ReleasedDeployment implements AutoCloseable {
         service("192m", "io.foreshard.executor.MigrationExecutor", "--id", "executor-1");
     }
 
-    /** Changes {@code executor.cooldown} for the next executor. */
-    void setCooldown(String cooldown) throws IOException {
-        String text = Files.readString(configuration);
-        Files.writeString(configuration, text.replaceFirst("cooldown: \\w+", "cooldown: " + cooldown));
-    }
-
-    /** Starts a service, after an orderly stop if it runs already. */
     private void service(String heap, String mainClass, String... arguments) {
-        ChildProcess running = services.remove(mainClass);
-        if (running != null) {
-            running.close();
-        }
-        List<String> command =
-                JavaProgram.service(build.classPath(), heap, mainClass, configuration, List.of(arguments));
+        List<String> command = JavaProgram.service(heap, mainClass, configuration, arguments);
         Path log = folder.resolve(mainClass + ".log");
-        services.put(mainClass, ChildProcess.start(ChildProcess.Spec.of(mainClass, command, folder, log)));
+        services.add(ChildProcess.start(ChildProcess.Spec.of(mainClass, command, folder, log)));
     }
 
     ForeshardConfiguration configuration() {
@@ -281,14 +257,6 @@ final class ReleasedDeployment implements AutoCloseable {
 
     int port(Port port) {
         return requireNonNull(ports.get(port)).port();
-    }
-
-    Path folder() {
-        return folder;
-    }
-
-    Build build() {
-        return build;
     }
 
     String sidecarUri() {
@@ -304,21 +272,18 @@ final class ReleasedDeployment implements AutoCloseable {
 
     /** Runs a subcommand of {@code foreshard}, which must succeed. @return its lines */
     List<String> run(String... arguments) {
-        Build.Outcome outcome = attempt(List.of(arguments));
-        String printed = outcome.out() + outcome.err();
-        assertEquals(0, outcome.exitCode(), () -> List.of(arguments) + ": " + printed);
-        return printed.lines().toList();
+        Programs.Result result = attempt(arguments);
+        assertEquals(0, result.exitCode(), () -> List.of(arguments) + ": " + result.output());
+        return result.output().lines().toList();
     }
 
     boolean succeeds(String... arguments) {
-        return attempt(List.of(arguments)).exitCode() == 0;
+        return attempt(arguments).exitCode() == 0;
     }
 
     /** Runs a subcommand of {@code foreshard}, which may fail. */
-    Build.Outcome attempt(List<String> arguments) {
-        List<String> all = new ArrayList<>(arguments);
-        all.addAll(List.of("--config", configuration.toString()));
-        return build.foreshard(all);
+    Programs.Result attempt(String... arguments) {
+        return Release.CURRENT.foreshard(configuration, arguments);
     }
 
     /** Where the map has an item. */
@@ -338,15 +303,6 @@ final class ReleasedDeployment implements AutoCloseable {
         Object reply = sidecar.sendCommand(() -> command.getBytes(UTF_8), key);
         List<?> fields = (List<?>) SafeEncoder.encodeObject(reply);
         return (String) fields.get(fields.indexOf(name) + 1);
-    }
-
-    /** Returns the names of the series that the sidecar and the executor export now. A histogram counts if it has buckets. */
-    Set<String> metrics() throws IOException {
-        String pages = PrometheusText.read(port(Port.SIDECAR)) + "\n" + PrometheusText.read(port(Port.EXECUTOR));
-        return pages.lines()
-                .filter(line -> !line.startsWith("#"))
-                .map(line -> line.split("(_bucket)?[{ ]", 2)[0])
-                .collect(Collectors.toSet());
     }
 
     double sidecarMetric(String name) throws IOException {
@@ -373,7 +329,7 @@ final class ReleasedDeployment implements AutoCloseable {
     @Override
     public void close() {
         // Nothing is read afterwards, so the processes need no time to stop in order.
-        services.values().forEach(ChildProcess::kill);
+        services.forEach(ChildProcess::kill);
         etcd.close();
         ports.values().forEach(PortLease::close);
     }

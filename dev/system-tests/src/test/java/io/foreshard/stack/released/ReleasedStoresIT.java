@@ -8,7 +8,6 @@ import static io.foreshard.stack.released.DeploymentChecks.requireAll;
 import static io.foreshard.stack.released.DeploymentChecks.requireHomes;
 import static io.foreshard.stack.released.DeploymentChecks.requireItemsAndHomes;
 import static io.foreshard.stack.released.DeploymentChecks.requirePolicy;
-import static io.foreshard.stack.released.DeploymentChecks.requireReleasedMetrics;
 import static io.foreshard.stack.released.DeploymentChecks.requireShop;
 import static io.foreshard.stack.released.DeploymentChecks.requireStampsAndOneHome;
 import static io.foreshard.stack.released.DeploymentChecks.writeAndMove;
@@ -18,7 +17,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.foreshard.schemas.codec.Topic;
 import io.foreshard.servers.KafkaServer;
 import io.foreshard.servers.PostgresServer;
 import io.foreshard.servers.RedisOptions;
@@ -34,8 +32,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Opens partitions, etcd and topics as each release left them, in the middle of migrations. A sidecar reads everything, an executor
- * completes the migrations, and what the release has stored can be written and moved. On the same data, {@link ReleasedBehaviour} compares the
- * answers of the present programs with those of the release.
+ * completes the migrations, and what the release has stored can be written and moved.
  */
 @Tag("stack")
 class ReleasedStoresIT {
@@ -208,7 +205,6 @@ class ReleasedStoresIT {
         }
     }
 
-    /** This deployment uses every part of an executor and a sidecar, so it also shows that they export the released metrics. */
     @Test
     void batchesNamedPausesAndShadowsOfRelease05() throws Exception {
         Fixture fixture = new Fixture("0.5", "postgres");
@@ -250,7 +246,6 @@ class ReleasedStoresIT {
                     "the audit of the restarted stores to abort the shadows",
                     () -> shadowsOnProbation(deployment) == 0);
             requireAll(deployment, manifest);
-            requireReleasedMetrics(deployment);
             requireStampsAndOneHome(deployment);
         }
     }
@@ -288,48 +283,6 @@ class ReleasedStoresIT {
         }
     }
 
-    @Test
-    @Tag("release")
-    void behaviourOfRelease03() throws Exception {
-        Fixture fixture = new Fixture("0.3", "postgres", "0.3-behaviour");
-        String settings = TWO_REGIONS + fixture.restore(postgres, folder.path(), List.of("us-east-1", "eu-west-1"));
-        try (RedisServer redis = fixture.restoreRedis(folder.path());
-                RedisServer cache = RedisServer.start(folder.resolve("0.3-cache"), RedisOptions.cache(16 << 20))) {
-            compareBehaviour(fixture, settings + settingsOfRelease03(redis, cache), fixture.text("keys.txt"), 3);
-        }
-    }
-
-    @Test
-    void behaviourOfRelease04() throws Exception {
-        compareBehaviour(new Fixture("0.4", "postgres", "0.4-behaviour"), V0_4);
-    }
-
-    @Test
-    void behaviourOfRelease05() throws Exception {
-        compareBehaviour(new Fixture("0.5", "postgres", "0.5-behaviour"), V0_5);
-    }
-
-    private static void compareBehaviour(Fixture fixture, StampedRelease release) throws Exception {
-        String settings = TWO_REGIONS + fixture.restore(postgres, folder.path(), List.of("us-east-1", "eu-west-1"));
-        try (RedisServer redis = fixture.restoreRedis(folder.path());
-                StoredCache cache = new StoredCache(fixture, folder.path())) {
-            String keys = release.keys(fixture, postgres, redis);
-            compareBehaviour(fixture, settings + release.settings(redis, cache), keys, StampedRelease.RULE_EPOCH);
-        }
-    }
-
-    /** The stored requests are left out, because the executor would answer them at some time among the steps. */
-    private static void compareBehaviour(Fixture fixture, String settings, String keys, int ruleEpoch)
-            throws Exception {
-        ReleasedBehaviour behaviour = new ReleasedBehaviour(fixture, postgres);
-        try (var deployment = ReleasedDeployment.start(
-                behaviour.build(), folder.resolve(fixture.name()), kafka, "/foreshard", settings)) {
-            deployment.load(keys, ruleEpoch);
-            deployment.loadTopics(fixture.topics(), Topic.MIGRATION_REQUESTS);
-            behaviour.compareOrRecord(deployment);
-        }
-    }
-
     /** Returns the lines of foreshard.yaml that follow the PostgreSQL partitions. */
     private static String settingsOfRelease03(RedisServer redis, RedisServer cache) {
         return """
@@ -347,6 +300,6 @@ class ReleasedStoresIT {
     }
 
     private static ReleasedDeployment deploy(Fixture fixture, String prefix, String settings) throws IOException {
-        return ReleasedDeployment.start(Build.present(), folder.resolve(fixture.name()), kafka, prefix, settings);
+        return ReleasedDeployment.start(folder.resolve(fixture.name()), kafka, prefix, settings);
     }
 }

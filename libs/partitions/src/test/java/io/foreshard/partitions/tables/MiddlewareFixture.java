@@ -79,12 +79,7 @@ abstract class MiddlewareFixture {
 
     ChildProcess start(Framework framework, int databasePort, String database, Map<String, String> options)
             throws Exception {
-        return start(framework, SHOPS, databasePort, database, options);
-    }
-
-    ChildProcess start(Framework framework, Path shops, int databasePort, String database, Map<String, String> options)
-            throws Exception {
-        Files.copy(shops.resolve(framework.shop), folder.resolve(framework.shop), REPLACE_EXISTING);
+        Files.copy(SHOPS.resolve(framework.shop), folder.resolve(framework.shop), REPLACE_EXISTING);
         Files.deleteIfExists(folder.resolve("waiting"));
         if (framework == Framework.EXPRESS && !Files.exists(folder.resolve("node_modules"))) {
             Files.writeString(folder.resolve("package.json"), Scripts.resource("middleware/package.json"));
@@ -104,7 +99,7 @@ abstract class MiddlewareFixture {
                 Integer.toString(lease.port()),
                 Integer.toString(databasePort),
                 database);
-        Map<String, String> environment = new HashMap<>(loadingFrom(MIDDLEWARE));
+        Map<String, String> environment = new HashMap<>(loadingTheMiddleware());
         environment.putAll(options);
         environment.put("PYTHONDONTWRITEBYTECODE", "1");
         Path log = Files.createTempFile(folder.path(), framework + "-", ".log");
@@ -112,8 +107,8 @@ abstract class MiddlewareFixture {
                 .withEnvironment(environment));
     }
 
-    static Map<String, String> loadingFrom(Path middleware) {
-        String path = middleware.toAbsolutePath().toString();
+    static Map<String, String> loadingTheMiddleware() {
+        String path = MIDDLEWARE.toAbsolutePath().toString();
         return Map.of("PYTHONPATH", path, "RUBYLIB", path, "NODE_PATH", path);
     }
 

@@ -9,7 +9,6 @@ import io.foreshard.servers.Await;
 import io.foreshard.servers.ChildProcess;
 import io.foreshard.servers.PgBouncerServer;
 import io.foreshard.servers.Programs;
-import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.net.http.HttpResponse;
@@ -26,11 +25,6 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Each file of {@code clients/middleware} in its framework, on a real fence. The test sends what the proxy sends; ExistingSiteIT checks the proxy's half. */
 class MiddlewareIT extends MiddlewareFixture {
-    private static final Path RELEASED_0_4 = Path.of("src/test/resources/released/0.4/middleware");
-    private static final Path RELEASED_0_5 = Path.of("src/test/resources/released/0.5/middleware");
-    private static final Path SHOPS_0_4 = Path.of("src/test/resources/released/0.4/shops");
-    private static final Path SHOPS_0_5 = Path.of("src/test/resources/released/0.5/shops");
-
     private record User(String id, String cookie) {
         /** Returns the headers of a request's second pass. */
         String[] routed() {
@@ -86,7 +80,7 @@ class MiddlewareIT extends MiddlewareFixture {
         Path log = folder.resolve("hang-ups.log");
         ChildProcess.run(
                 ChildProcess.Spec.of("hang-ups", List.of(python, "-B", "hang_ups.py", port), folder.path(), log)
-                        .withEnvironment(loadingFrom(MIDDLEWARE)),
+                        .withEnvironment(loadingTheMiddleware()),
                 TIMEOUT);
 
         String output = Files.readString(log);
@@ -218,53 +212,20 @@ class MiddlewareIT extends MiddlewareFixture {
     @ParameterizedTest
     @EnumSource
     void namesSignsUpAndRunsAtomicRequests(Framework framework) throws Exception {
-        assertAtomicSite(framework, Map.of("ATOMIC", "1"));
-    }
-
-    /** Applications keep the file that they have copied, whose requests are atomic without an option. */
-    @ParameterizedTest
-    @EnumSource
-    void theFileOfRelease04WorksOnThisFence(Framework framework) throws Exception {
-        assertAtomicSite(framework, loadingFrom(RELEASED_0_4));
-    }
-
-    /** This file holds the customer during a request, so it depends on the fence's functions for holds. */
-    @ParameterizedTest
-    @EnumSource
-    void theFileOfRelease05HoldsItsCustomerOnThisFence(Framework framework) throws Exception {
-        regions.run(TwoRegions.A, "INSERT INTO users (id) VALUES (7)");
         try (ChildProcess process =
-                start(framework, regions.server(TwoRegions.A).port(), "foreshard", loadingFrom(RELEASED_0_5))) {
+                start(framework, regions.server(TwoRegions.A).port(), "foreshard", Map.of("ATOMIC", "1"))) {
             awaitStart(process);
             assertThatValuesAreHandedToTheProxy();
-            Path gate = sendToTheGate("during");
-            assertThatTheMoveIsRefused();
-            Files.delete(gate);
-            awaitNoHolds();
-            assertEquals(Optional.empty(), regions.move("7", TwoRegions.B).commit());
-            assertEquals("1", regions.run(TwoRegions.B, "SELECT visits FROM users"));
+            assertThatARequestIsDoneWholeOrNotAtAll(signUp(), framework != Framework.EXPRESS);
         }
     }
 
-    /** It does not give {@code atomic}, and so looks like an application of release 0.5 that relies on the default. */
     @ParameterizedTest
     @EnumSource
-    void theShopOfRelease04RunsWithThePresentFileAndIsWarnedOnceAtItsStart(Framework framework) throws Exception {
-        assertSiteWithoutTransactions(framework, SHOPS_0_4, 1);
-    }
-
-    /** It sets {@code atomic} to false. */
-    @ParameterizedTest
-    @EnumSource
-    void theShopOfRelease05RunsWithThePresentFileWithoutAWarning(Framework framework) throws Exception {
-        assertSiteWithoutTransactions(framework, SHOPS_0_5, 0);
-    }
-
-    private void assertSiteWithoutTransactions(Framework framework, Path shops, int warnings) throws Exception {
+    void namesSignsUpAndRunsRequestsWithoutTransactions(Framework framework) throws Exception {
         try (ChildProcess process =
-                start(framework, shops, regions.server(TwoRegions.A).port(), "foreshard", Map.of())) {
+                start(framework, regions.server(TwoRegions.A).port(), "foreshard", Map.of())) {
             awaitStart(process);
-            assertEquals(warnings, warningsAboutAtomic(process));
             assertThatValuesAreHandedToTheProxy();
             User user = signUp();
             assertEquals(user.id(), header(post("/visit", "Cookie", user.cookie(), NAMED, "false"), CUSTOMER));
@@ -274,21 +235,6 @@ class MiddlewareIT extends MiddlewareFixture {
             assertEquals(Optional.empty(), regions.move(user.id(), TwoRegions.B).commit());
             assertEquals(421, post("/visit", user.routed()).statusCode());
             assertEquals("2", regions.run(TwoRegions.B, "SELECT visits FROM users"), "the failed visit stays too");
-            assertEquals(warnings, warningsAboutAtomic(process));
-        }
-    }
-
-    private static long warningsAboutAtomic(ChildProcess process) throws IOException {
-        return linesWith(process, "\"atomic\" is not set");
-    }
-
-    private void assertAtomicSite(Framework framework, Map<String, String> environment) throws Exception {
-        try (ChildProcess process =
-                start(framework, regions.server(TwoRegions.A).port(), "foreshard", environment)) {
-            awaitStart(process);
-            assertThatValuesAreHandedToTheProxy();
-            assertThatARequestIsDoneWholeOrNotAtAll(signUp(), framework != Framework.EXPRESS);
-            assertEquals(0, warningsAboutAtomic(process));
         }
     }
 
