@@ -55,6 +55,7 @@ class ReleasedSavepointsIT {
     private static Deployment release03;
     private static Deployment release04;
     private static Deployment release05;
+    private static Deployment release06;
 
     /** What a job needs to continue as it ran in one release. The savepoints name the topics with their prefix. */
     private record Deployment(Path savepoints, List<String> regions, TestTopics topics) {
@@ -76,6 +77,7 @@ class ReleasedSavepointsIT {
         release03 = Deployment.of("0.3", "rel3.", "us-east", "eu-west");
         release04 = Deployment.of("0.4", "rel4.", "us-east", "eu-west");
         release05 = Deployment.of("0.5", "rel5.", "us-east", "eu-west");
+        release06 = Deployment.of("0.6", "rel6.", "us-east", "eu-west");
     }
 
     @AfterAll
@@ -85,6 +87,7 @@ class ReleasedSavepointsIT {
         release03.topics().close();
         release04.topics().close();
         release05.topics().close();
+        release06.topics().close();
         flink.close();
     }
 
@@ -119,6 +122,7 @@ class ReleasedSavepointsIT {
 
     /** This release also counts the accesses from each region over all runs. */
     @Test
+    @Tag("release")
     void theAnalyzerOfRelease04KnowsTheItemsHomeItsPreviousRunAndItsAnswers() throws Exception {
         AccessRun run = runAfterAccess(release04, new ItemId("41", "shop"), "eu-west");
         assertEquals("us-east-1", run.getHomePartition());
@@ -132,11 +136,25 @@ class ReleasedSavepointsIT {
 
     /** This release keeps an item's models and a customer's agenda in states of their own. */
     @Test
+    @Tag("release")
     void theAnalyzerOfRelease05KnowsTheItemsHomeItsPreviousRunAndItsAnswers() throws Exception {
         AccessRun run = runAfterAccess(release05, new ItemId("41", "shop"), "eu-west");
         assertEquals("us-east-1", run.getHomePartition());
         assertEquals(4, run.getHomeEpoch());
         assertEquals(new PreviousRun("us-east", 1798850229442L, 1798850230042L, 3L), run.getPrevious());
+        assertEquals(
+                Map.of("us-east", 3L, "eu-west", 1L),
+                run.getAnswers().getRegions().stream()
+                        .collect(toMap(RegionAnswers::getRegion, RegionAnswers::getAccesses)));
+    }
+
+    /** The release's last record of this item has the run, the home and three answers. */
+    @Test
+    void theAnalyzerOfRelease06KnowsTheItemsHomeItsPreviousRunAndItsAnswers() throws Exception {
+        AccessRun run = runAfterAccess(release06, new ItemId("41", "shop"), "eu-west");
+        assertEquals("us-east-1", run.getHomePartition());
+        assertEquals(5, run.getHomeEpoch());
+        assertEquals(new PreviousRun("us-east", 1799151678845L, 1799151679445L, 3L), run.getPrevious());
         assertEquals(
                 Map.of("us-east", 3L, "eu-west", 1L),
                 run.getAnswers().getRegions().stream()
@@ -177,6 +195,7 @@ class ReleasedSavepointsIT {
 
     /** The item had one access, at 1798627290265. */
     @Test
+    @Tag("release")
     void thePlannerOfRelease04KnowsWhatTheItemsStayHasBrought() throws Exception {
         LedgerEntry stay = stayAfterMove(release04, new ItemId("back", "profile"), "eu-west");
         assertEquals("s:back:profile:1798627290265", stay.getId());
@@ -187,9 +206,20 @@ class ReleasedSavepointsIT {
 
     /** The release's own ledger has this stay as open, with its beginning and one access. */
     @Test
+    @Tag("release")
     void thePlannerOfRelease05KnowsWhatTheItemsStayHasBrought() throws Exception {
         LedgerEntry stay = stayAfterMove(release05, new ItemId("again", "new"), "eu-west");
         assertEquals("s:again:new:1798850219582", stay.getId());
+        assertEquals(LedgerKind.STAY, stay.getKind());
+        assertEquals("us-east", stay.getRegion());
+        assertEquals(1, stay.getAccesses());
+    }
+
+    /** The release's own ledger has this stay as open, with its beginning and one access. */
+    @Test
+    void thePlannerOfRelease06KnowsWhatTheItemsStayHasBrought() throws Exception {
+        LedgerEntry stay = stayAfterMove(release06, new ItemId("again", "new"), "eu-west");
+        assertEquals("s:again:new:1799151677016", stay.getId());
         assertEquals(LedgerKind.STAY, stay.getKind());
         assertEquals("us-east", stay.getRegion());
         assertEquals(1, stay.getAccesses());
