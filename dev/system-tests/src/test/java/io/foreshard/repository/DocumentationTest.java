@@ -60,10 +60,8 @@ class DocumentationTest {
     }
 
     @Test
-    void options_exist_and_have_an_effect() {
-        Set<String> options = matches(
-                        "(?m)^\\| `([^`]+)`",
-                        read(ROOT.resolve("docs/configuration.md")).split("\n## Retired", 2)[0])
+    void options_exist() {
+        Set<String> options = matches("(?m)^\\| `([^`]+)`", read(ROOT.resolve("docs/configuration.md")))
                 .collect(Collectors.toSet());
         assertFalse(options.isEmpty());
         assertNamed(
@@ -145,7 +143,7 @@ class DocumentationTest {
     private static Map<Path, String> pages() {
         return Stream.concat(files(ROOT, 1), files(ROOT.resolve("docs"), 2))
                 .filter(file -> file.toString().endsWith(".md"))
-                .filter(file -> !file.endsWith("configuration.md")) // generated, retired options included
+                .filter(file -> !file.endsWith("configuration.md")) // generated
                 .collect(Collectors.toMap(file -> file, Repository::read));
     }
 

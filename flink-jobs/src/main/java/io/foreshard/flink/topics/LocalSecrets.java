@@ -48,7 +48,7 @@ public record LocalSecrets(String file, Map<String, String> settings) implements
     /** Reads the configuration of this machine for a job. */
     public ForeshardConfiguration load(NeededServers servers) {
         ConfigurationDocument document = ConfigurationDocument.read(Path.of(file));
-        settings.forEach(document::override);
+        settings.forEach(document::set);
         return document.toConfiguration(System.getenv(), NeededSecrets.JOB, servers);
     }
 

@@ -65,10 +65,6 @@ public record StartOptions(Map<String, String> texts) {
             "sidecars\\.[^.]*\\.drainDelay",
             "shardMap\\.(firstHome|localEntries|forgetAfter)");
 
-    /** Release 0.5 does not report these, so they are left out while they have these defaults. An unchanged file then needs no restart. */
-    private static final Map<String, String> LATER_DEFAULTS =
-            Map.of("analyzer.jsonTopics", "false", "accessLogs.strictOwnJson", "false", "shardMap.forgetAfter", "1h");
-
     public StartOptions {
         texts = Collections.unmodifiableMap(new TreeMap<>(texts));
     }
@@ -98,7 +94,6 @@ public record StartOptions(Map<String, String> texts) {
 
     private static StartOptions select(Pattern used, Map<String, String> texts) {
         texts.keySet().removeIf(used.asMatchPredicate().negate());
-        LATER_DEFAULTS.forEach(texts::remove);
         texts.replaceAll((path, text) -> text.length() <= MAX_TEXT_LENGTH
                 ? text
                 : "a long value with the hash " + UUID.nameUUIDFromBytes(text.getBytes(UTF_8)));

@@ -341,34 +341,21 @@ class ForeshardConfigurationTest {
     }
 
     @Test
-    void a_retired_option_is_accepted_if_its_type_is_right_and_has_no_effect() {
-        assertEquals(
-                small(folder).toConfiguration(Map.of()),
-                small(folder)
-                        .override("executor.retryLimit", "5000")
-                        .override("sidecar.limits.line", "1B")
-                        .toConfiguration(Map.of("FORESHARD_PLANNER_SCORE_LOW", "0.9")));
+    void unknown_options_of_file_and_environment_are_refused_together() {
+        Map<String, String> environment = Map.of(
+                "FORESHARD_ACCESS_LOGS_FOLDER", "/var/log",
+                "FORESHARD_CONSOLE_COLOUR", "blue",
+                "FORESHARD_PLANNER_SCORE_LOW", "0.02");
         ConfigurationException refusal = assertThrows(
                 ConfigurationException.class,
-                () -> small(folder).override("executor.retryLimit", "often").toConfiguration(Map.of()));
-        assertEquals(List.of("executor.retryLimit"), pathsOf(refusal));
-    }
-
-    @Test
-    void all_retired_options_of_file_and_environment_are_reported_together() {
+                () -> small(folder).set("executor.retryLimit", 3).toConfiguration(environment));
         assertEquals(
-                List.of("These options have no effect and can be removed: executor.retryLimit, planner.scoreLow."),
-                small(folder)
-                        .override("executor.retryLimit", "3")
-                        .warnings(Map.of("FORESHARD_PLANNER_SCORE_LOW", "0.02")));
-    }
-
-    @Test
-    void tools_and_tests_cannot_set_a_retired_option() {
-        ConfigurationException refusal =
-                assertThrows(ConfigurationException.class, () -> small(folder).set("executor.partitionShare", 1));
-        assertEquals(List.of("executor.partitionShare"), pathsOf(refusal));
-        assertTrue(refusal.getMessage().contains("It is retired (Fixed at 0.75)"), refusal.getMessage());
+                List.of(
+                        "environment FORESHARD_ACCESS_LOGS_FOLDER",
+                        "environment FORESHARD_CONSOLE_COLOUR",
+                        "environment FORESHARD_PLANNER_SCORE_LOW",
+                        "executor.retryLimit"),
+                pathsOf(refusal));
     }
 
     @Test

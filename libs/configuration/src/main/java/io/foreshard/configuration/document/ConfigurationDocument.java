@@ -21,7 +21,6 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.yaml.snakeyaml.error.MarkedYAMLException;
@@ -102,29 +101,23 @@ public final class ConfigurationDocument {
         }
     }
 
-    /**
-     * Sets {@code a.b.c} to text, a number, a truth value, a {@link Duration} or an {@code Endpoint}.
-     *
-     * @throws ConfigurationException if the option is retired: a tool or test that sets it would not get what it asks for
-     */
+    /** Sets {@code a.b.c} to text, a number, a truth value, a {@link Duration} or an {@code Endpoint}. */
     public ConfigurationDocument set(String path, Object value) {
         return set(segments(path), value);
     }
 
-    /**
-     * Sets an option by its segments, for names that hold dots; a collection becomes a list.
-     *
-     * @throws ConfigurationException if the option is retired
-     */
+    /** Sets an option by its segments, for names that hold dots; a collection becomes a list. */
+    @SuppressWarnings("unchecked")
     public ConfigurationDocument set(List<String> segments, Object value) {
-        Optional<Option> retired = RetiredOptions.find(segments);
-        if (retired.isPresent()) {
-            String remedy = "It is retired (" + retired.get().description() + "). Remove it.";
-            Violation violation =
-                    new Violation(retired.get().path(), value.toString(), "an option that has an effect", remedy);
-            throw new ConfigurationException(source, List.of(violation));
+        Map<String, Object> section = root;
+        for (String segment : segments.subList(0, segments.size() - 1)) {
+            if (!(section.get(segment) instanceof Map)) {
+                section.put(segment, new LinkedHashMap<>());
+            }
+            section = (Map<String, Object>) section.get(segment);
         }
-        return put(segments, value);
+        section.put(segments.get(segments.size() - 1), written(value));
+        return this;
     }
 
     /** Returns the keys of a top-level section; none if it is absent. */
@@ -149,30 +142,12 @@ public final class ConfigurationDocument {
         return this;
     }
 
-    /** Applies an option from a user's command line. As in the user's file, a retired one only causes a warning. */
-    public ConfigurationDocument override(String path, String text) {
-        return put(segments(path), text);
-    }
-
     private static List<String> segments(String path) {
         List<String> segments = List.of(path.split("\\."));
         List<String> section = ConfigurationReader.KAFKA_PROPERTIES;
         return segments.size() > 2 && segments.subList(0, 2).equals(section)
                 ? SettingRecords.append(section, String.join(".", segments.subList(2, segments.size())))
                 : segments;
-    }
-
-    @SuppressWarnings("unchecked")
-    private ConfigurationDocument put(List<String> segments, Object value) {
-        Map<String, Object> section = root;
-        for (String segment : segments.subList(0, segments.size() - 1)) {
-            if (!(section.get(segment) instanceof Map)) {
-                section.put(segment, new LinkedHashMap<>());
-            }
-            section = (Map<String, Object>) section.get(segment);
-        }
-        section.put(segments.get(segments.size() - 1), written(value));
-        return this;
     }
 
     private static Object written(Object value) {
@@ -247,10 +222,6 @@ public final class ConfigurationDocument {
     private static List<String> warnings(ConfigurationReader reader, Values values) {
         List<String> warnings = new ArrayList<>(reader.warnings());
         warnings.addAll(DoubtfulValues.warnings(values));
-        if (!reader.retired().isEmpty()) {
-            warnings.add(
-                    "These options have no effect and can be removed: " + String.join(", ", reader.retired()) + ".");
-        }
         return warnings;
     }
 

@@ -36,7 +36,6 @@ final class ConfigurationReader {
     private final Map<String, String> environment;
     private final List<Violation> violations = new ArrayList<>();
     private final List<String> warnings = new ArrayList<>();
-    private final List<String> retired = new ArrayList<>();
     private final Map<List<String>, Object> values = new LinkedHashMap<>();
 
     ConfigurationReader(Map<String, Object> root, Path folder, Map<String, String> environment, NeededSecrets needed) {
@@ -51,11 +50,6 @@ final class ConfigurationReader {
     /** Kubernetes sets FORESHARD_EXECUTOR_PORT for a service called foreshard-executor, which is no executor.port. */
     private static boolean isServiceLink(String name, String value) {
         return name.endsWith("_PORT") && value.matches("(tcp|udp|sctp)://.*");
-    }
-
-    /** Options that are given and have no effect. */
-    List<String> retired() {
-        return retired;
     }
 
     /** What loads but is probably not meant, each in a sentence that shows no secret. */
@@ -74,14 +68,6 @@ final class ConfigurationReader {
             for (List<String> path : expand(option.segments())) {
                 variables.add(Option.environmentVariable(path));
                 read(option, path);
-            }
-        }
-        for (Option option : RetiredOptions.ALL) {
-            String variable = Option.environmentVariable(option.segments());
-            variables.add(variable);
-            if (environment.containsKey(variable) || written(option.segments()) != null) {
-                retired.add(option.path());
-                read(option.withoutRange(), option.segments());
             }
         }
         UnknownKeys.checkEnvironment(environment, variables, violations, warnings);

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/** Finds values that do not do what their author probably expects. They cause warnings and no errors, because earlier releases accepted them. */
+/** Finds values that do not do what their author probably expects. They cause warnings and no errors, because each of them may be meant. */
 final class DoubtfulValues {
 
     /** Redis knows further prefixes and character classes; the sidecar takes their characters literally. */

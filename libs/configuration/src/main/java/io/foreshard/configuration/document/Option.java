@@ -28,11 +28,6 @@ public record Option(
         return String.join(".", segments);
     }
 
-    /** The same without limits. */
-    Option withoutRange() {
-        return new Option(segments, type, defaultText, required, "", "", description);
-    }
-
     /** The same in a section that may be absent. */
     Option asOptional() {
         return new Option(segments, type, defaultText, false, range, effectiveRange, description);

@@ -180,7 +180,7 @@ public final class SettingRecords {
         }
     }
 
-    /** Returns the field of a list that holds nothing else. It is written without brackets, which every release can read. */
+    /** Returns the field of a list that holds nothing else. It is written without brackets. */
     public static Optional<LogField> soleField(List<?> list) {
         return list.size() == 1 && list.get(0) instanceof LogField field ? Optional.of(field) : Optional.empty();
     }

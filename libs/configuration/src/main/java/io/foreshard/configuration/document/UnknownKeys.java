@@ -13,7 +13,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Finds keys that no option has, and guesses what was meant. */
@@ -25,19 +24,12 @@ final class UnknownKeys {
     private static final Pattern SERVICE_LINK =
             Pattern.compile(".*_(SERVICE_HOST|SERVICE_PORT(_\\w+)?|PORT_\\d+_(TCP|UDP|SCTP)(_\\w+)?)");
 
-    private static final List<Option> ALL = Stream.concat(
-                    ForeshardConfiguration.OPTIONS.stream(), RetiredOptions.ALL.stream())
-            .toList();
-
-    /** The sections that the first releases did not have. A user's own variable may begin with one of these. */
-    private static final Pattern LATER_SECTION = Pattern.compile("FORESHARD_(ACCESS_LOGS|CONSOLE)_.*");
-
     private UnknownKeys() {}
 
     /** Reports the keys of a file that belong to no option. */
     static void checkFile(Map<String, Object> root, List<Violation> violations) {
         Level known = new Level();
-        for (Option option : ALL) {
+        for (Option option : ForeshardConfiguration.OPTIONS) {
             Level level = known;
             for (String segment : option.segments()) {
                 level = level.children.computeIfAbsent(segment, name -> new Level());
@@ -75,17 +67,16 @@ final class UnknownKeys {
             List<String> warnings) {
         Set<String> known = new TreeSet<>(variables);
         Set<String> sections = new TreeSet<>();
-        ALL.forEach(option ->
+        ForeshardConfiguration.OPTIONS.forEach(option ->
                 sections.add(Option.environmentVariable(option.segments().subList(0, 1)) + "_"));
         for (String variable : new TreeMap<>(environment).keySet()) {
             if (known.contains(variable) || SERVICE_LINK.matcher(variable).matches()) {
                 continue;
             }
-            boolean isOfLaterSection = LATER_SECTION.matcher(variable).matches();
-            if (!isOfLaterSection && sections.stream().anyMatch(variable::startsWith)) {
+            if (sections.stream().anyMatch(variable::startsWith)) {
                 String remedy = didYouMean(variable, known) + " Names of partitions and regions must be in the file.";
                 violations.add(new Violation("environment " + variable, variable, "a known option", remedy));
-            } else if (isOfLaterSection || isMisspelt(variable, known)) {
+            } else if (isMisspelt(variable, known)) {
                 warnings.add("The environment variable " + variable + " has no effect. " + didYouMean(variable, known));
             }
         }

@@ -46,9 +46,6 @@ final class ConfigurationReference {
                 new StringBuilder(HEAD).append("\n## Common options\n\n").append(TABLE);
         CommonOptions.SENTENCES.forEach((path, sentence) -> page.append(row(find(path), sentence)));
         sections.values().forEach(section -> page.append('\n').append(section));
-        page.append("\n## Retired\n\nThese options of earlier releases are accepted and have no effect.\n\n")
-                .append(TABLE);
-        RetiredOptions.ALL.forEach(option -> page.append(row(option, option.description())));
         return page.toString();
     }
 

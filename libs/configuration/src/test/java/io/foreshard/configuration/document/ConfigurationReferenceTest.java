@@ -9,7 +9,6 @@ import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class ConfigurationReferenceTest {
@@ -31,8 +30,7 @@ class ConfigurationReferenceTest {
     void every_option_has_its_own_path_and_variable() {
         Set<String> paths = new HashSet<>();
         Set<String> variables = new HashSet<>();
-        List<Option> all = Stream.concat(ForeshardConfiguration.OPTIONS.stream(), RetiredOptions.ALL.stream())
-                .toList();
+        List<Option> all = ForeshardConfiguration.OPTIONS;
         all.forEach(option -> {
             paths.add(option.path());
             variables.add(Option.environmentVariable(option.segments()));
