@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Executor;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.postgresql.core.BaseConnection;
 
@@ -25,17 +24,15 @@ final class CustomerConnection implements Proxies.Handler {
     private final TransactionControl transactions;
     private final Connection proxy;
 
-    private CustomerConnection(String customer, Shared shared, Supplier<@Nullable CustomerScope> scope) {
+    private CustomerConnection(String customer, Shared shared, ScopeGuard guard) {
         this.customer = customer;
         this.sessions = new OpenSessions(customer, shared.homes(), shared.pools());
-        this.transactions = new TransactionControl(
-                customer, shared, sessions, new ScopeGuard(customer, shared.mismatches(), scope));
+        this.transactions = new TransactionControl(customer, shared, sessions, guard);
         this.proxy = Proxies.create(BaseConnection.class, this);
     }
 
-    /** @param scope returns the calling thread's scope, or null if it has none or that does not matter */
-    static Connection open(String customer, Shared shared, Supplier<@Nullable CustomerScope> scope) {
-        return new CustomerConnection(customer, shared, scope).proxy;
+    static Connection open(String customer, Shared shared, ScopeGuard guard) {
+        return new CustomerConnection(customer, shared, guard).proxy;
     }
 
     @Override

@@ -189,9 +189,7 @@ final class CustomerStatement implements Proxies.Handler {
         try {
             return transactions.run(wait, withParameters(sql), session -> {
                 Statement statement = executeAt(session);
-                ScopeGuard.Execution execution =
-                        () -> transactions.isImplicit() ? executeAlone(call, statement, session) : call.on(statement);
-                Object result = transactions.guard().execute(session.postgres(), statement, sql, execution);
+                Object result = transactions.isImplicit() ? executeAlone(call, statement, session) : call.on(statement);
                 if (!(result instanceof ResultSet || Boolean.TRUE.equals(result))) {
                     transactions.countAsWrite();
                 }

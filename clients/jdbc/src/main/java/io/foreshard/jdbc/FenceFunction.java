@@ -87,7 +87,7 @@ final class FenceFunction {
     }
 
     /** Whether the fence has refused a customer who lives in another partition. */
-    static boolean isElsewhere(SQLException e) {
+    private static boolean isElsewhere(SQLException e) {
         return "FS001".equals(e.getSQLState());
     }
 

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * transactions run at that customer's home: while the customer is being moved they wait, and then continue at the next home.
  *
  * <pre>{@code
- * var shop = ForeshardDataSource.builder("redis://127.0.0.1:6400", "shop").user("shop", password).strictScopes(true).build();
+ * var shop = ForeshardDataSource.builder("redis://127.0.0.1:6400", "shop").user("shop", password).build();
  * try (var scope = shop.customer("42")) {
  *     // every connection that this thread gets from it, by Spring, Hibernate or jOOQ, works for customer 42
  * }
@@ -28,11 +28,12 @@ import org.jspecify.annotations.Nullable;
 public final class ForeshardDataSource extends AbstractDataSource implements AutoCloseable {
 
     private final Shared shared;
+    private final ScopeGuard guard;
     private final @Nullable DataSource withoutCustomer;
 
     @SuppressWarnings(
             "ThreadLocalUsage") // each data source has its own scopes, and the outermost one removes the entry
-    private final ThreadLocal<@Nullable CustomerScope> scopes = new ThreadLocal<>();
+    private final ThreadLocal<@Nullable String> scopes = new ThreadLocal<>();
 
     private ForeshardDataSource(Builder builder) {
         this.withoutCustomer = builder.withoutCustomer;
@@ -41,8 +42,8 @@ public final class ForeshardDataSource extends AbstractDataSource implements Aut
                 homes,
                 new Pools(new PoolSettings(builder.user, builder.password, builder.maximumWait, builder.pool, homes)),
                 builder.reportAccesses ? Optional.of(new AccessReports(builder.sidecar)) : Optional.empty(),
-                builder.maximumWait,
-                new ScopeMismatches(builder.refused));
+                builder.maximumWait);
+        this.guard = new ScopeGuard(scopes::get, builder.strictScopes);
     }
 
     /**
@@ -58,9 +59,8 @@ public final class ForeshardDataSource extends AbstractDataSource implements Aut
      * whom it was obtained; see {@link Builder#strictScopes}.
      */
     public Scope customer(String customer) {
-        CustomerScope before = scopes.get();
-        boolean isSame = before != null && before.customer().equals(customer);
-        scopes.set(isSame ? before : new CustomerScope(checked(customer)));
+        String before = scopes.get();
+        scopes.set(checked(customer));
         return () -> {
             if (before == null) {
                 scopes.remove();
@@ -73,12 +73,12 @@ public final class ForeshardDataSource extends AbstractDataSource implements Aut
     /** Returns a task that works for this thread's present customer on whichever thread runs it. Without a scope, it returns the task itself. */
     @SuppressWarnings("try") // the scope has an effect, though nothing refers to it
     public Runnable withCurrentCustomer(Runnable task) {
-        CustomerScope current = scopes.get();
+        String current = scopes.get();
         if (current == null) {
             return task;
         }
         return () -> {
-            try (Scope scope = customer(current.customer())) {
+            try (Scope scope = customer(current)) {
                 task.run();
             }
         };
@@ -105,11 +105,7 @@ public final class ForeshardDataSource extends AbstractDataSource implements Aut
         return new AbstractDataSource() {
             @Override
             public Connection getConnection() {
-                CustomerScope scope = scopes.get();
-                if (scope != null && scope.customer().equals(id)) {
-                    scope.connectionObtained();
-                }
-                return CustomerConnection.open(id, shared, () -> null);
+                return CustomerConnection.open(id, shared, ScopeGuard.ignoringScopes());
             }
         };
     }
@@ -144,17 +140,15 @@ public final class ForeshardDataSource extends AbstractDataSource implements Aut
 
     @Override
     public Connection getConnection() throws SQLException {
-        CustomerScope scope = scopes.get();
-        if (scope != null) {
-            scope.connectionObtained();
-            return CustomerConnection.open(scope.customer(), shared, scopes::get);
+        String customer = scopes.get();
+        if (customer != null) {
+            return CustomerConnection.open(customer, shared, guard);
         }
         if (withoutCustomer == null) {
             throw new SQLException("this thread works for no customer: call customer(id) first, or give the builder"
                     + " a data source for such work with withoutCustomer");
         }
-        return UnscopedConnection.around(
-                withoutCustomer.getConnection(), new ScopeGuard(null, shared.mismatches(), scopes::get));
+        return UnscopedConnection.around(withoutCustomer.getConnection(), guard);
     }
 
     @Override
@@ -182,7 +176,7 @@ public final class ForeshardDataSource extends AbstractDataSource implements Aut
         private BiConsumer<Home, HikariConfig> pool = (home, config) -> {};
         private @Nullable DataSource withoutCustomer;
         private boolean reportAccesses = true;
-        private ScopeMismatches.Refused refused = ScopeMismatches.Refused.MISSED_WRITES;
+        private boolean strictScopes = true;
 
         private Builder(String sidecar, String group) {
             this.sidecar = address(sidecar);
@@ -244,19 +238,12 @@ public final class ForeshardDataSource extends AbstractDataSource implements Aut
         }
 
         /**
-         * Whether a connection refuses statements inside the scope of a customer for whom it was not obtained. They could run where that customer has no rows,
-         * and succeed. New applications should pass true, which refuses them all. With false, none is refused, and the first is logged as a warning.
-         *
-         * <p>Without this call, only a write is refused that has changed no row of a table with the fence, inside a scope that has obtained no connection of its own. Its
-         * transaction can then only be rolled back.
-         *
-         * <p>A write is an {@code UPDATE}, a {@code DELETE}, a {@code MERGE} or an {@code INSERT} from a query, also in a batch, in {@code WITH}, or among
-         * several statements in one string. It has already run when it is refused, so its whole transaction fails, as after an error of the server, and
-         * {@code commit} throws {@code 25000} too. A string in which {@code COMMIT} follows such a write is refused before it is sent. A new row that the
-         * fence refuses in such a scope also gets {@code 25000}.
+         * Whether a connection refuses statements inside the scope of a customer for whom it was not obtained, which is the default. They could run where that
+         * customer has no rows, and succeed. A statement is refused with {@code 25000} before it is sent, so its transaction stays usable. With false, none
+         * is refused, and the first is logged as a warning.
          */
         public Builder strictScopes(boolean newStrictScopes) {
-            this.refused = newStrictScopes ? ScopeMismatches.Refused.ALL : ScopeMismatches.Refused.NONE;
+            this.strictScopes = newStrictScopes;
             return this;
         }
 

@@ -90,14 +90,11 @@ final class HomeCache implements AutoCloseable {
         var unused = call(new String[] {"FORESHARD.SERVER", partition, incarnation});
     }
 
-    /** Returns the certificates of the partition's private authority in PEM. There are none if it has none, or if the sidecar's release does not say. */
+    /** Returns the certificates of the partition's private authority in PEM. There are none if it has none. */
     List<String> authoritiesOf(Location location) throws SQLException {
         try {
             return call(new String[] {"FORESHARD.AUTHORITY", location.partition()});
         } catch (IOException e) {
-            if (e instanceof SidecarConnection.ErrorReply reply && reply.code().equals("ERR")) {
-                return List.of();
-            }
             throw new SQLTransientConnectionException(
                     "the sidecar does not say who signs the certificate of " + location.partition() + ": "
                             + e.getMessage(),
@@ -209,7 +206,7 @@ final class HomeCache implements AutoCloseable {
                 Integer.parseInt(text(fields.get("port"))),
                 text(fields.get("database")),
                 Long.parseLong(text(fields.get("epoch"))));
-        return new Location(home, "verify-full".equals(fields.get("sslmode")));
+        return new Location(home, "verify-full".equals(text(fields.get("sslmode"))));
     }
 
     private static String text(@Nullable String value) {

@@ -3,7 +3,7 @@ package io.foreshard.jdbc;
 /**
  * A customer's home and how to connect to it. Immutable.
  *
- * @param tls whether Foreshard's services reach the partition with verified TLS; a sidecar that does not report it counts as no
+ * @param tls whether Foreshard's services reach the partition with verified TLS
  */
 record Location(Home home, boolean tls) {
 

@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
  * What the sidecar says of the servers that transactions reach. A server that is new or has restarted may have been restored to a state in which it admits
  * customers who have left, so only the sidecar's consent makes it trusted.
  *
- * <p>A crash must not need more than the partition itself, and earlier sidecars cannot judge. While there is no verdict, the server is therefore used
+ * <p>Recovery from a crash must not need more than the partition itself. While there is no verdict, the server is therefore used
  * unverified, with a warning, and its transactions keep asking. A sidecar also objects during the routine audit after a restart, so an objection
  * first holds back only new transactions. Once it has lasted, the server stays refused until a sidecar consents. Thread-safe.
  */

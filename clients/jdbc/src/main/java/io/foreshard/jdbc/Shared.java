@@ -8,9 +8,4 @@ import java.util.Optional;
  *
  * @param maximumWait how long a transaction waits for its customer
  */
-record Shared(
-        HomeCache homes,
-        Pools pools,
-        Optional<AccessReports> accesses,
-        Duration maximumWait,
-        ScopeMismatches mismatches) {}
+record Shared(HomeCache homes, Pools pools, Optional<AccessReports> accesses, Duration maximumWait) {}

@@ -34,10 +34,6 @@ final class TransactionControl {
         this.guard = guard;
     }
 
-    ScopeGuard guard() {
-        return guard;
-    }
-
     /** @param timeoutSeconds the statement's timeout, or 0 if it has none */
     Wait newWait(int timeoutSeconds) {
         return new Wait(customer, shared.maximumWait(), timeoutSeconds);
@@ -53,7 +49,7 @@ final class TransactionControl {
     @Nullable
     Object run(Wait wait, List<String> sql, PartitionSession.Work work) throws SQLException {
         sessions.checkOpen();
-        guard.reportMismatch();
+        guard.check(customer);
         long since = System.nanoTime();
         PartitionSession session = enter(wait);
         PartitionSession.Work statement = same -> runStatement(session, wait, sql, work, since);
@@ -143,7 +139,6 @@ final class TransactionControl {
         } else {
             sessions.state().rolledBack();
         }
-        var unused = guard.takeRefusal(false);
         entered = null;
         implicit = false;
         wrote = false;
@@ -240,7 +235,7 @@ final class TransactionControl {
         try {
             if (own != null) {
                 boolean failed = own.hasFailedTransaction();
-                failure = tryToEnd(own, commit, commit ? guard.takeRefusal(failed) : null);
+                failure = tryToEnd(own, commit, null);
                 committed = commit && !failed && failure == null;
             }
             for (PartitionSession session : sessions.all()) {

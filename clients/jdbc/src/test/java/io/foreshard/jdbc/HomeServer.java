@@ -24,10 +24,9 @@ final class HomeServer implements AutoCloseable {
     /** The error with which every command about an item is answered. */
     final Map<String, String> errors = new ConcurrentHashMap<>();
 
-    /** Null for a sidecar of the releases that did not report it. */
-    volatile @Nullable String sslMode;
+    volatile String sslMode = "disable";
 
-    /** In PEM; null for a sidecar of the releases that did not report it. */
+    /** In PEM; null if the partitions have no private authority. */
     volatile @Nullable String authority;
 
     /** The reply to FORESHARD.SERVER without its line end; null for none, with which the connection is closed. */
@@ -100,14 +99,14 @@ final class HomeServer implements AutoCloseable {
             return "+OK\r\n";
         }
         String pem = authority;
-        if (command.get(0).equals("FORESHARD.AUTHORITY") && pem != null) {
-            return "*1\r\n$" + pem.length() + "\r\n" + pem + "\r\n";
+        if (command.get(0).equals("FORESHARD.AUTHORITY")) {
+            return pem == null ? "*0\r\n" : "*1\r\n$" + pem.length() + "\r\n" + pem + "\r\n";
         }
         Home home = homes.get(command.get(1));
         if (home == null) {
             return "-ERR no home\r\n";
         }
-        List<Object> fields = new ArrayList<>(List.of(
+        List<Object> fields = List.of(
                 "partition",
                 home.partition(),
                 "region",
@@ -119,11 +118,9 @@ final class HomeServer implements AutoCloseable {
                 "database",
                 home.database(),
                 "epoch",
-                home.epoch()));
-        String mode = sslMode;
-        if (mode != null) {
-            fields.addAll(List.of("sslmode", mode));
-        }
+                home.epoch(),
+                "sslmode",
+                sslMode);
         StringBuilder reply = new StringBuilder("*" + fields.size() + "\r\n");
         fields.forEach(field -> reply.append('$')
                 .append(field.toString().length())

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** What a connection does by default inside the scope of another customer, who lives in another partition. */
+/** What a connection does inside the scope of another customer, who lives in another partition. */
 @ExtendWith(TwoPartitions.Resolver.class)
 @SuppressWarnings("try") // a scope only has to be open
 class ScopesIT {
@@ -35,11 +35,7 @@ class ScopesIT {
         GENERATED_KEYS,
         PREPARED_BATCH,
         PLAIN_BATCH,
-        RETURNING,
-        EXECUTE_RETURNING,
-        WITH,
-        SEVERAL_STATEMENTS,
-        INSERT_FROM_QUERY;
+        RETURNING;
 
         void execute(Connection connection, String id) throws SQLException {
             try (Statement plain = connection.createStatement();
@@ -47,7 +43,7 @@ class ScopesIT {
                 prepared.setLong(1, Long.parseLong(id));
                 Object unused = switch (this) {
                     case UPDATE -> plain.executeUpdate(CREDIT + id);
-                    case LARGE_UPDATE -> plain.executeLargeUpdate("/* credit */ " + CREDIT + id);
+                    case LARGE_UPDATE -> plain.executeLargeUpdate(CREDIT + id);
                     case EXECUTE -> plain.execute(CREDIT + id);
                     case PREPARED -> prepared.executeUpdate();
                     case GENERATED_KEYS -> plain.execute(CREDIT + id, Statement.RETURN_GENERATED_KEYS);
@@ -57,18 +53,10 @@ class ScopesIT {
                         yield prepared.executeBatch();
                     }
                     case PLAIN_BATCH -> {
-                        plain.addBatch("SET LOCAL lock_timeout = 0");
                         plain.addBatch(CREDIT + id);
                         yield plain.executeLargeBatch();
                     }
                     case RETURNING -> plain.executeQuery(CREDIT + id + " RETURNING id");
-                    case EXECUTE_RETURNING -> plain.execute(CREDIT + id + " RETURNING id");
-                    case WITH ->
-                        plain.executeQuery("WITH done AS (" + CREDIT + id + " RETURNING 1) SELECT count(*) FROM done");
-                    case SEVERAL_STATEMENTS -> plain.execute("SELECT 1; " + CREDIT + id);
-                    case INSERT_FROM_QUERY ->
-                        plain.executeUpdate(
-                                "INSERT INTO notes SELECT id, pg_backend_pid() FROM customers WHERE id = " + id);
                 };
             }
         }
@@ -109,7 +97,7 @@ class ScopesIT {
 
     @ParameterizedTest
     @EnumSource
-    void half_of_a_transfer_is_refused_and_cannot_be_committed(Write credit) throws SQLException {
+    void a_write_is_refused_and_its_transaction_stays_usable(Write credit) throws SQLException {
         try (Connection scoped = ofPayer(shop);
                 Connection unscoped = shop.getConnection()) {
             for (Connection connection : new Connection[] {scoped, unscoped}) {
@@ -117,114 +105,42 @@ class ScopesIT {
                 try (var scope = shop.customer(payee)) {
                     assertRefused(() -> credit.execute(connection, payee));
                 }
-                assertRefused(connection::commit);
-                assertEquals("0", debits());
-                assertEquals("1", Movers.text(connection, "SELECT 1"));
+                assertEquals("1", Movers.text(connection, "SELECT count(*) FROM notes WHERE customer_id = " + payer));
+                connection.rollback();
             }
         }
     }
 
-    @ParameterizedTest
-    @EnumSource
-    void with_autocommit_only_the_write_that_misses_its_rows_is_refused(Write write) throws SQLException {
+    @Test
+    void a_query_is_refused_too() throws SQLException {
         try (Connection connection = ofPayer(shop);
                 var scope = shop.customer(payee)) {
-            assertRefused(() -> write.execute(connection, payee));
-            write.execute(connection, payer);
+            assertRefused(() -> Movers.text(connection, "SELECT count(*) FROM customers WHERE id = " + payee));
         }
     }
 
     @Test
-    void a_batch_with_autocommit_is_refused_as_a_whole() throws SQLException {
-        try (Connection connection = ofPayer(shop);
-                var scope = shop.customer(payee);
-                Statement batch = connection.createStatement()) {
-            batch.addBatch("INSERT INTO notes VALUES (" + payer + ", 0)");
-            batch.addBatch(CREDIT + payee);
-            assertRefused(batch::executeBatch);
-        }
-        assertEquals("0", debits());
-    }
-
-    @Test
-    void neither_sql_nor_the_drivers_autosave_commits_the_other_half() throws SQLException {
-        try (ForeshardDataSource saving = partitions
-                        .builder()
-                        .pool((home, config) -> config.addDataSourceProperty("autosave", "always"))
-                        .build();
-                Connection saved = ofPayer(saving);
-                Connection connection = ofPayer(shop)) {
-            debit(saved);
-            try (var scope = saving.customer(payee)) {
-                assertRefused(() -> Movers.execute(saved, CREDIT + payee));
+    void a_statement_from_before_the_scope_is_refused_and_its_batch_is_emptied() throws SQLException {
+        try (Connection scoped = ofPayer(shop);
+                Connection unscoped = shop.getConnection()) {
+            for (Connection connection : new Connection[] {scoped, unscoped}) {
+                try (PreparedStatement credit = connection.prepareStatement(CREDIT + payee)) {
+                    try (var scope = shop.customer(payee)) {
+                        assertRefused(credit::executeUpdate);
+                        credit.addBatch();
+                        assertRefused(credit::executeBatch);
+                    }
+                    assertEquals(0, credit.executeBatch().length);
+                }
             }
-            assertThrows(SQLException.class, saved::commit);
-
-            debit(connection);
-            try (var scope = shop.customer(payee)) {
-                assertRefused(() -> Movers.execute(connection, CREDIT + payee + "; COMMIT"));
-            }
-            Movers.execute(connection, "COMMIT");
         }
-        assertEquals("0", debits());
     }
 
     @Test
-    void a_new_row_of_the_other_customer_gets_the_same_refusal() throws SQLException {
-        try (Connection connection = ofPayer(shop);
+    void no_scope_affects_a_connection_from_for_customer() throws SQLException {
+        try (Connection connection = shop.forCustomer(payer).getConnection();
                 var scope = shop.customer(payee)) {
-            assertRefused(() -> Movers.execute(connection, "INSERT INTO customers VALUES (" + payee + ", 0)"));
-        }
-    }
-
-    @Test
-    void reads_settings_and_conflicts_are_no_missed_writes() throws SQLException {
-        try (Connection connection = ofPayer(shop)) {
             debit(connection);
-            try (var scope = shop.customer(payee)) {
-                Movers.execute(connection, "SET LOCAL lock_timeout = 0");
-                Movers.execute(connection, "CREATE TEMPORARY TABLE work (id int) ON COMMIT DROP");
-                Movers.execute(connection, "SELECT 1 FROM customers WHERE false FOR UPDATE");
-                Movers.execute(connection, "INSERT INTO notes VALUES (" + payer + ", 0) ON CONFLICT DO NOTHING");
-                assertEquals(payer, Movers.text(connection, CREDIT + payer + " RETURNING id"));
-            }
-            connection.commit();
-        }
-        assertEquals("1", debits());
-    }
-
-    @Test
-    void a_write_may_miss_in_a_table_without_the_fence() throws SQLException {
-        try (Connection job = shop.getConnection()) {
-            Movers.execute(job, "CREATE TEMPORARY TABLE \"Retries\" (id int)");
-            Movers.execute(job, "CREATE TEMPORARY VIEW accounts AS TABLE customers");
-            debit(job);
-            try (var scope = shop.customer(payee)) {
-                Movers.execute(job, "DELETE FROM pg_temp.\"Retries\"");
-                Movers.execute(job, "DELETE FROM \"Retries\"; " + CREDIT + payer);
-                Movers.execute(job, "DELETE FROM \"Retries\"; COMMIT");
-                assertRefused(() -> Movers.execute(job, "INSERT INTO \"Retries\" SELECT 1; " + CREDIT + payee));
-                job.rollback();
-                assertRefused(() -> Movers.execute(job, "DELETE FROM accounts WHERE id = " + payee));
-            }
-        }
-        assertEquals("1", debits());
-    }
-
-    @Test
-    void a_scope_with_a_connection_of_its_own_leaves_the_others_alone() throws SQLException {
-        try (Connection connection = ofPayer(shop);
-                Connection ofJob = shop.getConnection()) {
-            debit(connection);
-            try (var scope = shop.customer(payee)) {
-                try (Connection own = shop.getConnection()) {
-                    Movers.execute(own, CREDIT + payee);
-                }
-                try (var again = shop.customer(payee)) {
-                    Movers.execute(connection, "DELETE FROM orders WHERE customer_id = " + payer);
-                    Movers.execute(ofJob, "DELETE FROM orders WHERE customer_id = " + payer);
-                }
-            }
             connection.commit();
         }
         assertEquals("1", debits());
@@ -232,13 +148,18 @@ class ScopesIT {
 
     @Test
     void without_strict_scopes_nothing_is_refused() throws SQLException {
-        try (ForeshardDataSource lenient =
-                        partitions.builder().strictScopes(false).build();
-                Connection connection = ofPayer(lenient);
+        try (ForeshardDataSource lenient = partitions
+                        .builder()
+                        .withoutCustomer(partitions.plain())
+                        .strictScopes(false)
+                        .build();
+                Connection scoped = ofPayer(lenient);
+                Connection unscoped = lenient.getConnection();
                 var scope = lenient.customer(payee)) {
-            debit(connection);
-            assertEquals(0, connection.createStatement().executeUpdate(CREDIT + payee));
-            connection.commit();
+            debit(scoped);
+            assertEquals(0, scoped.createStatement().executeUpdate(CREDIT + payee));
+            assertEquals(0, unscoped.createStatement().executeUpdate(CREDIT + payee));
+            scoped.commit();
         }
         assertEquals("1", debits());
     }

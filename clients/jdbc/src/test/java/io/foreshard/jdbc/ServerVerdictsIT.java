@@ -82,7 +82,7 @@ class ServerVerdictsIT {
 
     @ParameterizedTest
     @NullSource
-    @ValueSource(strings = "-ERR unknown command 'FORESHARD.SERVER'")
+    @ValueSource(strings = "-ERR the partition has not been examined yet")
     void a_server_without_a_verdict_is_used_until_it_turns_out_to_be_outdated(@Nullable String silence)
             throws SQLException {
         sidecar.verdict = silence;

@@ -47,11 +47,7 @@ class StatementsIT {
         this.partitions = partitions;
         this.movers = partitions.movers;
         this.customer = partitions.newCustomer();
-        this.shop = partitions
-                .builder()
-                .withoutCustomer(partitions.plain())
-                .strictScopes(true)
-                .build();
+        this.shop = partitions.builder().withoutCustomer(partitions.plain()).build();
         this.connection = shop.forCustomer(customer).getConnection();
     }
 
@@ -279,22 +275,6 @@ class StatementsIT {
     void a_transaction_that_began_without_a_customer_refuses_the_statements_of_one() {
         movers.move(customer);
         assertRefusedInOneTransaction(customer);
-    }
-
-    @Test
-    void by_default_connections_keep_working_inside_the_scope_of_another_customer() throws SQLException {
-        String other = partitions.newCustomer();
-        movers.move(other);
-        try (ForeshardDataSource lenient =
-                        partitions.builder().withoutCustomer(partitions.plain()).build();
-                Connection ofJob = lenient.getConnection();
-                var outer = lenient.customer(customer);
-                Connection ofOuter = lenient.getConnection();
-                var inner = lenient.customer(other)) {
-            Movers.execute(ofOuter, insert(1));
-            Movers.execute(ofJob, insert(2));
-        }
-        assertEquals("1 2", partitions.notes(customer, IDS));
     }
 
     private void assertRefusedInOneTransaction(String inner) {
