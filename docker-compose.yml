@@ -37,7 +37,7 @@ x-foreshard: &foreshard
   depends_on: {init: {condition: service_completed_successfully}}
   # Root only copies the configuration to readable.yaml, whatever its mode in the checkout. The command runs as the user that is named here.
   user: root
-  entrypoint: ["with-configuration", "foreshard", "/opt/foreshard/lib/entrypoint"]
+  entrypoint: ["with-configuration", "foreshard"]
   environment: &foreshard-environment {FORESHARD_CONFIG: /etc/foreshard/readable.yaml, MALLOC_ARENA_MAX: "2"}
   mem_limit: 256m
   stop_grace_period: 20s

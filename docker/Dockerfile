@@ -9,10 +9,9 @@ FROM eclipse-temurin:17-jre
 RUN useradd --system --uid 10001 foreshard
 COPY --from=build /src/target/dist/foreshard /opt/foreshard
 COPY --chmod=755 docker/healthy docker/with-configuration /usr/local/bin/
-COPY --chmod=755 docker/entrypoint /opt/foreshard/lib/
 COPY --from=build /src/docker/extra /opt/foreshard/extra
 # Kubernetes can only verify of a number that it is not root.
 USER 10001
 ENV PATH="/opt/foreshard/bin:$PATH"
-ENTRYPOINT ["/opt/foreshard/lib/entrypoint"]
+ENTRYPOINT []
 CMD ["foreshard", "--help"]

@@ -10,7 +10,6 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Runs the scripts that the images contain. The programs that they start, java and flink, are replaced by scripts that print their arguments, and the job
+ * Runs the scripts that the images contain. The program flink is replaced by a script that prints its arguments, and the job
  * manager by a page in the form of Flink 2.3.
  */
 class DockerScriptsTest {
@@ -40,7 +39,6 @@ class DockerScriptsTest {
 
     @BeforeEach
     void start() throws IOException {
-        program("bin/java", "echo java \"$@\"");
         program(
                 "bin/flink",
                 "echo flink \"$@\"; echo Job has been submitted with JobID abcdef0123456789abcdef0123456789");
@@ -58,25 +56,6 @@ class DockerScriptsTest {
     @AfterEach
     void stop() {
         jobManager.stop(0);
-    }
-
-    @Test
-    void theEntryPointStartsAMainClassWithJavaAndAnythingElseAsAProgram() throws Exception {
-        Path lib = Files.createDirectories(folder.resolve("lib")).toRealPath();
-        String entryPoint = Files.copy(
-                        Repository.ROOT.resolve("docker/entrypoint"),
-                        lib.resolve("entrypoint"),
-                        StandardCopyOption.COPY_ATTRIBUTES)
-                .toString();
-        Files.copy(Repository.ROOT.resolve("distribution/src/main/lib/launch.sh"), lib.resolve("launch.sh"));
-        String java = "java -Dsun.net.inetaddr.ttl=1 -XX:MaxRAMPercentage=70 -Dfrom=environment -cp " + lib.getParent()
-                + "/conf:" + lib + "/*:" + lib.getParent() + "/extra/* ";
-        assertEquals(
-                new Outcome(0, java + "io.foreshard.executor.MigrationExecutor --id one\n"),
-                run(entryPoint, "io.foreshard.executor.MigrationExecutor", "--id", "one"));
-        assertEquals(
-                new Outcome(0, java + "-Xmx1g io.foreshard.Main\n"), run(entryPoint, "-Xmx1g", "io.foreshard.Main"));
-        assertEquals(new Outcome(7, "two words\n"), run(entryPoint, "sh", "-c", "echo \"$0\"; exit 7", "two words"));
     }
 
     @Test
