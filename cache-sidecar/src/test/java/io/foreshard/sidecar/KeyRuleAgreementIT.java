@@ -135,7 +135,6 @@ class KeyRuleAgreementIT {
         }
     }
 
-    /** In release 0.4, such a store did not hold up a confirmed change of the rules. */
     private static void stopStoreThatHasSnapshot(SidecarWorld world) throws InterruptedException {
         try (EtcdClient etcd = EtcdClient.connect(
                         ConfiguredEtcd.options(world.configuration().etcd(), SidecarWorld.EU));

@@ -356,6 +356,7 @@ class SidecarProcessIT {
         try (PartitionStore source = world.store(EU_1);
                 PartitionStore target = world.store(US_1);
                 RawConnection report = connect(us)) {
+            assertEquals("-ERR syntax error\r\n", report.call("CLIENT", "NO-TOUCH", "yes"));
             assertEquals("+OK\r\n", report.call("CLIENT", "NO-TOUCH", "ON"));
             assertTrue(report.call("CLIENT", "INFO").contains(" flags=T "));
             useInEveryWay(report);

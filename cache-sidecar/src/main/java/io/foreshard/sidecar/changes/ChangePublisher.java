@@ -115,7 +115,7 @@ public final class ChangePublisher {
 
     /**
      * Warns the followers of the log's open gap, if it has one, and then lets publishers pass it. This needs no election. The heartbeats name other servers,
-     * since followers of every release then distrust their earlier copies of this partition, and of no other.
+     * since followers then distrust their earlier copies of this partition, and of no other.
      */
     public void announceGap(Trimming trimming) throws InterruptedException {
         OptionalLong gap = trimming.backlog().gap();

@@ -131,12 +131,11 @@ public final class ClientSession {
         return Reply.OK;
     }
 
-    /** Any other word than on or off changes nothing. It is no error, because earlier releases have accepted it. */
-    Reply noTouch(String word) {
+    Reply noTouch(String word) throws CommandException {
         noTouch = switch (word) {
             case "on" -> true;
             case "off" -> false;
-            default -> noTouch;
+            default -> throw new CommandException(Arguments.SYNTAX);
         };
         return Reply.OK;
     }

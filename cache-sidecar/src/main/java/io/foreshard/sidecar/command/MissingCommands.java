@@ -10,8 +10,8 @@ import java.util.Set;
 final class MissingCommands {
 
     /**
-     * Clients try these to learn what a server can do, and fall back to other commands if the error starts with "ERR unknown command". They get that error, as
-     * in earlier releases. No data is lost if it goes unnoticed.
+     * Clients try these to learn what a server can do, and fall back to other commands if the error starts with "ERR unknown command". They therefore get that
+     * error. No data is lost if it goes unnoticed.
      */
     private static final Set<String> PROBED = Set.of(
             "cluster",
@@ -68,7 +68,7 @@ final class MissingCommands {
 
     private MissingCommands() {}
 
-    /** The refusal still contains the words of earlier releases, for programs that search for them. */
+    /** The refusal ends with Redis' words for an unknown command, which name it. */
     private static void add(String why, String names) {
         for (String name : names.split(" ", -1)) {
             REFUSALS.put(
