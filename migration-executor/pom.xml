@@ -21,8 +21,7 @@
     <dependency><groupId>io.foreshard</groupId><artifactId>foreshard-control-plane</artifactId></dependency>
     <dependency><groupId>io.foreshard</groupId><artifactId>foreshard-workflows</artifactId></dependency>
     <dependency><groupId>io.foreshard</groupId><artifactId>foreshard-console</artifactId></dependency>
-    <!-- The executor does not call the command line. Programs that were written against release 0.1 find it through this artifact. -->
-    <dependency><groupId>io.foreshard</groupId><artifactId>foreshard-command-line</artifactId></dependency>
+    <dependency><groupId>io.foreshard</groupId><artifactId>foreshard-command-line</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.foreshard</groupId><artifactId>foreshard-servers</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId></dependency>
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>

@@ -20,13 +20,9 @@ import io.foreshard.benchmarks.tables.PauseBenchmark;
 import io.foreshard.benchmarks.tables.TablesBenchmark;
 import io.foreshard.stack.report.CommandLines;
 import io.foreshard.stack.soak.SidecarSoak;
-import java.util.Set;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
@@ -71,26 +67,6 @@ public final class Benchmarks implements Runnable {
     }
 
     static CommandLine commandLine() {
-        return CommandLines.of(new Benchmarks(), CommandLine.ExitCode.USAGE).setExecutionStrategy(parsed -> {
-            if (parsed.hasSubcommand()) {
-                warnOfRetired(parsed.subcommand());
-            }
-            return new CommandLine.RunLast().execute(parsed);
-        });
-    }
-
-    /** Options that earlier releases had are accepted and hidden. */
-    private static void warnOfRetired(CommandLine.ParseResult parsed) {
-        Set<String> retired = parsed.matchedOptions().stream()
-                .filter(OptionSpec::hidden)
-                .flatMap(option -> Stream.of(option.names()))
-                .collect(Collectors.toSet());
-        parsed.originalArgs().stream()
-                .map(argument -> argument.split("=", 2)[0])
-                .filter(retired::contains)
-                .forEach(name -> parsed.commandSpec()
-                        .commandLine()
-                        .getErr()
-                        .println("warning: " + name + " is retired and has no effect"));
+        return CommandLines.of(new Benchmarks(), CommandLine.ExitCode.USAGE);
     }
 }

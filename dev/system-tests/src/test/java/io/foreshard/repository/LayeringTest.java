@@ -65,7 +65,7 @@ class LayeringTest {
     /** The classes of the product that may share their simple name, each with its reason. */
     private static final Map<String, String> NAMESAKES = Map.ofEntries(
             entry("cli.Foreshard", "Scripts and deployments start this main class."),
-            entry("executor.cli.Foreshard", "Programs of release 0.1 call the command line by this name."),
+            entry("executor.cli.Foreshard", "It is API."),
             entry("jdbc.Home", "It is API."),
             entry("core.Home", "It is the glossary's term, and the data source does not depend on the core."));
 

@@ -42,8 +42,5 @@ final class AnalyzerMetrics {
         forecastNanos = group.counter("forecastNanos");
         forgottenItems = group.counter("forgottenItems");
         unknownHomes = group.counter("scoresWithoutKnownHome");
-        // For dashboards of release 0.1, which kept customers and accesses outside Flink's state.
-        group.gauge("liveCustomers", () -> 0);
-        group.gauge("waitingSignals", () -> 0);
     }
 }

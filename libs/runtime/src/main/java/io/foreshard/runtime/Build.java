@@ -8,7 +8,7 @@ import java.util.Properties;
 /**
  * Which build of Foreshard runs.
  *
- * @param version e.g. {@code 0.1.0}
+ * @param version e.g. {@code 0.7.0}
  * @param commit abbreviated; {@code unknown} if it was not built in a git checkout
  */
 public record Build(String version, String commit) {

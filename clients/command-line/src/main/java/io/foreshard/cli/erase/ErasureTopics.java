@@ -120,7 +120,7 @@ record ErasureTopics(Deployment deployment, Admin admin, Duration timeout) {
 
     /**
      * Takes the customer's items out of {@code shard-map}, and returns how many the topic had. The executor that publishes the map does the same, but it may be
-     * stopped, of an earlier release, or too far behind to see the removals.
+     * stopped, or too far behind to see the removals.
      *
      * @param revision of the erasure; a run that has stalled leaves later entries alone
      */

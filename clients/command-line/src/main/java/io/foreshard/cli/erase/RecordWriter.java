@@ -161,8 +161,7 @@ final class RecordWriter {
                 expires.add(new Expiring(
                         place,
                         "its state of the customer",
-                        "it has not answered, and erases that when it reads the query; a job of an earlier release"
-                                + " needs the upgrade first",
+                        "it has not answered, and erases that when it reads the query",
                         null));
             } else {
                 erased.add(new Erased(place, "states of items", answer.getItemCount()));

@@ -22,9 +22,6 @@ record MissingScores(CustomerReport report, Duration catchUpBound, TimeScale tim
 
     /** @param latestRejection is only asked if no access was accepted */
     String reason(Supplier<Optional<DeadLetter>> latestRejection) {
-        if (report.getLogs() == null) {
-            return "The analyzer runs, but it is of an earlier release and does not report what it has read.";
-        }
         return report.getLogs().getRegions().stream()
                 .flatMap(log -> Stream.ofNullable(log.getLatestAccess()))
                 .max(Comparator.naturalOrder())

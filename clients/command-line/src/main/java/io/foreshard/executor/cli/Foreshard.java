@@ -2,7 +2,7 @@ package io.foreshard.executor.cli;
 
 import java.io.PrintWriter;
 
-/** Runs the commands of {@code foreshard} from a Java program. The class keeps the package that it has had since release 0.1. */
+/** Runs the commands of {@code foreshard} from a Java program. */
 public final class Foreshard {
 
     private Foreshard() {}

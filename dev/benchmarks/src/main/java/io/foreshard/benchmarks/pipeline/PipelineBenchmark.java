@@ -9,7 +9,6 @@ import io.foreshard.stack.report.ProgressLog;
 import io.foreshard.whatif.report.Report;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -75,13 +74,6 @@ public final class PipelineBenchmark extends BenchmarkCommand {
             paramLabel = "KEY=VALUE",
             description = "an option of foreshard.yaml for both jobs; may be repeated")
     private Map<String, String> settings = new LinkedHashMap<>();
-
-    @Option(
-            names = {"--load", "--skew", "--hot-share"},
-            hidden = true,
-            description = "without effect")
-    @SuppressWarnings("UnusedVariable") // release 0.1 had it
-    private List<String> retired = List.of();
 
     @Option(names = "--out", required = true, description = "output: the results as JSON")
     private Path out = Path.of("");

@@ -78,9 +78,6 @@ final class PipelineRun {
                     ? Map.of()
                     : new PacedRun(plan, cluster, progress, full * plan.liveShare()).measure(paced, end);
             Map<String, Object> report = planned();
-            // Release 0.1 had all of them side by side.
-            report.putAll(backlog);
-            report.putAll(live);
             report.put("backlog", backlog);
             report.put("live", live);
             report.put(

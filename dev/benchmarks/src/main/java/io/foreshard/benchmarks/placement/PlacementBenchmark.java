@@ -100,13 +100,6 @@ public final class PlacementBenchmark extends BenchmarkCommand {
                     + "to t")
     private @Nullable Path decisions;
 
-    @Option(
-            names = {"--warm-ups", "--replays"},
-            hidden = true,
-            description = "without effect")
-    @SuppressWarnings("UnusedVariable") // release 0.1 had it
-    private List<String> retired = List.of();
-
     @Override
     protected void run(ProgressLog progress) throws IOException {
         if (customers < 1 || customers > 10_000) {

@@ -60,10 +60,6 @@ public final class PrefetchBenchmark extends BenchmarkCommand {
                     "CSV with a header and rows region,region,milliseconds; without it all pairs of regions are 100 ms apart")
     private @Nullable Path roundTrips;
 
-    @Option(names = "--homes", hidden = true, description = "without effect")
-    @SuppressWarnings("UnusedVariable") // release 0.1 had it
-    private String retired = "";
-
     @Option(
             names = "--ttl",
             description = "time to live of a copy in seconds or as ISO-8601 (PT10M); default: the sidecar's")

@@ -21,7 +21,7 @@ import java.util.zip.CRC32;
  * UTF-8 escaped. Two keys therefore never share an item, and a listing can return them. If that is too long, the id holds the key's beginning, two percent signs
  * and a digest. This format is part of the stored data and must not change.
  *
- * <p>Earlier releases accepted every identity as a key, so no prefix can be reserved. The checksum, a CRC-32 of the identity before it, separates an encoded key
+ * <p>A client may use any identity as a key, so no prefix can be reserved. The checksum, a CRC-32 of the identity before it, separates an encoded key
  * from one that merely looks like it.
  *
  * @param name all of the key, or its beginning if it is not complete

@@ -168,7 +168,6 @@ public record JobQueries(Servers servers, Duration timeout) {
 
     /** Says what it means that a job has not answered. */
     public String silence() {
-        return "did not answer within " + timeout.toSeconds()
-                + " s: it is stopped, restarting, overloaded or of an earlier release";
+        return "did not answer within " + timeout.toSeconds() + " s: it is stopped, restarting or overloaded";
     }
 }

@@ -59,9 +59,6 @@ record LogHealth(AccessLogReport report, Map<String, Long> excluded, Instant now
             return List.of(StatusSurvey.unknown(Kind.ACCESS_LOG, ALL, "the analyzer did not answer"));
         }
         CustomerReport answer = reply.report();
-        if (answer.getLogs() == null) {
-            return List.of(uncounted(ALL, "the analyzer is of an earlier release"));
-        }
         // In a compressed replay, the bound passes in seconds of the clock.
         Duration bound = configuration
                 .timeScale()
@@ -84,7 +81,7 @@ record LogHealth(AccessLogReport report, Map<String, Long> excluded, Instant now
                 .map(region -> uncounted(nameOf(region), "the analyzer was started without this region"));
     }
 
-    /** The analyzer has answered, and needs an upgrade or a restart before it counts this log. */
+    /** The analyzer has answered, and needs a restart before it counts this log. */
     private static Part uncounted(String name, String why) {
         return new Part(Kind.ACCESS_LOG, name, Health.WARNING, "not known: " + why);
     }

@@ -129,9 +129,6 @@ class LogHealthTest {
                 List.of("UNKNOWN access logs: not known: the analyzer did not answer"),
                 rows(LogHealth.judge(CONFIGURATION, null)));
         assertEquals(
-                List.of("WARNING access logs: not known: the analyzer is of an earlier release"),
-                rows(LogHealth.judge(CONFIGURATION, reply(answer(), Map.of()))));
-        assertEquals(
                 "WARNING log of us: not known: the analyzer was started without this region",
                 rows(judge(log("eu", 0, 0, 1))).get(0));
     }

@@ -22,10 +22,6 @@ public final class SeriesDetector {
     /** Largest magnitude of a value. */
     public static final double MAX_VALUE = 1e60;
 
-    /** @deprecated Use {@link #MAX_VALUE}. */
-    @Deprecated
-    public static final double LARGEST_VALUE = MAX_VALUE;
-
     private static final int VERSION = 1;
     private static final double ALARM_SURPRISE = 3.4;
     private static final double AGREEMENT = 0.07;

@@ -11,10 +11,6 @@ public final class SeriesOptions {
     /** The longest season, in observations. */
     public static final int MAX_SEASON = 2000;
 
-    /** @deprecated Use {@link #MAX_SEASON}. */
-    @Deprecated
-    public static final int LONGEST_SEASON = MAX_SEASON;
-
     private static final int MAX_SEASONS = 3;
 
     private final int[] seasons;
