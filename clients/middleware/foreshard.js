@@ -14,8 +14,6 @@ const MOVING = ['FS002', '40001'];
 const REFUSALS = ['FS001', ...MOVING];
 const IMPOSSIBLE_CUSTOMER = '22P02';
 const NOT_INSTALLED = ['3F000', '42883'];
-const ATOMIC_NOT_SET = 'Foreshard: the option "atomic" is not set, so the queries of req.db share neither a transaction nor a connection. '
-  + 'Set it to true if your application relies on one transaction per request, as with release 0.4, and otherwise to false.';
 
 const watchedLayers = new WeakSet();
 const handlerWatchers = new WeakMap();
@@ -24,7 +22,6 @@ const lateRefusals = new WeakSet();
 // Names the customer to the proxy in a request's first pass, and holds the customer during the second.
 module.exports = function foreshard(options) {
   const { pool, sequence, sessionKey = 'userId', lookUps = [], signUp = /(?!)/ } = options;
-  if (options.atomic === undefined || options.atomic === null) process.emitWarning(ATOMIC_NOT_SET);
 
   async function route(req, res, next) {
     req.db = pool;

@@ -52,10 +52,6 @@ NAMES_IN_DATABASE = r"""
     WHERE lower(coalesce(found[1], found[2])) NOT IN (SELECT lower(name) FROM pg_catalog.pg_settings WHERE context <> 'user')"""
 VALUES = "(SELECT json_object_agg(name, current_setting(name, true))::text FROM unnest(%s::text[]) name)"
 SET_AT_CONNECT = ("search_path", "role")  # The role comes last, since it may lack the right to set the others.
-ATOMIC_NOT_SET = (
-    'the option "atomic" is not set in FORESHARD, so the middleware begins no transaction. '
-    "Set it to True if your application relies on it for one transaction per request, as with release 0.4, and otherwise to False."
-)
 SET_IN_TRANSACTION = (
     'with the option "atomic", a request has changed a setting of its session, so code could run with the value of the previous request. '
     "If the setting names the tenant, use SET LOCAL in the request, or set it in a middleware before Foreshard's."
@@ -80,8 +76,6 @@ class Middleware:
         pre_save.connect(give_drawn_id, sender=self.model)
         wrap_asgi_handler()
         wrap_connection_created()
-        if self.options.get("atomic") is None:
-            warn_once(ATOMIC_NOT_SET)
 
     def __call__(self, request: HttpRequest) -> HttpResponse:
         signs_up = request.method == "POST" and re.search(self.options.get("sign_up", "(?!)"), request.path)

@@ -328,14 +328,11 @@ module Foreshard
     MAX_BODY_BYTES = 1 << 32
     BLOCK_BYTES = 1 << 16
     DEFAULTS = { model: "User", session_key: "user_id", look_ups: [], sign_up: /(?!)/, hold_seconds: 300 }.freeze
-    ATOMIC_NOT_SET = 'Foreshard: the option "atomic" is not set, so the middleware begins no transaction. ' \
-                     "Set it to true if your application relies on it for one transaction per request, as with release 0.4, and otherwise to false."
 
     def initialize(app, options)
       @app = app
       @options = DEFAULTS.merge(options)
       @look_ups = LookUps.new(@options[:look_ups])
-      warn ATOMIC_NOT_SET if @options[:atomic].nil?
       @settings = SettingWatcher.new(@options[:session_settings]) if @options[:atomic]
     end
 

@@ -24,7 +24,7 @@ express()
     req.session = { userId: req.get('Cookie')?.split('=')[1] };
     next();
   })
-  .use(foreshard({ pool, group: 'g', sequence: 'users_id_seq', signUp: /^\/users$/, lookUps, atomic: Boolean(process.env.ATOMIC) }))
+  .use(foreshard({ pool, group: 'g', sequence: 'users_id_seq', signUp: /^\/users$/, lookUps, ...(process.env.ATOMIC && { atomic: true }) }))
   .post('/gated/detached', (req, res) => {
     res.end();
     visitBehindTheGate(req);

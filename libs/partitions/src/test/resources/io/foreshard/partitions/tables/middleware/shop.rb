@@ -56,7 +56,8 @@ look_ups = [
   { column: "users.token", path: %r{^/by/(.+)} },
   { column: "users.token", header: "Authorization" }
 ]
-options = { group: "g", sign_up: %r{^/users$}, look_ups: look_ups, atomic: ENV.key?("ATOMIC"), session_settings: ENV["SESSION_SETTINGS"]&.split }
+options = { group: "g", sign_up: %r{^/users$}, look_ups: look_ups, session_settings: ENV["SESSION_SETTINGS"]&.split }
+options[:atomic] = true if ENV.key?("ATOMIC")
 held = Foreshard::Middleware.new(shop, options)
 # Rails returns a request's connection to the pool, from which the next request takes it.
 pooled = lambda do |env|
