@@ -65,8 +65,7 @@ class SandboxIT {
 
     @Test
     void theDemoMovesTheRowsOfTheShop() throws IOException {
-        String output =
-                shell("foreshard-sandbox demo --tables --no-wait --duration 30s --customers 40 --json demo.json");
+        String output = shell("foreshard-sandbox demo --tables --duration 30s --customers 40 --json demo.json");
         JsonNode result = new ObjectMapper().readTree(work.resolve("demo.json").toFile());
         assertTrue(result.at("/tables/customers_moved").asLong() > 0, output);
         assertFalse(output.contains("scripts/"), output);

@@ -185,7 +185,6 @@ record Components(StackPlan plan, Supplier<Release> installed) {
 
     private Component executor(int number, int port) {
         String name = "executor-" + number;
-        // The console's port is not in the file, because earlier releases refuse options that they do not know.
         String console = plan.options.settings.getOrDefault("console.port", Integer.toString(plan.consolePort));
         Map<String, String> environment =
                 Map.of("FORESHARD_EXECUTOR_PORT", Integer.toString(port), "FORESHARD_CONSOLE_PORT", console);
@@ -201,15 +200,11 @@ record Components(StackPlan plan, Supplier<Release> installed) {
         String name = region.region().name();
         int port = region.sidecarPort();
         int metrics = region.sidecarMetricsPort();
-        Map<String, Integer> ports = new HashMap<>(Map.of("metrics", metrics));
-        Map<String, String> environment = new HashMap<>();
-        // The forwarding port is not in the file, because earlier releases refuse options that they do not know.
-        if (plan.options.release.equals(Release.CURRENT)) {
-            String forwarding = plan.options.settings.getOrDefault(
-                    "sidecars." + name + ".forwardingPort", Integer.toString(region.sidecarForwardingPort()));
-            environment.put("FORESHARD_SIDECARS_" + StatusText.variable(name) + "_FORWARDING_PORT", forwarding);
-            ports.put("forwarding", Integer.parseInt(forwarding));
-        }
+        String forwarding = plan.options.settings.getOrDefault(
+                "sidecars." + name + ".forwardingPort", Integer.toString(region.sidecarForwardingPort()));
+        Map<String, String> environment =
+                Map.of("FORESHARD_SIDECARS_" + StatusText.variable(name) + "_FORWARDING_PORT", forwarding);
+        Map<String, Integer> ports = Map.of("metrics", metrics, "forwarding", Integer.parseInt(forwarding));
         JvmProgram program = service(plan.options.sidecarProgram, environment, "--region", name);
         return new JvmServer("sidecar " + name, plan.runFolder, program, HealthChecks.redis(port, ""), port, metrics)
                 .asComponent("sidecar", name, ports)

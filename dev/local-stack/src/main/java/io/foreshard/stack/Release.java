@@ -19,16 +19,11 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/**
- * The programs of one release: a checkout with what its build left there, or the unpacked sandbox archive. Immutable.
- *
- * @param command the main class of {@code foreshard}
- */
-public record Release(Path project, String command) {
+/** The programs of one release: a checkout with what its build left there, or the unpacked sandbox archive. Immutable. */
+public record Release(Path project) {
 
     /** The one that this process belongs to. */
-    public static final Release CURRENT =
-            new Release(Launcher.sandbox().orElseGet(Release::location), "io.foreshard.cli.Foreshard");
+    public static final Release CURRENT = new Release(Launcher.sandbox().orElseGet(Release::location));
 
     /** On a machine that is busy with starting all the rest, a server may not answer in time. */
     private static final int INIT_ATTEMPTS = 5;
@@ -39,28 +34,19 @@ public record Release(Path project, String command) {
     private static final String HUGE_PAGES = "-XX:+UseTransparentHugePages";
     private static final String JOBS_JAR = "foreshard-flink-jobs-*-all.jar";
 
-    /** Returns an earlier release that was built in this folder. All of them have the main class of the first. */
+    /** Returns another release that was built in this folder. */
     public static Release builtIn(Path folder) {
-        return new Release(folder.toAbsolutePath().normalize(), "io.foreshard.executor.cli.Foreshard");
+        return new Release(folder.toAbsolutePath().normalize());
     }
 
-    /** Returns whether an option of this build's {@code foreshard.yaml} is in the release's reference too. */
-    public boolean hasOption(String name) {
-        return equals(CURRENT) || read(project.resolve("docs/configuration.md")).contains("`" + name + "`");
-    }
-
-    /** Returns the options that the release's {@code bin/foreshard-sidecar} gives its JVM for speed on this machine. */
-    public List<String> sidecarSpeedOptions() {
+    /** Returns the options that {@code bin/foreshard-sidecar} gives its JVM for speed on this machine. */
+    public static List<String> sidecarSpeedOptions() {
         Path setting = Path.of("/sys/kernel/mm/transparent_hugepage/enabled");
-        boolean asks = Files.isReadable(setting)
-                && read(setting).contains("[madvise]")
-                && (equals(CURRENT)
-                        || read(project.resolve("distribution/src/main/bin/foreshard-sidecar"))
-                                .contains(HUGE_PAGES));
+        boolean asks = Files.isReadable(setting) && read(setting).contains("[madvise]");
         return asks ? List.of(HUGE_PAGES) : List.of();
     }
 
-    /** The jar of an earlier release comes first, so that its classes hide those of this build. */
+    /** The jar of another release comes first, so that its classes hide those of this build. */
     String embeddedFlinkClassPath() {
         return equals(CURRENT) ? JavaProgram.classPath() : jobsJar() + File.pathSeparator + JavaProgram.classPath();
     }
@@ -98,10 +84,8 @@ public record Release(Path project, String command) {
         if (equals(CURRENT)) {
             return JavaProgram.classPath();
         }
-        // Release 0.1 has its command line in the executor's module, and 0.2 has it outside the folder clients.
-        return Stream.of("migration-executor", "cache-sidecar", "command-line", "clients/command-line")
+        return Stream.of("migration-executor", "cache-sidecar", "clients/command-line")
                 .map(project::resolve)
-                .filter(module -> !module.endsWith("command-line") || Files.isDirectory(module))
                 .map(Release::classPathOf)
                 .collect(Collectors.joining(File.pathSeparator));
     }
@@ -133,7 +117,7 @@ public record Release(Path project, String command) {
         if (!equals(CURRENT)) {
             List<String> options = new ArrayList<>(JavaProgram.SHORT_LIVED);
             options.add("-Xmx256m");
-            return Programs.runApart(JavaProgram.command(options, classPath(), command, arguments));
+            return Programs.runApart(JavaProgram.command(options, classPath(), Foreshard.class.getName(), arguments));
         }
         StringWriter out = new StringWriter();
         int code = Foreshard.run(new PrintWriter(out), arguments.toArray(String[]::new));

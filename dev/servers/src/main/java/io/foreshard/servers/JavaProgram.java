@@ -68,7 +68,7 @@ public final class JavaProgram {
         return service(classPath(), heap, mainClass, configuration, List.of(arguments));
     }
 
-    /** The same with another class path, such as that of an earlier release. */
+    /** The same with another class path, such as that of another release. */
     public static List<String> service(
             String classPath, String heap, String mainClass, Path configuration, List<String> arguments) {
         List<String> options = new ArrayList<>(SHORT_LIVED);

@@ -74,7 +74,7 @@ public final class CostBenchmark extends BenchmarkCommand {
             names = "--released",
             paramLabel = "FOLDER",
             description =
-                    "a built checkout of release 0.4 or later; for the part released, scripts/bench builds 0.5 by default")
+                    "a built checkout of release 0.6 or later; for the part released, scripts/bench builds 0.6 by default")
     private @Nullable Path released;
 
     @Option(names = "--out", required = true, description = "output: the results as JSON")
@@ -111,7 +111,7 @@ public final class CostBenchmark extends BenchmarkCommand {
     private Release earlierRelease() {
         if (released == null || !Files.isDirectory(released.resolve("flink-jobs/target"))) {
             throw new IllegalArgumentException(
-                    "--released: expected the folder of a built checkout of release 0.4 or later");
+                    "--released: expected the folder of a built checkout of release 0.6 or later");
         }
         return Release.builtIn(released);
     }

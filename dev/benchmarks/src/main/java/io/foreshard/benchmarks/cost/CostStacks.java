@@ -70,14 +70,12 @@ final class CostStacks {
         });
     }
 
-    /** Requests arrive at a real rate, so they are batched as in production. Release 0.4 has the same intervals at any time scale. */
+    /** Requests arrive at a real rate, so they are batched as in production. */
     static void useRelease(StackOptions stack, Release release) {
         stack.release = release;
-        stack.sidecarJvmOptions = Stream.concat(NORMAL_COMPILER.stream(), release.sidecarSpeedOptions().stream())
+        stack.sidecarJvmOptions = Stream.concat(NORMAL_COMPILER.stream(), Release.sidecarSpeedOptions().stream())
                 .toList();
-        if (release.hasOption(REAL_TIME_INTERVALS)) {
-            stack.settings.put(REAL_TIME_INTERVALS, "true");
-        }
+        stack.settings.put(REAL_TIME_INTERVALS, "true");
     }
 
     static PartitionId partitionIn(Region region) {

@@ -81,7 +81,7 @@ final class SidecarDeployment {
     /** A sidecar on the core of the servers, once it answers; the caller closes it before the next one. */
     Program startSidecar(Group group, int homePort, String... jvmOptions) throws IOException, InterruptedException {
         Path file = write(group, homePort);
-        List<String> options = new ArrayList<>(Release.CURRENT.sidecarSpeedOptions());
+        List<String> options = new ArrayList<>(Release.sidecarSpeedOptions());
         options.addAll(List.of(jvmOptions));
         List<String> command = JavaProgram.command(options, CacheSidecar.class, "--config", file, "--region", REGION);
         PortLease port = PortLease.take();

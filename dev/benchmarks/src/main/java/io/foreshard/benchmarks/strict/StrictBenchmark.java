@@ -75,7 +75,7 @@ public final class StrictBenchmark extends BenchmarkCommand {
     @Option(
             names = "--released",
             paramLabel = "FOLDER",
-            description = "a built checkout of release 0.5 or later; for the part released, scripts/bench builds 0.5")
+            description = "a built checkout of release 0.6 or later; for the part released, scripts/bench builds 0.6")
     private @Nullable Path released;
 
     @Option(names = "--out", required = true, description = "output: the results as JSON")
@@ -108,7 +108,7 @@ public final class StrictBenchmark extends BenchmarkCommand {
         }
         if (released == null || !Files.isDirectory(released.resolve("cache-sidecar/target"))) {
             throw new IllegalArgumentException(
-                    "--released: expected the folder of a built checkout of release 0.5 or later");
+                    "--released: expected the folder of a built checkout of release 0.6 or later");
         }
         return Optional.of(Release.builtIn(released));
     }

@@ -113,7 +113,7 @@ record Ways(Servers servers, Path folder, int keys) {
         Path file = folder.resolve(name + ".yaml");
         document.write(file);
         release.initialize(file);
-        List<String> options = new ArrayList<>(release.sidecarSpeedOptions());
+        List<String> options = new ArrayList<>(Release.sidecarSpeedOptions());
         options.add("-XX:-UseDynamicNumberOfCompilerThreads"); // the compiler's time is read from its threads
         List<String> command = JavaProgram.command(
                 options,

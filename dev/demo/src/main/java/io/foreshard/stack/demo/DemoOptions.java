@@ -111,9 +111,6 @@ final class DemoOptions {
             description = "Set an option of foreshard.yaml; may be repeated.")
     Map<String, String> settings = new LinkedHashMap<>();
 
-    @Option(names = "--no-wait", description = "Has no effect: the replay always begins as soon as the stack is ready.")
-    boolean noWait;
-
     @Option(names = "--stay", description = "Leave the stack running after the report, until Ctrl-C.")
     boolean stay;
 
