@@ -7,7 +7,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decodes the mixed topic of accesses: Avro single-object records, JSON objects (first byte <code>{</code>) and records of a
+ * Decodes the mixed topic of accesses: Avro single-object records, JSON objects and records of a
  * schema registry, distinguished by their first byte. Bad data is a value, never an exception. Thread-safe.
  */
 public final class AccessEventDecoder {
@@ -48,27 +48,10 @@ public final class AccessEventDecoder {
             return Decoded.rejected(
                     RejectionReason.OVERSIZE, bytes.length + " bytes; an access has at most " + maxBytes);
         }
-        if (bytes[0] == '{') {
-            return JsonAccessEvents.decode(bytes);
-        }
         if (RegistryAccessEvents.hasHeader(bytes)) {
             return registered.decode(bytes);
         }
-        return SingleObject.hasHeader(bytes) ? avro.tryDecode(bytes) : decodeOther(bytes);
-    }
-
-    /** JSON may begin with white space, and some editors put a byte-order mark in front. */
-    private Decoded<AccessEvent> decodeOther(byte[] bytes) {
-        String found = switch (firstCharacter(bytes)) {
-            case '{' -> "";
-            case '[' -> "a JSON array; expected one JSON object per record";
-            case '"' -> "JSON in a string; expected the object itself";
-            default ->
-                "first bytes " + Excerpt.hex(bytes) + "; expected a JSON object or C3 01 and a schema fingerprint";
-        };
-        return found.isEmpty()
-                ? JsonAccessEvents.decode(bytes)
-                : Decoded.rejected(RejectionReason.UNKNOWN_ENCODING, found);
+        return SingleObject.hasHeader(bytes) ? avro.tryDecode(bytes) : JsonAccessEvents.decode(bytes);
     }
 
     /** Read or write, also by the names that Redis and HTTP have for them; empty for another word. */
@@ -78,16 +61,5 @@ public final class AccessEventDecoder {
             case "WRITE", "W", "SET", "PUT", "POST", "PATCH", "DELETE" -> Optional.of(Operation.WRITE);
             default -> Optional.empty();
         };
-    }
-
-    private static int firstCharacter(byte[] bytes) {
-        boolean marked =
-                bytes.length > 3 && bytes[0] == (byte) 0xEF && bytes[1] == (byte) 0xBB && bytes[2] == (byte) 0xBF;
-        for (int i = marked ? 3 : 0; i < bytes.length; i++) {
-            if (bytes[i] != ' ' && bytes[i] != '\t' && bytes[i] != '\r' && bytes[i] != '\n') {
-                return bytes[i];
-            }
-        }
-        return 0;
     }
 }

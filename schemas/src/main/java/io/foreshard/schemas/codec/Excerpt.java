@@ -1,5 +1,6 @@
 package io.foreshard.schemas.codec;
 
+import io.foreshard.schemas.text.EncodedText;
 import java.util.HexFormat;
 
 /** The beginning of something foreign, short enough for a message. */
@@ -17,6 +18,7 @@ final class Excerpt {
     }
 
     static String of(String text) {
-        return text.length() <= SHOWN_CHARACTERS ? text : text.substring(0, SHOWN_CHARACTERS) + "…";
+        String shown = text.length() <= SHOWN_CHARACTERS ? text : text.substring(0, SHOWN_CHARACTERS) + "…";
+        return EncodedText.replacingBadBytes(shown, '\uFFFD');
     }
 }

@@ -7,7 +7,9 @@ import com.fasterxml.jackson.core.JsonToken;
 import io.foreshard.schemas.AccessEvent;
 import io.foreshard.schemas.Operation;
 import io.foreshard.schemas.ServedBy;
+import io.foreshard.schemas.text.EncodedText;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,12 +36,33 @@ final class JsonAccessEvents {
     }
 
     static Decoded<AccessEvent> decode(byte[] bytes) {
-        try (JsonParser parser = FACTORY.createParser(bytes)) {
+        String text = EncodedText.of(bytes).stripLeading();
+        if (EncodedText.isFullOfZeros(text)) {
+            return Decoded.rejected(
+                    RejectionReason.UNKNOWN_ENCODING,
+                    "first bytes " + Excerpt.hex(bytes) + "; if this is UTF-16, send it as UTF-8");
+        }
+        return text.startsWith("{")
+                ? parse(text)
+                : Decoded.rejected(RejectionReason.UNKNOWN_ENCODING, describeOther(text, bytes));
+    }
+
+    private static String describeOther(String text, byte[] bytes) {
+        if (text.startsWith("[")) {
+            return "a JSON array; expected one JSON object per record";
+        }
+        return text.startsWith("\"")
+                ? "JSON in a string; expected the object itself"
+                : "first bytes " + Excerpt.hex(bytes) + "; expected a JSON object or C3 01 and a schema fingerprint";
+    }
+
+    private static Decoded<AccessEvent> parse(String text) {
+        try (JsonParser parser = FACTORY.createParser(text)) {
             return new JsonAccessEvents(parser).read();
         } catch (JsonProcessingException e) {
             return Decoded.rejected(RejectionReason.MALFORMED_JSON, describe(e));
         } catch (IOException e) {
-            return Decoded.rejected(RejectionReason.MALFORMED_JSON, "not UTF-8 text: " + e.getMessage());
+            throw new UncheckedIOException(e);
         } catch (RecordRejectedException e) {
             return Decoded.rejected(e.reason(), e.detail());
         }
@@ -48,7 +71,7 @@ final class JsonAccessEvents {
     private static String describe(JsonProcessingException failure) {
         var location = failure.getLocation();
         return Excerpt.of(failure.getOriginalMessage())
-                + (location == null ? "" : " at byte " + Math.max(0, location.getByteOffset()));
+                + (location == null ? "" : " at character " + Math.max(0, location.getCharOffset()));
     }
 
     private Decoded<AccessEvent> read() throws IOException {
@@ -87,7 +110,13 @@ final class JsonAccessEvents {
 
     /** Many applications number their customers and items. */
     private @Nullable String id(String name) throws IOException {
-        return parser.currentToken() == JsonToken.VALUE_NUMBER_INT ? parser.getText() : text(name);
+        String id = parser.currentToken() == JsonToken.VALUE_NUMBER_INT ? parser.getText() : text(name);
+        if (id != null && EncodedText.hasBadBytes(id)) {
+            throw new RecordRejectedException(
+                    RejectionReason.UNKNOWN_ENCODING,
+                    name + " '" + Excerpt.of(id) + "' has bytes that are not valid text; send the record as UTF-8");
+        }
+        return id;
     }
 
     private @Nullable String text(String name) throws IOException {

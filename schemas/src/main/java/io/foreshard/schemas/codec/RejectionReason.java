@@ -6,7 +6,7 @@ public enum RejectionReason {
     EMPTY,
     /** Longer than the reader accepts. */
     OVERSIZE,
-    /** Neither a single-object Avro record nor, where that is allowed, a JSON object. */
+    /** Neither a single-object Avro record nor, where that is allowed, a JSON object; or a name has bytes that are not valid text. */
     UNKNOWN_ENCODING,
     /** Starts like a JSON object and is none. */
     MALFORMED_JSON,

@@ -1,5 +1,7 @@
 package io.foreshard.schemas.codec;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_16LE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -68,7 +70,7 @@ class AccessEventDecoderTest {
                 "{                                        | MALFORMED_JSON   | end",
                 "{\"customerId\":\"ann                    | MALFORMED_JSON   | end",
                 "{}{}                                     | MALFORMED_JSON   | one JSON object",
-                "{} x                                     | MALFORMED_JSON   | byte",
+                "{} x                                     | MALFORMED_JSON   | at character",
                 "{\"customerId\":\"a\",\"itemId\":\"i\",\"timestamp\":1} | MISSING_FIELD | region is missing",
                 "{\"customerId\":null}                    | MISSING_FIELD    | customerId is missing",
                 "{\"customerId\":true}                    | INVALID_FIELD    | customerId is 'true'; expected a string",
@@ -118,6 +120,37 @@ class AccessEventDecoderTest {
     void whiteSpaceAndAByteOrderMarkMayComeFirst() {
         assertEquals("ann", decode(" \r\n{" + REQUIRED + "}").getCustomerId());
         assertEquals("ann", decode("\uFEFF{" + REQUIRED + "}").getCustomerId());
+    }
+
+    @Test
+    void utf16NeedsItsByteOrderMark() {
+        String json = "{" + REQUIRED + "}";
+        assertEquals(
+                "ann",
+                decoder.decode(("\uFEFF" + json).getBytes(UTF_16LE))
+                        .orElseThrow()
+                        .getCustomerId());
+        var unmarked = assertInstanceOf(Decoded.Rejected.class, decoder.decode(json.getBytes(UTF_16LE)));
+        assertTrue(unmarked.detail().endsWith("if this is UTF-16, send it as UTF-8"), unmarked.detail());
+    }
+
+    /** The names are Latin-1, an overlong form of the letter n, and Python's escape for a bad byte. */
+    @ParameterizedTest
+    @ValueSource(strings = {"anë", "an\u00C1\u00AE", "an\\udceb"})
+    void badBytesAreRefusedInAnIdAndHarmlessElsewhere(String name) {
+        byte[] inId = ("{" + REQUIRED.replace("ann", name) + "}").getBytes(ISO_8859_1);
+        var rejected = assertInstanceOf(Decoded.Rejected.class, decoder.decode(inId));
+        assertEquals(RejectionReason.UNKNOWN_ENCODING, rejected.reason());
+        assertTrue(rejected.detail().matches("customerId 'an\uFFFD+' has bytes .* as UTF-8"), rejected.detail());
+
+        byte[] inNote = ("{" + REQUIRED + ",\"note\":\"" + name + "\"}").getBytes(ISO_8859_1);
+        assertEquals("ann", decoder.decode(inNote).orElseThrow().getCustomerId());
+    }
+
+    @Test
+    void aValidIdMayHoldTheReplacementCharacterAndSurrogatePairs() {
+        String name = "an\uFFFD\uD83D\uDE00";
+        assertEquals(name, decode("{" + REQUIRED.replace("ann", name) + "}").getCustomerId());
     }
 
     @Test
