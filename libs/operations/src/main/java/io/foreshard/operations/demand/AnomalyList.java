@@ -24,7 +24,7 @@ public record AnomalyList(Instant since, List<Entry> latest, int total, List<Ala
      * The anomaly of one item. Its figures count the accesses from the region between {@code evidenceSince} and {@code until}, and are the latest that were published.
      *
      * @param time when it was raised
-     * @param evidenceSince absent if the record does not say it, as those of earlier releases do not
+     * @param evidenceSince absent if the record does not say it
      * @param lower with {@code upper}, the 95 % interval of what was expected
      * @param excess the accesses beyond the expected ones, which is negative for a drop
      * @param ended whether the figures are final; absent if there is only the first report

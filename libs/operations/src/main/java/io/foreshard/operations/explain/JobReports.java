@@ -62,7 +62,7 @@ record JobReports(Map<ReportingJob, CustomerReport> byJob) {
                 .toList();
     }
 
-    /** Returns whether the planner knows that the whole customer has moved, but does not have the event, which release 0.5 did not keep. */
+    /** Returns whether the planner knows that the whole customer has moved, but does not have the event, which a savepoint may lack. */
     boolean lacksMoveOfCustomer() {
         return standingOf(ItemId.WHOLE_CUSTOMER).map(ItemStanding::getMovedAt).isPresent()
                 && moves().stream().noneMatch(event -> event.getState() == MigrationState.DONE);

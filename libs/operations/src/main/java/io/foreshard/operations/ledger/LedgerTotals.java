@@ -40,7 +40,7 @@ public final class LedgerTotals {
         CONTROL,
         IMPOSED;
 
-        /** Earlier releases did not mark imposed moves, but the planner never moves the control group. */
+        /** The planner never moves the control group, so such a move is imposed even if its stored entry lacks the mark. */
         static Account of(LedgerEntry entry) {
             if (entry.getImposed() || (entry.getControl() && entry.getPreviousRegion() != null)) {
                 return IMPOSED;
@@ -62,7 +62,7 @@ public final class LedgerTotals {
 
         private void add(LedgerEntry entry) {
             items.add(itemOf(entry));
-            Double waited = entry.getWaitedMillis(); // an entry of an earlier release has only its cost and saving
+            Double waited = entry.getWaitedMillis(); // a stored entry may have only its cost and saving
             figures = new Benefit.Group(
                     items.size(),
                     figures.accesses() + entry.getAccesses(),
