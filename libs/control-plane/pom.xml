@@ -15,6 +15,7 @@
 
   <dependencies>
     <dependency><groupId>io.foreshard</groupId><artifactId>foreshard-runtime</artifactId></dependency>
+    <dependency><groupId>io.foreshard</groupId><artifactId>foreshard-schemas</artifactId></dependency>
     <dependency><groupId>io.foreshard</groupId><artifactId>foreshard-core</artifactId></dependency>
     <dependency><groupId>io.foreshard</groupId><artifactId>foreshard-configuration</artifactId></dependency>
     <dependency><groupId>io.foreshard</groupId><artifactId>foreshard-tls</artifactId></dependency>

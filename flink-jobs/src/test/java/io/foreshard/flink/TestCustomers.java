@@ -4,6 +4,7 @@ import io.foreshard.core.ControlGroup;
 import io.foreshard.schemas.MigrationEvent;
 import io.foreshard.schemas.MigrationRequest;
 import io.foreshard.schemas.MigrationState;
+import io.foreshard.schemas.moves.OutcomeRules;
 import java.time.Instant;
 import java.util.stream.IntStream;
 
@@ -41,6 +42,7 @@ public final class TestCustomers {
                 .setTargetPartition(request.getTargetPartition())
                 .setFromState("")
                 .setState(state)
+                .setOutcome(OutcomeRules.outcomeOf(state))
                 .setCause("PROCEEDED")
                 .setEpoch(epoch)
                 .setClaim(1)

@@ -12,6 +12,7 @@ import io.foreshard.core.PartitionId;
 import io.foreshard.core.Region;
 import io.foreshard.schemas.MigrationEvent;
 import io.foreshard.schemas.MigrationState;
+import io.foreshard.schemas.MoveOutcome;
 import io.foreshard.schemas.Verdict;
 import io.foreshard.servers.PostgresServer;
 import java.io.IOException;
@@ -131,6 +132,7 @@ class MoveOutcomeIT {
                 .setTargetPartition("us-1")
                 .setFromState("READY")
                 .setState(MigrationState.ABORTING)
+                .setOutcome(MoveOutcome.ABORTED)
                 .setCause("CANCELLED")
                 .setEpoch(1)
                 .setClaim(1)

@@ -9,6 +9,7 @@ import io.foreshard.controlplane.migrations.MigrationRecordStore;
 import io.foreshard.controlplane.migrations.ParkedRecords;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
+import io.foreshard.core.migration.Trigger;
 import io.foreshard.core.store.Fence;
 import io.foreshard.core.store.Mutation;
 import io.foreshard.core.store.StoreCommand;
@@ -87,7 +88,7 @@ class ParkedCooldownsIT {
         awaitEvent(client.send(client.request(item, sourceOf(there)).build()), MigrationState.COMMITTED);
 
         assertEquals("REPLACED", awaitEvent(there.getId(), MigrationState.DONE).getCause());
-        assertFalse(parked.anyFrom(sourceOf(there), there.getId()::equals));
+        assertFalse(isParked(there));
         assertEquals("value", client.get(item).orElseThrow());
     }
 
@@ -113,7 +114,7 @@ class ParkedCooldownsIT {
                 .build());
 
         assertEquals("MAP_CHANGED", awaitEvent(back, MigrationState.REFUSED).getCause());
-        assertTrue(parked.anyFrom(sourceOf(there), there.getId()::equals));
+        assertTrue(isParked(there));
     }
 
     @Test
@@ -126,7 +127,7 @@ class ParkedCooldownsIT {
                 .build());
 
         assertEquals("MAP_CHANGED", awaitEvent(back, MigrationState.REFUSED).getCause());
-        assertTrue(parked.anyFrom(sourceOf(there), there.getId()::equals));
+        assertTrue(isParked(there));
     }
 
     @Test
@@ -161,7 +162,7 @@ class ParkedCooldownsIT {
         erasure.finish();
 
         assertEquals(Optional.empty(), records.get(item));
-        assertFalse(parked.anyFrom(sourceOf(move), move.getId()::equals));
+        assertFalse(isParked(move));
     }
 
     @Test
@@ -199,7 +200,7 @@ class ParkedCooldownsIT {
             assertFalse(hasOldCopy(move), move::toString);
             assertReportsTheWholeMove(move);
         }
-        assertTrue(PARTITIONS.stream().noneMatch(id -> parked.anyFrom(id, any -> true)));
+        assertTrue(PARTITIONS.stream().noneMatch(id -> parked.anyFrom(id, Trigger.SCORE)));
         awaitEvent(overtaken.getId(), MigrationState.DONE);
         assertTrue(hasOldCopy(overtaken), "the shadow of the later attempt");
     }
@@ -266,5 +267,10 @@ class ParkedCooldownsIT {
         return events.records().stream()
                 .filter(event -> event.getMigrationId().equals(migration) && event.getState() == state)
                 .findFirst();
+    }
+
+    private boolean isParked(MigrationRequest move) {
+        return parked.latest(sourceOf(move), 1_000).records().stream()
+                .anyMatch(one -> one.stored().record().migrationId().equals(move.getId()));
     }
 }

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
-import io.foreshard.core.migration.Probation;
 import io.foreshard.core.store.Mutation;
 import io.foreshard.operations.moves.History;
 import io.foreshard.operations.moves.PastMove;
@@ -13,6 +12,7 @@ import io.foreshard.operations.moves.PastMoves;
 import io.foreshard.schemas.MigrationEvent;
 import io.foreshard.schemas.MigrationRequest;
 import io.foreshard.schemas.MigrationState;
+import io.foreshard.schemas.RequestPurpose;
 import io.foreshard.schemas.RequestTrigger;
 import io.foreshard.schemas.Verdict;
 import io.foreshard.schemas.codec.Topic;
@@ -89,7 +89,9 @@ class SuccessiveMovesIT {
         ItemId item = new ItemId("newcomer", "cart");
         client.put(item, "one");
         List<PartitionId> others = othersThanHomeOf(item);
-        var signUp = client.request(item, others.get(0)).setTrigger(RequestTrigger.POLICY);
+        var signUp = client.request(item, others.get(0))
+                .setTrigger(RequestTrigger.POLICY)
+                .setPurpose(RequestPurpose.SIGN_UP);
         awaitState(client.send(signUp.setId("sign-up-first").build()), MigrationState.COOLDOWN);
 
         awaitState(client.send(signUp.setId("sign-up-second").build()), MigrationState.REFUSED);
@@ -122,12 +124,11 @@ class SuccessiveMovesIT {
     void a_confirmation_right_behind_its_probation_moves_the_item_once() {
         ItemId item = new ItemId("hasty", "cart");
         client.put(item, "one");
-        var confirmation =
-                client.request(item, othersThanHomeOf(item).get(0)).setId("hasty-cart-probation-confirmation");
+        var confirmation = client.request(item, othersThanHomeOf(item).get(0));
         String first = requestProbation(item);
-        awaitState(client.send(confirmation.build()), MigrationState.REFUSED);
+        awaitState(client.send(confirmation.setConfirms(first).build()), MigrationState.REFUSED);
         awaitState(first, MigrationState.COOLDOWN);
-        assertEquals(List.of(Probation.End.CONFIRMED), history(item));
+        assertEquals(List.of(PastMove.Probation.CONFIRMED), history(item));
     }
 
     @Test
@@ -138,7 +139,7 @@ class SuccessiveMovesIT {
                 client.request(item, othersThanHomeOf(item).get(1)).build();
         requestProbation(item);
         awaitState(client.send(elsewhere), MigrationState.COMMITTED);
-        assertEquals(Probation.End.DROPPED, history(item).get(0));
+        assertEquals(PastMove.Probation.DROPPED, history(item).get(0));
         TestClient.await(
                 "the metric",
                 SOON,
@@ -154,7 +155,7 @@ class SuccessiveMovesIT {
         awaitState(id, MigrationState.SHADOWING);
         client.write(item, new Mutation.Delete(false));
         awaitState(id, MigrationState.ABORTED);
-        assertEquals(List.of(Probation.End.DROPPED), history(item));
+        assertEquals(List.of(PastMove.Probation.DROPPED), history(item));
         assertEquals(Optional.empty(), client.store(target).inspect(item).snapshot());
     }
 
@@ -199,13 +200,20 @@ class SuccessiveMovesIT {
                     item + " in " + target,
                     SOON,
                     () -> client.home(item).partition().equals(target)));
+            for (ItemId item : items) {
+                if (item.itemId().equals("overruled")) {
+                    TestClient.await(
+                            item + " has dropped its shadow",
+                            SOON,
+                            () -> history(item).contains(PastMove.Probation.DROPPED));
+                }
+            }
             second.drain();
         }
     }
 
     private String requestProbation(ItemId item) {
         return client.send(client.request(item, othersThanHomeOf(item).get(0))
-                .setId(item.customerId() + "-" + item.itemId() + "-probation")
                 .setVerdict(Verdict.PROBATION)
                 .setTrigger(RequestTrigger.RUN)
                 .setDeadline(client.eventMillis(Instant.now().plus(Duration.ofHours(3))))

@@ -2,6 +2,7 @@ package io.foreshard.simulation;
 
 import io.foreshard.core.Home;
 import io.foreshard.core.PartitionId;
+import io.foreshard.core.migration.AbortFacts;
 import io.foreshard.core.migration.Cause;
 import io.foreshard.core.migration.Effect;
 import io.foreshard.core.migration.Migration;
@@ -237,11 +238,12 @@ final class SmallCluster {
                 at.copy(),
                 at.pause(),
                 Cause.REQUESTED,
-                "");
+                "",
+                AbortFacts.NONE);
     }
 
     private static MigrationRecord plain(MigrationRecord record) {
-        return record.moved(record.state(), Cause.REQUESTED.name(), NOW);
+        return record.moved(record.state(), Cause.REQUESTED.name(), NOW).withDropsShadow(false);
     }
 
     private static Effect plain(Effect effect) {

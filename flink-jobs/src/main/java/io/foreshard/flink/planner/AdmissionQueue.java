@@ -1,12 +1,11 @@
 package io.foreshard.flink.planner;
 
 import io.foreshard.core.PartitionId;
-import io.foreshard.core.StoredTexts;
-import io.foreshard.core.migration.Probation;
 import io.foreshard.schemas.MigrationEvent;
 import io.foreshard.schemas.MigrationRequest;
 import io.foreshard.schemas.MigrationState;
 import io.foreshard.schemas.Verdict;
+import io.foreshard.schemas.moves.OutcomeRules;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -83,10 +82,10 @@ final class AdmissionQueue {
         }
         enqueue(request);
         Optional<MigrationRequest> confirmed =
-                Probation.confirmedBy(request.getId()).map(waiting::remove);
+                Optional.ofNullable(request.getConfirms()).map(waiting::remove);
         confirmed.ifPresent(ranked::remove);
         return confirmed.stream()
-                .map(first -> refusal(first, StoredTexts.CONFIRMED_EARLY, request.getId() + " takes its place", clock))
+                .map(first -> refusal(first, OutcomeRules.CONFIRMED_EARLY, request.getId() + " takes its place", clock))
                 .toList();
     }
 

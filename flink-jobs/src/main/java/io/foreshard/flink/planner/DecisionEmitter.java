@@ -89,10 +89,9 @@ final class DecisionEmitter {
             return false;
         }
         metrics.movesDecided.inc();
-        MigrationRequest request =
-                DecisionRecords.of(DecisionRecords.idOf(move, item, now), move, target.get(), group, now);
+        MigrationRequest request = DecisionRecords.of(move, item, target.get(), group, now);
 
-        item.requested(request.getId(), move.benefit().meanMillis());
+        item.requested(OpenRequests.after(request), move.benefit().meanMillis());
         requests.add(request);
         return true;
     }

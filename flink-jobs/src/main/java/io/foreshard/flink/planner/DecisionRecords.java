@@ -3,7 +3,7 @@ package io.foreshard.flink.planner;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.StableHash;
-import io.foreshard.core.migration.Probation;
+import io.foreshard.core.migration.CompatibleTexts;
 import io.foreshard.core.placement.PlacementDecision.Move;
 import io.foreshard.core.placement.PlacementDecision.Prefetch;
 import io.foreshard.schemas.AccessForecast;
@@ -13,9 +13,11 @@ import io.foreshard.schemas.MigrationState;
 import io.foreshard.schemas.PrefetchHint;
 import io.foreshard.schemas.RequestTrigger;
 import io.foreshard.schemas.Verdict;
+import io.foreshard.schemas.moves.OutcomeRules;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Decisions as records of the topics, with ids that are the same for the same input. Pure functions. */
@@ -27,10 +29,13 @@ final class DecisionRecords {
     private DecisionRecords() {}
 
     /** @param group id of the moves that belong together, if this one does not go alone */
-    static MigrationRequest of(String id, Move move, PartitionId target, @Nullable String group, Instant now) {
-
+    static MigrationRequest of(Move move, PlannedItem item, PartitionId target, @Nullable String group, Instant now) {
+        Optional<String> confirmed = move.confirms() ? item.soleRequest() : Optional.empty();
         return MigrationRequest.newBuilder()
-                .setId(id)
+                .setId(confirmed
+                        .map(id -> id + CompatibleTexts.CONFIRMATION_SUFFIX)
+                        .orElseGet(() -> newId(move, now)))
+                .setConfirms(confirmed.orElse(null))
                 .setCustomerId(move.item().customerId())
                 .setItemId(move.item().itemId())
                 .setSourcePartition(move.source().partition().name())
@@ -63,19 +68,16 @@ final class DecisionRecords {
                 .build();
     }
 
-    /** A confident move that is already requested on probation gets the id of that request's confirmation. */
-    static String idOf(Move move, PlannedItem item, Instant now) {
-        String prefix = idPrefix(
-                "m", move.item().key() + '>' + move.target(), move.source().epoch());
-        String id = prefix + now.toEpochMilli();
-        return switch (move.verdict()) {
-            case PROBATION -> Probation.requestId(id);
-            case CONFIDENT ->
-                item.unconfirmedRequest()
-                        .filter(open -> open.startsWith(prefix))
-                        .map(Probation::confirmationId)
-                        .orElse(id);
-        };
+    private static String newId(Move move, Instant now) {
+        return idPrefix(
+                        "m",
+                        move.item().key() + '>' + move.target(),
+                        move.source().epoch())
+                + now.toEpochMilli()
+                + switch (move.verdict()) {
+                    case PROBATION -> CompatibleTexts.PROBATION_SUFFIX;
+                    case CONFIDENT -> "";
+                };
     }
 
     private static AccessForecast forecast(io.foreshard.core.forecast.AccessForecast forecast) {
@@ -128,6 +130,8 @@ final class DecisionRecords {
                 .setTargetPartition(request.getTargetPartition())
                 .setFromState("")
                 .setState(MigrationState.REFUSED)
+                .setOutcome(OutcomeRules.outcomeOf(MigrationState.REFUSED))
+                .setRedundant(OutcomeRules.isRedundantRefusal(cause, request.getConfirms() != null))
                 .setCause(cause)
                 .setDetail(detail)
                 .setEpoch(0)

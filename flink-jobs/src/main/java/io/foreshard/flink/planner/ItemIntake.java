@@ -5,7 +5,6 @@ import io.foreshard.core.PartitionId;
 import io.foreshard.core.Topology;
 import io.foreshard.core.forecast.ExpectedDemand;
 import io.foreshard.core.migration.Cause;
-import io.foreshard.core.migration.Probation;
 import io.foreshard.core.migration.Verdict;
 import io.foreshard.core.placement.ItemPlacement;
 import io.foreshard.core.placement.PlacementDecider;
@@ -15,6 +14,7 @@ import io.foreshard.schemas.AccessRun;
 import io.foreshard.schemas.MigrationEvent;
 import io.foreshard.schemas.MigrationState;
 import io.foreshard.schemas.MobilityScore;
+import io.foreshard.schemas.moves.OutcomeRules;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -79,13 +79,7 @@ record ItemIntake(Topology topology, PlacementDecider decider) {
         if (event.getState() == MigrationState.COMMITTED && showsSize) {
             decider.onCopied(item.placement(), event.getBytes());
         }
-        Optional<MigrationOutcome.Kind> end = switch (event.getState()) {
-            case DONE -> Optional.of(MigrationOutcome.Kind.DONE);
-            case ABORTED -> Optional.of(kindOfAbort(event));
-            case REFUSED -> Optional.of(MigrationOutcome.Kind.REFUSED);
-            default -> Optional.empty();
-        };
-        if (end.isEmpty() || !item.waitsFor(event.getMigrationId())) {
+        if (!OutcomeRules.isLast(event) || !item.waitsFor(event.getMigrationId())) {
             return;
         }
         if (!item.answered(event.getMigrationId(), event.getState())) {
@@ -93,17 +87,17 @@ record ItemIntake(Topology topology, PlacementDecider decider) {
         }
         topology.regionOf(new PartitionId(event.getTargetPartition()))
                 .ifPresent(region -> decider.onMigrationOutcome(
-                        item.placement(), new MigrationOutcome(region, end.get(), now), now));
+                        item.placement(), new MigrationOutcome(region, kindOf(event), now), now));
     }
 
-    private static MigrationOutcome.Kind kindOfAbort(MigrationEvent event) {
-        if (event.getCause().equals(Cause.NOTHING_TO_MOVE.name())) {
-            return MigrationOutcome.Kind.NO_DATA;
-        }
-        boolean unused = Probation.endOf(
-                        event.getVerdict(), event.getState().name(), event.getCause(), event.getDetail())
-                .filter(Probation.End.DROPPED::equals)
-                .isPresent();
-        return unused ? MigrationOutcome.Kind.DROPPED : MigrationOutcome.Kind.ABORTED;
+    private static MigrationOutcome.Kind kindOf(MigrationEvent last) {
+        boolean hasNoData = last.getCause().equals(Cause.NOTHING_TO_MOVE.name());
+        return switch (last.getOutcome()) {
+            case MOVED -> MigrationOutcome.Kind.DONE;
+            case REFUSED -> MigrationOutcome.Kind.REFUSED;
+            case DROPPED -> hasNoData ? MigrationOutcome.Kind.NO_DATA : MigrationOutcome.Kind.DROPPED;
+            // A last event is PENDING only if a later release has given it an outcome that this one does not know.
+            case ABORTED, PENDING -> hasNoData ? MigrationOutcome.Kind.NO_DATA : MigrationOutcome.Kind.ABORTED;
+        };
     }
 }

@@ -131,7 +131,7 @@ final class Ledger {
         return trigger != Trigger.UNKNOWN && !mayKeepHome && trigger.followsDemand() == item.wasImposed();
     }
 
-    /** The executors of early releases report none, which gives {@link Trigger#UNKNOWN}. */
+    /** An event without a trigger gives {@link Trigger#UNKNOWN}. */
     private static Trigger triggerOf(MigrationEvent event) {
         return Trigger.named(event.getTrigger());
     }

@@ -1,6 +1,6 @@
 package io.foreshard.flink.planner;
 
-import io.foreshard.core.migration.Probation;
+import io.foreshard.schemas.MigrationRequest;
 import java.util.List;
 import java.util.Optional;
 
@@ -8,13 +8,13 @@ import java.util.Optional;
 record OpenRequests(List<String> ids) {
     static final OpenRequests NONE = new OpenRequests(List.of());
 
-    /** The planner's ids have no spaces, so a single id is stored as in earlier releases. */
+    /** The planner's ids have no spaces. */
     private static final String SEPARATOR = " ";
 
     /** Returns those that are open once this request is sent. */
-    static OpenRequests after(String id) {
-        return new OpenRequests(
-                Probation.confirmedBy(id).map(first -> List.of(first, id)).orElse(List.of(id)));
+    static OpenRequests after(MigrationRequest request) {
+        String confirmed = request.getConfirms();
+        return new OpenRequests(confirmed == null ? List.of(request.getId()) : List.of(confirmed, request.getId()));
     }
 
     static OpenRequests parse(String text) {
@@ -33,8 +33,8 @@ record OpenRequests(List<String> ids) {
         return new OpenRequests(ids.stream().filter(open -> !open.equals(id)).toList());
     }
 
-    /** Returns the request on probation, unless a confirmation of it is open. */
-    Optional<String> unconfirmed() {
-        return ids.size() == 1 ? Optional.of(ids.get(0)).filter(Probation::isRequestId) : Optional.empty();
+    /** Returns the open request, if there is exactly one. */
+    Optional<String> sole() {
+        return ids.size() == 1 ? Optional.of(ids.get(0)) : Optional.empty();
     }
 }

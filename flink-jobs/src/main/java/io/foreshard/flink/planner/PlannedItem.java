@@ -158,8 +158,8 @@ final class PlannedItem {
     }
 
     /** @param benefitMillis what the move is expected to save, its cost taken off */
-    void requested(String id, double benefitMillis) {
-        requests = OpenRequests.after(id);
+    void requested(OpenRequests open, double benefitMillis) {
+        requests = open;
         predictedMillis = benefitMillis;
         advised = null;
     }
@@ -194,8 +194,8 @@ final class PlannedItem {
         return requests.ids().contains(id);
     }
 
-    Optional<String> unconfirmedRequest() {
-        return requests.unconfirmed();
+    Optional<String> soleRequest() {
+        return requests.sole();
     }
 
     /** Takes the last event of a request, and returns whether the move is over. Of two requests, the other one may still carry it out. */

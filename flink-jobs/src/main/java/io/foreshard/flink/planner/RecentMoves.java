@@ -1,15 +1,13 @@
 package io.foreshard.flink.planner;
 
-import io.foreshard.core.migration.Probation;
 import io.foreshard.flink.wire.RecordType;
 import io.foreshard.schemas.MigrationEvent;
-import io.foreshard.schemas.MigrationState;
+import io.foreshard.schemas.MoveOutcome;
+import io.foreshard.schemas.moves.OutcomeRules;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.EnumSet;
 import java.util.List;
-import java.util.Set;
 import org.apache.flink.api.common.functions.RuntimeContext;
 import org.apache.flink.api.common.state.MapState;
 import org.apache.flink.api.common.state.MapStateDescriptor;
@@ -24,8 +22,6 @@ final class RecentMoves {
 
     static final int MAX_MOVES = 10;
 
-    private static final Set<MigrationState> FAILURES = EnumSet.of(MigrationState.ABORTED, MigrationState.REFUSED);
-
     private final MapState<String, MigrationEvent> byMigration;
 
     /** @param timeToLive clock time */
@@ -39,10 +35,9 @@ final class RecentMoves {
 
     /** Keeps the event if it is an outcome. A request that is delivered again is refused as a repeat, so a refusal replaces nothing. */
     void add(MigrationEvent event) throws Exception {
-        if (!(PlannerRecord.isSwitchOfHome(event) || FAILURES.contains(event.getState()))
-                || Probation.isRedundantRefusal(
-                        event.getMigrationId(), event.getState().name(), event.getCause())
-                || (event.getState() == MigrationState.REFUSED && byMigration.contains(event.getMigrationId()))) {
+        if (!(PlannerRecord.isSwitchOfHome(event) || OutcomeRules.endsWithoutMove(event))
+                || event.getRedundant()
+                || (event.getOutcome() == MoveOutcome.REFUSED && byMigration.contains(event.getMigrationId()))) {
             return;
         }
         byMigration.put(event.getMigrationId(), event);

@@ -294,14 +294,16 @@ class AdmissionFunctionHarnessTest {
     void probations_wait_behind_confident_moves_and_give_their_place_to_their_confirmation() throws Exception {
         try (Harness harness = new Harness(TWO_CREDITS).open()) {
             MigrationRequest sure = request("sure", 2);
-            harness.offer(onProbation("a-probation", 9), onProbation("b-probation", 8), sure, request("fair", 1))
+            harness.offer(onProbation("a", 9), onProbation("b", 8), sure, request("fair", 1))
                     .clock(second(1));
             assertEquals(List.of("sure", "fair"), harness.admitted());
-            MigrationRequest confirmation = request("a-probation-confirmation", 1);
+            MigrationRequest confirmation = MigrationRequest.newBuilder(request("confirmation", 1))
+                    .setConfirms("a")
+                    .build();
             harness.offer(confirmation).hear(sure, MigrationState.COMMITTED).clock(second(2));
             harness.hear(confirmation, MigrationState.REFUSED).clock(second(3));
-            assertEquals(List.of("sure", "fair", "a-probation-confirmation", "b-probation"), harness.admitted());
-            assertEquals(List.of("a-probation REFUSED CONFIRMED_EARLY"), harness.refused());
+            assertEquals(List.of("sure", "fair", "confirmation", "b"), harness.admitted());
+            assertEquals(List.of("a REFUSED CONFIRMED_EARLY"), harness.refused());
         }
     }
 }

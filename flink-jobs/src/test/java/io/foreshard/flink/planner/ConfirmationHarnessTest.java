@@ -1,6 +1,7 @@
 package io.foreshard.flink.planner;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.foreshard.flink.TestCustomers;
 import io.foreshard.flink.analyzer.AnalysisHarness;
@@ -14,6 +15,7 @@ import io.foreshard.schemas.Operation;
 import io.foreshard.schemas.QueryKind;
 import io.foreshard.schemas.ServedBy;
 import io.foreshard.schemas.codec.CopyHeader;
+import io.foreshard.schemas.moves.OutcomeRules;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -52,6 +54,13 @@ class ConfirmationHarnessTest {
     }
 
     @Test
+    void theConfirmationNamesTheRequestInAFieldAndInTheIdThatRelease06Reads() {
+        assertEquals(probation.getId(), confirmation.getConfirms());
+        assertTrue(probation.getId().endsWith("-probation"), probation::getId);
+        assertEquals(probation.getId() + "-confirmation", confirmation.getId());
+    }
+
+    @Test
     void theMoveIsBookedOnceWithItsPredictionAndExplainedWithoutARefusal() throws Exception {
         answer(confirmation, MigrationState.REFUSED, "MIGRATION_IN_PROGRESS");
         answer(probation, MigrationState.COMMITTED, "PROCEEDED");
@@ -83,6 +92,8 @@ class ConfirmationHarnessTest {
     private void answer(MigrationRequest request, MigrationState state, String cause) throws Exception {
         planner.read(MigrationEvent.newBuilder(TestCustomers.event(request, state, 11, Instant.ofEpochMilli(now)))
                 .setCause(cause)
+                .setOutcome(OutcomeRules.outcomeOf(state, cause.equals("DEADLINE")))
+                .setRedundant(state == MigrationState.REFUSED)
                 .setVerdict(request.getVerdict().name())
                 .build());
     }

@@ -17,18 +17,6 @@ class StoredTextsTest {
             present.put(text.getName(), text.get(null));
         }
 
-        assertEquals(
-                new TreeMap<>(Map.of(
-                        "CAPACITY_PREFIX", "balance-",
-                        "EVACUATION_PREFIX", "evacuation-",
-                        "SIGN_UP_PREFIX", "sign-up-",
-                        "PROBATION_SUFFIX", "-probation",
-                        "CONFIRMATION_SUFFIX", "-confirmation",
-                        "CONFIRMED_EARLY", "CONFIRMED_EARLY",
-                        "OVERRULED", "a move to another target was requested",
-                        "NOT_FROZEN_IN_TIME", "the shadow was confirmed, but the cutover did not come in time",
-                        "LAST_FAILURE", "the last try failed: ",
-                        "ASSUMED_HOME_PREFIX", "first-used-in-")),
-                present);
+        assertEquals(new TreeMap<>(Map.of("ASSUMED_HOME_PREFIX", "first-used-in-")), present);
     }
 }

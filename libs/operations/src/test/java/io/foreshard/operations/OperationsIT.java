@@ -41,6 +41,7 @@ import io.foreshard.schemas.LedgerEntry;
 import io.foreshard.schemas.LedgerKind;
 import io.foreshard.schemas.MigrationEvent;
 import io.foreshard.schemas.MigrationState;
+import io.foreshard.schemas.MoveOutcome;
 import io.foreshard.schemas.ReportingJob;
 import io.foreshard.schemas.codec.RecordCodec;
 import io.foreshard.schemas.codec.RecordKeys;
@@ -164,11 +165,11 @@ class OperationsIT {
 
     @Test
     void historyCountsADroppedShadowAsNoFailure() {
-        publishOnProbation("a-probation", MigrationState.COMMITTED, "PROCEEDED");
-        publishOnProbation("a-probation-confirmation", MigrationState.REFUSED, "MAP_CHANGED");
-        publishOnProbation("b-probation", MigrationState.ABORTED, "DEADLINE");
-        publishOnProbation("c-probation", MigrationState.ABORTED, "NOTHING_TO_MOVE");
-        publishOnProbation("d-probation", MigrationState.ABORTED, "STORE_FAILED");
+        publishOnProbation("a", MigrationState.COMMITTED, "PROCEEDED", MoveOutcome.MOVED);
+        publishOnProbation("a-confirmed", MigrationState.REFUSED, "MAP_CHANGED", MoveOutcome.REFUSED);
+        publishOnProbation("b", MigrationState.ABORTED, "DEADLINE", MoveOutcome.DROPPED);
+        publishOnProbation("c", MigrationState.ABORTED, "NOTHING_TO_MOVE", MoveOutcome.DROPPED);
+        publishOnProbation("d", MigrationState.ABORTED, "STORE_FAILED", MoveOutcome.ABORTED);
         producer.flush();
         History history = operations.history(new History.Filter("glancer", null, start, null, 10));
         assertEquals(1, history.shadowsConfirmed());
@@ -179,13 +180,15 @@ class OperationsIT {
                 .anyMatch(move -> move.text().startsWith("The shadow on probation in us-1 was dropped: DEADLINE.")));
     }
 
-    private void publishOnProbation(String id, MigrationState state, String cause) {
+    private void publishOnProbation(String id, MigrationState state, String cause, MoveOutcome outcome) {
         Instant time = start.plus(Duration.ofMinutes(10));
         byte[] value = RecordCodec.of(MigrationEvent.class)
                 .encode(Samples.event("glancer", state, time)
                         .setMigrationId(id)
                         .setVerdict("PROBATION")
                         .setCause(cause)
+                        .setOutcome(outcome)
+                        .setRedundant(outcome == MoveOutcome.REFUSED)
                         .build());
         var unused = producer.send(new ProducerRecord<>(
                 name(Topic.MIGRATION_EVENTS), null, time.toEpochMilli(), RecordKeys.ofCustomer("glancer"), value));

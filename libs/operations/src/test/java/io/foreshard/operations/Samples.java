@@ -12,6 +12,7 @@ import io.foreshard.operations.actions.Control;
 import io.foreshard.operations.actions.Controls;
 import io.foreshard.schemas.MigrationEvent;
 import io.foreshard.schemas.MigrationState;
+import io.foreshard.schemas.moves.OutcomeRules;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -62,6 +63,7 @@ public final class Samples {
                 .setTargetPartition(US.name())
                 .setFromState("")
                 .setState(state)
+                .setOutcome(OutcomeRules.outcomeOf(state))
                 .setCause("PROCEEDED")
                 .setEpoch(7)
                 .setClaim(1)

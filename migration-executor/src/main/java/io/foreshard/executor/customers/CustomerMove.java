@@ -5,6 +5,7 @@ import io.foreshard.controlplane.migrations.CustomerMoveRecords.Move;
 import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.TimeScale;
+import io.foreshard.core.migration.CompatibleTexts;
 import io.foreshard.core.migration.MigrationRecord;
 import io.foreshard.core.migration.MigrationState;
 import io.foreshard.core.migration.Trigger;
@@ -13,6 +14,7 @@ import io.foreshard.core.relocation.Targets;
 import io.foreshard.core.store.StoreException;
 import io.foreshard.schemas.MigrationEvent;
 import io.foreshard.schemas.MigrationRequest;
+import io.foreshard.schemas.moves.OutcomeRules;
 import io.foreshard.workflows.residency.MoveRequests;
 import java.time.Duration;
 import java.time.Instant;
@@ -50,9 +52,6 @@ final class CustomerMove {
     private static final Duration MAX_SILENCE = Duration.ofSeconds(30);
 
     private static final Duration PAUSE = Duration.ofMillis(500);
-
-    /** These refusals mean that another migration of the item came first. */
-    private static final Set<String> OVERTAKEN = Set.of("MIGRATION_IN_PROGRESS", "MAP_CHANGED");
 
     private final Move move;
     private final Servers servers;
@@ -124,30 +123,28 @@ final class CustomerMove {
             return;
         }
         lastAnswer = clock.instant();
-        switch (event.getState()) {
-            case REFUSED, ABORTING, ABORTED -> {
-                if (!OVERTAKEN.contains(event.getCause())) {
+        switch (event.getOutcome()) {
+            case REFUSED, ABORTED, DROPPED -> {
+                if (!OutcomeRules.isOvertaken(event.getCause())) {
                     failure = item + " stays in " + event.getSourcePartition() + ": " + event.getCause()
                             + (event.getDetail().isEmpty() ? "" : " (" + event.getDetail() + ")");
                 }
                 notBefore = clock.instant().plus(PAUSE);
                 requested.remove(event.getMigrationId());
             }
-            case COOLDOWN, CLEANING, DONE -> requested.remove(event.getMigrationId());
-            default -> {}
+            case MOVED, PENDING -> {
+                if (OutcomeRules.hasArrived(event)) {
+                    requested.remove(event.getMigrationId());
+                }
+            }
         }
     }
 
     /** Returns whether the event says that a request of this move has succeeded, including one that was given up after a silence. */
     private boolean hasBroughtItem(MigrationEvent event) {
-        return switch (event.getState()) {
-            case COOLDOWN, CLEANING, DONE -> event.getMigrationId().startsWith(requestPrefix());
-            default -> false;
-        };
-    }
-
-    private String requestPrefix() {
-        return move.id() + "/";
+        return OutcomeRules.hasArrived(event)
+                && move.id().equals(event.getGroup())
+                && !move.id().equals(event.getMigrationId());
     }
 
     boolean isDue() {
@@ -250,8 +247,9 @@ final class CustomerMove {
 
     private MigrationRequest request(ItemId item, Home home) {
         return requests.of(steps.trigger(), item, home, steps.targetOf(item).orElseThrow(), move.reason())
-                .setId(requestPrefix() + UUID.randomUUID())
+                .setId(move.id() + CompatibleTexts.PART_SEPARATOR + UUID.randomUUID())
                 .setGroup(move.id())
+                .setPartOfCustomerMove(true)
                 .build();
     }
 

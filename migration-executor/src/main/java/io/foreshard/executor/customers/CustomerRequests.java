@@ -48,10 +48,9 @@ public final class CustomerRequests implements AutoCloseable {
         this.timeScale = timeScale;
     }
 
-    /** Whether it asks for a whole customer. An item may be named {@code *} too; it moves with its customer, by a request whose id says so. */
+    /** Whether it asks for a whole customer. An item may be named {@code *} too; it moves with its customer, by a request that says so. */
     public static boolean isForCustomer(MigrationRequest request) {
-        return request.getItemId().equals(ItemId.WHOLE_CUSTOMER)
-                && !request.getId().startsWith(request.getGroup() + "/");
+        return request.getItemId().equals(ItemId.WHOLE_CUSTOMER) && !request.getPartOfCustomerMove();
     }
 
     /** How many requests wait for etcd. */

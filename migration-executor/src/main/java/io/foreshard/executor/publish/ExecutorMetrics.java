@@ -6,8 +6,8 @@ import io.foreshard.core.PartitionId;
 import io.foreshard.core.migration.Cause;
 import io.foreshard.core.migration.Migration;
 import io.foreshard.core.migration.MigrationState;
-import io.foreshard.core.migration.Probation;
 import io.foreshard.core.migration.Transition;
+import io.foreshard.core.migration.Verdict;
 import io.foreshard.executor.residency.RetirementRounds;
 import io.foreshard.executor.run.Limit;
 import io.foreshard.executor.run.MigrationRunner;
@@ -235,23 +235,16 @@ public final class ExecutorMetrics {
             transition.pause().ifPresent(pauses::record);
             copiedBytes.increment((double) migration.copy().bytes());
         }
-        transition
-                .to()
-                .filter(to -> to == MigrationState.COOLDOWN || to == MigrationState.ABORTED)
-                .filter(to -> transition.cause() != Cause.TAKEN_OVER)
-                .flatMap(to -> Probation.endOf(
-                        migration.record().verdict().name(),
-                        to.name(),
-                        transition.cause().name(),
-                        transition.detail()))
-                .ifPresent(end -> countShadow(end, transition.cause()));
+        if (migration.record().verdict() == Verdict.PROBATION && transition.cause() != Cause.TAKEN_OVER) {
+            transition.to().ifPresent(to -> countShadow(migration, to, transition.cause()));
+        }
     }
 
-    private void countShadow(Probation.End end, Cause cause) {
-        switch (end) {
-            case CONFIRMED -> shadowsConfirmed.increment();
-            case DROPPED -> shadowsDropped(cause).increment();
-            case INTERRUPTED -> {}
+    private void countShadow(Migration migration, MigrationState state, Cause cause) {
+        if (state == MigrationState.COOLDOWN) {
+            shadowsConfirmed.increment();
+        } else if (state == MigrationState.ABORTED && migration.abort().dropsShadow()) {
+            shadowsDropped(cause).increment();
         }
     }
 

@@ -3,6 +3,7 @@ package io.foreshard.executor.publish;
 import io.foreshard.controlplane.migrations.CustomerMoveRecords.Move;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.TimeScale;
+import io.foreshard.core.migration.AbortFacts;
 import io.foreshard.core.migration.Cause;
 import io.foreshard.core.migration.Migration;
 import io.foreshard.core.migration.MigrationRecord;
@@ -13,6 +14,8 @@ import io.foreshard.executor.run.MigrationObserver.Cost;
 import io.foreshard.schemas.MigrationEvent;
 import io.foreshard.schemas.MigrationRequest;
 import io.foreshard.schemas.MigrationState;
+import io.foreshard.schemas.MoveOutcome;
+import io.foreshard.schemas.moves.OutcomeRules;
 import io.foreshard.workflows.residency.MoveRequests;
 import java.time.Duration;
 import java.time.Instant;
@@ -34,7 +37,7 @@ public record MigrationEvents(String executor, TimeScale timeScale) {
         MigrationRecord record = migration.record();
         MigrationState state =
                 transition.to().map(to -> MigrationState.valueOf(to.name())).orElse(MigrationState.UNKNOWN);
-        return base(record, state, transition.at())
+        return base(record, state, migration.abort(), transition.at())
                 .setFromState(transition.from().map(Enum::name).orElse(""))
                 .setCause(transition.cause().name())
                 .setDetail(transition.detail())
@@ -49,7 +52,7 @@ public record MigrationEvents(String executor, TimeScale timeScale) {
     }
 
     MigrationEvent replaced(MigrationRecord record, long epoch, String by, Instant now) {
-        return base(record, MigrationState.DONE, now)
+        return base(record, MigrationState.DONE, AbortFacts.NONE, now)
                 .setFromState(record.state().name())
                 .setCause(REPLACED)
                 .setDetail("its reverse " + by + " takes its place")
@@ -61,7 +64,7 @@ public record MigrationEvents(String executor, TimeScale timeScale) {
     /** An event that changes no state. Its id contains the number of failures, so that consumers do not drop it as a repeat of the transition. */
     MigrationEvent cleanUpBlocked(Migration migration, String obstacle, int failures, Instant now) {
         MigrationEvent.Builder event = base(
-                migration.record(), MigrationState.valueOf(migration.state().name()), now);
+                migration.record(), MigrationState.valueOf(migration.state().name()), migration.abort(), now);
         return event.setId(event.getId() + "/" + migration.phase() + "/" + failures)
                 .setFromState(migration.state().name())
                 .setCause(Cause.CLEANUP_BLOCKED.name())
@@ -82,6 +85,8 @@ public record MigrationEvents(String executor, TimeScale timeScale) {
                 .setTargetPartition(request.getTargetPartition())
                 .setFromState("")
                 .setState(MigrationState.REFUSED)
+                .setOutcome(OutcomeRules.outcomeOf(MigrationState.REFUSED))
+                .setRedundant(OutcomeRules.isRedundantRefusal(cause, request.getConfirms() != null))
                 .setCause(cause)
                 .setDetail(detail)
                 .setEpoch(0)
@@ -108,6 +113,7 @@ public record MigrationEvents(String executor, TimeScale timeScale) {
                 .setTargetPartition(move.target().name())
                 .setFromState("")
                 .setState(state)
+                .setOutcome(OutcomeRules.outcomeOf(state))
                 .setCause(Cause.PROCEEDED.name())
                 .setEpoch(0)
                 .setClaim(0)
@@ -120,7 +126,8 @@ public record MigrationEvents(String executor, TimeScale timeScale) {
                 .setReason(move.reason());
     }
 
-    private MigrationEvent.Builder base(MigrationRecord record, MigrationState state, Instant at) {
+    private MigrationEvent.Builder base(MigrationRecord record, MigrationState state, AbortFacts abort, Instant at) {
+        MoveOutcome outcome = OutcomeRules.outcomeOf(state, abort.dropsShadow());
         boolean end = state == MigrationState.DONE || state == MigrationState.ABORTED;
         String claim = end ? "" : "/" + record.claim();
         return MigrationEvent.newBuilder()
@@ -131,6 +138,12 @@ public record MigrationEvents(String executor, TimeScale timeScale) {
                 .setSourcePartition(record.sourceHome().partition().name())
                 .setTargetPartition(record.target().name())
                 .setState(state)
+                .setOutcome(outcome)
+                // An abort that comes too late finds the move committed.
+                .setLastFailure(
+                        outcome == MoveOutcome.MOVED
+                                ? null
+                                : abort.lastFailure().orElse(null))
                 .setClaim(record.claim())
                 .setExecutor(executor)
                 .setTimestamp(at.toEpochMilli())

@@ -6,7 +6,6 @@ import io.foreshard.core.migration.Cause;
 import io.foreshard.core.migration.Migration;
 import io.foreshard.core.migration.MigrationRecord;
 import io.foreshard.core.migration.MigrationState;
-import io.foreshard.core.migration.Probation;
 import io.foreshard.core.migration.StoredRecord;
 import io.foreshard.core.migration.Transition;
 import io.foreshard.executor.run.MigrationObserver;
@@ -127,7 +126,7 @@ public final class MigrationReporter implements MigrationObserver {
     /** Reports a refused request. The result completes when the event is in Kafka. */
     public CompletableFuture<Void> refused(MigrationRequest request, String cause, String detail) {
         MigrationEvent event = events.refused(request, cause, detail, clock.instant());
-        if (Probation.isRedundantRefusal(request.getId(), event.getState().name(), cause)) {
+        if (event.getRedundant()) {
             return send(event);
         }
         LOG.info(

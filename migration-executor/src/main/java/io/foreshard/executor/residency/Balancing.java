@@ -47,7 +47,6 @@ import org.slf4j.LoggerFactory;
 final class Balancing {
 
     private static final Logger LOG = LoggerFactory.getLogger(Balancing.class);
-    private static final String ID_PREFIX = Trigger.CAPACITY.idPrefix();
     private static final int PAGE = 1_000;
 
     private static final Duration PAUSE = Duration.ofSeconds(20);
@@ -149,7 +148,7 @@ final class Balancing {
     private boolean hasOldCopies() {
         // A record that is resumed between the first two reads is found by a second look at the active ones.
         return hasActiveMoves()
-                || new ParkedRecords(etcd).anyFrom(partition.id(), id -> id.startsWith(ID_PREFIX))
+                || new ParkedRecords(etcd).anyFrom(partition.id(), Trigger.CAPACITY)
                 || hasActiveMoves();
     }
 
@@ -157,7 +156,7 @@ final class Balancing {
         return new MigrationRecordStore(etcd)
                 .list().records().stream()
                         .map(StoredRecord::record)
-                        .anyMatch(record -> record.migrationId().startsWith(ID_PREFIX)
+                        .anyMatch(record -> Trigger.named(record.origin().trigger()) == Trigger.CAPACITY
                                 && record.sourceHome().partition().equals(partition.id()));
     }
 

@@ -5,7 +5,6 @@ import io.foreshard.controlplane.shardmap.ShardMap;
 import io.foreshard.core.Home;
 import io.foreshard.core.TimeScale;
 import io.foreshard.core.migration.Cause;
-import io.foreshard.core.migration.MigrationProtocol;
 import io.foreshard.core.relocation.Relocation;
 import io.foreshard.executor.publish.EventSource;
 import io.foreshard.executor.publish.Outbox;
@@ -13,9 +12,11 @@ import io.foreshard.runtime.Callbacks;
 import io.foreshard.runtime.DaemonThreads;
 import io.foreshard.schemas.MigrationEvent;
 import io.foreshard.schemas.MigrationRequest;
+import io.foreshard.schemas.MoveOutcome;
 import io.foreshard.schemas.codec.RecordCodec;
 import io.foreshard.schemas.codec.RecordKeys;
 import io.foreshard.schemas.codec.Topic;
+import io.foreshard.schemas.moves.OutcomeRules;
 import io.foreshard.schemas.topics.TopicFollower;
 import io.foreshard.schemas.topics.TopicHandler;
 import io.foreshard.workflows.residency.MoveRequests;
@@ -178,21 +179,24 @@ public final class MandatoryMigrations implements TopicHandler<MigrationEvent>, 
         if (!underWay.containsKey(event.getMigrationId())) {
             return;
         }
-        switch (event.getState()) {
-            case REFUSED, ABORTED -> failed(event.getMigrationId(), obstacle(event.getCause(), event.getDetail()));
-            case COMMITTED, RELEASING, COOLDOWN, CLEANING, DONE ->
-                moved.addAndGet(underWay.remove(event.getMigrationId()) == null ? 0 : 1);
-            case UNKNOWN, PLANNED, REGISTERED, COPYING, CATCHING_UP, SHADOWING, READY, FROZEN, ABORTING -> {}
+        if (event.getOutcome() == MoveOutcome.MOVED) {
+            moved.addAndGet(underWay.remove(event.getMigrationId()) == null ? 0 : 1);
+        } else if (OutcomeRules.endsWithoutMove(event)) {
+            failed(event.getMigrationId(), obstacle(event));
         }
     }
 
     /** An operator needs to know what is in the way. The cause of an abort often says only which timer has ended the attempts. */
-    private static String obstacle(String cause, String detail) {
+    private static String obstacle(MigrationEvent event) {
+        String cause = event.getCause();
+        String detail = event.getDetail();
+        if (event.getLastFailure() != null) {
+            return event.getLastFailure();
+        }
         if (detail.isEmpty()) {
             return cause;
         }
-        return MigrationProtocol.lastFailure(detail)
-                .orElse(cause.equals(Cause.ABORT_REQUESTED.name()) ? detail : cause + " (" + detail + ")");
+        return cause.equals(Cause.ABORT_REQUESTED.name()) ? detail : cause + " (" + detail + ")";
     }
 
     @Override

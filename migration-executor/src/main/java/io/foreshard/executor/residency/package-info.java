@@ -6,7 +6,7 @@
  * which serves the planner and operators, moves the items first, so that a move that fails leaves the customer's home as it was.
  *
  * <p>A further reason for moves takes three steps, for which capacity is the nearest example. First add a value to {@code core.migration.Trigger}, and map it
- * in {@code requestedAs} to the existing symbol whose permissions it needs, so that earlier executors understand it. Then write its function in
+ * in {@code requestedAs} to the existing symbol whose permissions it needs. Give {@code RequestPurpose} the same name. Then write its function in
  * {@code core.relocation}, where {@code Targets} gives it the partitions that {@code PartitionChooser} and the policies accept.
  *
  * <p>Finally write its observer in this package, and let {@code PartitionRebalancer} or an elected task of its own in {@code StartUp} run it. The observer

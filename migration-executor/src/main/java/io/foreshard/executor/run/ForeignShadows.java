@@ -3,7 +3,6 @@ package io.foreshard.executor.run;
 import io.foreshard.controlplane.controls.ControlKeys;
 import io.foreshard.controlplane.controls.OperatorControls.Cancellation;
 import io.foreshard.core.PartitionId;
-import io.foreshard.core.StoredTexts;
 import io.foreshard.core.migration.MigrationRecord;
 import io.foreshard.core.migration.StoredRecord;
 import io.foreshard.core.store.ReadOutcome;
@@ -56,7 +55,7 @@ final class ForeignShadows implements AutoCloseable {
         if (earlier != null && earlier.migrationId().equals(shadow.migrationId())) {
             return StartResult.LATER;
         }
-        long revision = controls.cancel(shadow.item(), shadow.migrationId(), StoredTexts.OVERRULED);
+        long revision = controls.overrule(shadow.item(), shadow.migrationId());
         try {
             Thread.sleep(CANCELLATION_MILLIS);
         } catch (InterruptedException e) {

@@ -13,9 +13,9 @@ import io.foreshard.core.migration.MigrationRecord;
 import io.foreshard.core.migration.MigrationState;
 import io.foreshard.core.migration.ParkedRecord;
 import io.foreshard.core.migration.Phase;
-import io.foreshard.core.migration.Probation;
 import io.foreshard.core.migration.Signal;
 import io.foreshard.core.migration.StoredRecord;
+import io.foreshard.core.migration.Verdict;
 import io.foreshard.core.policy.PolicyCompliance;
 import io.foreshard.partitions.AsyncPartitionStore;
 import io.foreshard.runtime.Callbacks;
@@ -200,7 +200,9 @@ public final class MigrationRunner implements AutoCloseable {
             result.accept(StartResult.REPEATED);
             return;
         }
-        boolean addsShadow = Probation.isRequestId(record.migrationId()) && !running.containsKey(record.item());
+        boolean addsShadow = record.verdict() == Verdict.PROBATION
+                && record.origin().followsDemand()
+                && !running.containsKey(record.item());
         Optional<StartResult> refusal =
                 addsShadow ? ShadowRules.refusalOfAnother(list(), throttle.bytesPerSecond()) : Optional.empty();
         refusal.ifPresentOrElse(result, () -> begin(record, heldBy, result));

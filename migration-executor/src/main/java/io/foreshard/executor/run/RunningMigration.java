@@ -1,7 +1,7 @@
 package io.foreshard.executor.run;
 
 import io.foreshard.controlplane.controls.OperatorControls.Cancellation;
-import io.foreshard.core.StoredTexts;
+import io.foreshard.core.migration.CompatibleTexts;
 import io.foreshard.core.migration.Effect;
 import io.foreshard.core.migration.Migration;
 import io.foreshard.core.migration.MigrationRecord;
@@ -185,7 +185,8 @@ final class RunningMigration {
         if (at.target().equals(wanted.target())) {
             accept(new Signal.Promoted());
         } else if (ShadowRules.isUnconfirmed(at)) {
-            accept(new Signal.Abort(StoredTexts.OVERRULED + ", see migration " + wanted.migrationId()));
+            accept(new Signal.Abort(
+                    CompatibleTexts.OVERRULED + ", see migration " + wanted.migrationId(), /* overrules= */ true));
             return StartResult.LATER;
         }
         return at.phase() == Phase.DECIDING_ABORT ? StartResult.LATER : inProgress;
@@ -286,7 +287,7 @@ final class RunningMigration {
         if (migration()
                 .filter(at -> at.record().migrationId().equals(cancellation.migrationId()))
                 .isPresent()) {
-            accept(new Signal.Abort(cancellation.describe()));
+            accept(new Signal.Abort(cancellation.describe(), cancellation.overrules()));
         }
     }
 

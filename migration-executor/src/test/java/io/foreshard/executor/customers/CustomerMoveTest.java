@@ -19,6 +19,7 @@ import io.foreshard.core.store.StoreException;
 import io.foreshard.schemas.MigrationEvent;
 import io.foreshard.schemas.MigrationRequest;
 import io.foreshard.schemas.MigrationState;
+import io.foreshard.schemas.moves.OutcomeRules;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -160,6 +161,8 @@ class CustomerMoveTest {
                 .setTargetPartition(request.getTargetPartition())
                 .setFromState("")
                 .setState(state)
+                .setOutcome(OutcomeRules.outcomeOf(state))
+                .setGroup(request.getGroup())
                 .setCause(cause)
                 .setEpoch(TARGET.epoch())
                 .setClaim(1)

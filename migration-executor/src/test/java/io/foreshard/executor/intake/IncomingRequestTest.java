@@ -9,6 +9,7 @@ import io.foreshard.core.PartitionId;
 import io.foreshard.core.TimeScale;
 import io.foreshard.core.migration.Trigger;
 import io.foreshard.schemas.MigrationRequest;
+import io.foreshard.schemas.RequestPurpose;
 import io.foreshard.schemas.RequestTrigger;
 import io.foreshard.workflows.residency.MoveRequests;
 import java.time.Duration;
@@ -72,9 +73,9 @@ class IncomingRequestTest {
     }
 
     @Test
-    void anIdGivesNoPermission() {
+    void aPurposeGivesNoPermission() {
         IncomingRequest incoming = received(requests.of(Trigger.SCORE, CART, HOME, TARGET, "")
-                .setId("evacuation-1")
+                .setPurpose(RequestPurpose.EVACUATION)
                 .build());
 
         assertEquals(

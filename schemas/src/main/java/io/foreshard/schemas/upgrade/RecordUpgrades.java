@@ -1,6 +1,8 @@
 package io.foreshard.schemas.upgrade;
 
 import io.foreshard.schemas.CustomerReport;
+import io.foreshard.schemas.MigrationEvent;
+import io.foreshard.schemas.MigrationRequest;
 import java.util.Map;
 import org.apache.avro.Schema;
 import org.apache.avro.specific.SpecificRecord;
@@ -20,8 +22,10 @@ public final class RecordUpgrades {
         void fill(T record, Schema written, Headers headers);
     }
 
-    private static final Map<Class<?>, Upgrade<SpecificRecord>> UPGRADES =
-            Map.ofEntries(upgrade(CustomerReport.class, StoredReports::fill));
+    private static final Map<Class<?>, Upgrade<SpecificRecord>> UPGRADES = Map.ofEntries(
+            upgrade(CustomerReport.class, StoredReports::fill),
+            upgrade(MigrationRequest.class, StoredMigrations::fillRequest),
+            upgrade(MigrationEvent.class, StoredMigrations::fillEvent));
 
     private RecordUpgrades() {}
 

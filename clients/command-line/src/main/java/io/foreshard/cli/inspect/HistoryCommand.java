@@ -1,7 +1,6 @@
 package io.foreshard.cli.inspect;
 
 import io.foreshard.cli.DeploymentCommand;
-import io.foreshard.core.migration.Probation;
 import io.foreshard.operations.Operations;
 import io.foreshard.operations.OperationsJson;
 import io.foreshard.operations.TimeText;
@@ -70,7 +69,7 @@ public final class HistoryCommand extends DeploymentCommand {
                             move.customer() + ":" + move.item(),
                             move.source(),
                             move.target(),
-                            move.probation() == Probation.End.DROPPED
+                            move.probation() == PastMove.Probation.DROPPED
                                     ? "dropped"
                                     : move.outcome().name().toLowerCase(Locale.ROOT),
                             why(move)));
@@ -94,7 +93,7 @@ public final class HistoryCommand extends DeploymentCommand {
     }
 
     private static String why(PastMove move) {
-        Probation.End end = move.probation();
+        PastMove.Probation end = move.probation();
         String probation =
                 end == null ? "" : "shadow on probation " + end.name().toLowerCase(Locale.ROOT);
         return Stream.of(probation, move.failure(), move.reason())

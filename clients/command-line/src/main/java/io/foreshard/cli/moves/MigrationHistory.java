@@ -7,6 +7,7 @@ import io.foreshard.schemas.MigrationEvent;
 import io.foreshard.schemas.MigrationState;
 import io.foreshard.schemas.codec.RecordKeys;
 import io.foreshard.schemas.codec.Topic;
+import io.foreshard.schemas.moves.OutcomeRules;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.HashMap;
@@ -69,8 +70,7 @@ final class MigrationHistory {
 
     /** Describes why the migration of this event failed; empty if the event is neither a refusal nor the end of an abort. */
     Optional<String> failure(MigrationEvent latest) {
-        boolean failed = latest.getState() == MigrationState.ABORTED || latest.getState() == MigrationState.REFUSED;
-        return failed
+        return OutcomeRules.endsWithoutMove(latest)
                 ? Optional.of(
                         RequestedMoves.outcome(abortOf(latest.getMigrationId()).orElse(latest)))
                 : Optional.empty();

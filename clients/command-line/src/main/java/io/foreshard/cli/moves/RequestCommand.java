@@ -125,8 +125,7 @@ abstract class RequestCommand extends DeploymentCommand {
             ItemId item = new ItemId(request.getCustomerId(), request.getItemId());
             policies.of(item)
                     .flatMap(policy -> homes.refusalOfRequest(policy, new PartitionId(request.getTargetPartition())))
-                    .ifPresent(why ->
-                            refusals.add(RequestedMoves.stays(item.key(), request.getSourcePartition()) + ": " + why));
+                    .ifPresent(why -> refusals.add(RequestedMoves.stays(request) + ": " + why));
         }
         if (refusals.size() == requests.size()) {
             throw new CommandFailure(String.join("\n", refusals));

@@ -1,10 +1,13 @@
 package io.foreshard.cli.moves;
 
+import io.foreshard.core.ItemId;
 import io.foreshard.core.migration.Cause;
 import io.foreshard.runtime.VisibleText;
 import io.foreshard.schemas.MigrationEvent;
 import io.foreshard.schemas.MigrationRequest;
 import io.foreshard.schemas.MigrationState;
+import io.foreshard.schemas.MoveOutcome;
+import io.foreshard.schemas.moves.OutcomeRules;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -64,45 +67,47 @@ final class RequestedMoves {
         }
         move.answered = true;
         if (move.joinsAnother
-                && event.getState() == MigrationState.REFUSED
+                && event.getOutcome() == MoveOutcome.REFUSED
                 && event.getCause().equals(IN_PROGRESS)) {
             progress.accept(move.item() + ": follows the migration that is already under way");
             return;
         }
         move.state = event.getState();
-        switch (event.getState()) {
+        switch (event.getOutcome()) {
             case REFUSED -> {
-                move.failure = stays(move.item(), event.getSourcePartition()) + ": " + outcome(event);
+                move.failure = stays(move.request) + ": " + outcome(event);
                 move.settled = true;
             }
-            case ABORTING, ABORTED -> abort(move, event);
-            case COOLDOWN, CLEANING, DONE -> {
-                progress.accept(move.item() + moved(event));
-                move.settled = true;
+            case ABORTED, DROPPED -> abort(move, event);
+            case MOVED, PENDING -> {
+                move.settled = OutcomeRules.hasArrived(event);
+                progress.accept(move.item() + (move.settled ? moved(event) : ": " + event.getState()));
             }
-            default -> progress.accept(move.item() + ": " + event.getState());
         }
     }
 
     /** The source of a whole customer is only the home of its future items, so naming it would misstate where its data is. */
-    static String stays(String key, String source) {
-        return key.endsWith(":*") ? key + " is not moved by this request" : key + " stays in " + source;
+    static String stays(MigrationRequest request) {
+        String key = VisibleText.of(request.getCustomerId() + ":" + request.getItemId());
+        return request.getItemId().equals(ItemId.WHOLE_CUSTOMER)
+                ? key + " is not moved by this request"
+                : key + " stays in " + request.getSourcePartition();
     }
 
     /** The first event of an abort has its reason: an executor that takes it over later knows only the cause. */
     private void abort(Move move, MigrationEvent event) {
         boolean blocked = event.getCause().equals(Cause.CLEANUP_BLOCKED.name());
         if (move.failure == null) {
-            move.failure = stays(move.item(), event.getSourcePartition()) + ": " + outcome(event);
+            move.failure = stays(move.request) + ": " + outcome(event);
         } else if (blocked) {
             move.failure += "; the executor keeps trying to clean up, but " + VisibleText.of(event.getDetail());
         }
-        move.settled = blocked || event.getState() == MigrationState.ABORTED;
+        move.settled = blocked || OutcomeRules.isLast(event);
     }
 
     /** Describes a refusal or an abort, with its cause and its whole detail. */
     static String outcome(MigrationEvent event) {
-        String what = event.getState() == MigrationState.REFUSED ? "refused" : "aborted";
+        String what = event.getOutcome() == MoveOutcome.REFUSED ? "refused" : "aborted";
         String detail = event.getDetail().isEmpty() ? "" : " (" + VisibleText.of(event.getDetail()) + ")";
         return "the move to " + event.getTargetPartition() + " was " + what + ", " + event.getCause() + detail;
     }

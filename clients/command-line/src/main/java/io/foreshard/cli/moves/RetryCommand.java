@@ -12,6 +12,7 @@ import io.foreshard.operations.actions.OperatorRequests;
 import io.foreshard.schemas.MigrationEvent;
 import io.foreshard.schemas.MigrationRequest;
 import io.foreshard.schemas.MigrationState;
+import io.foreshard.schemas.MoveOutcome;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -41,7 +42,8 @@ public final class RetryCommand extends RequestCommand {
             throw new CommandFailure("no migration of " + item + " is on record");
         }
         MigrationState state = stateOf(latest, id, client);
-        if (state != MigrationState.ABORTED && state != MigrationState.REFUSED) {
+        boolean stays = latest.getOutcome() != MoveOutcome.PENDING && latest.getOutcome() != MoveOutcome.MOVED;
+        if (!stays || state == MigrationState.ABORTING) {
             throw new CommandFailure("the latest migration of " + item + ", " + latest.getMigrationId() + " to "
                     + latest.getTargetPartition()
                     + (state == MigrationState.ABORTING

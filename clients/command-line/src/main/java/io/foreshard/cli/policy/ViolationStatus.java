@@ -16,6 +16,7 @@ import io.foreshard.runtime.VisibleText;
 import io.foreshard.schemas.MigrationEvent;
 import io.foreshard.schemas.MigrationState;
 import io.foreshard.schemas.codec.Topic;
+import io.foreshard.schemas.moves.OutcomeRules;
 import io.foreshard.workflows.residency.RelocationTargets;
 import io.foreshard.workflows.residency.RelocationTargets.Space;
 import io.foreshard.workflows.residency.ResidencyViolation;
@@ -63,7 +64,7 @@ final class ViolationStatus {
     /** Events of one item come in order. */
     private void take(MigrationEvent event) {
         ItemId item = new ItemId(event.getCustomerId(), event.getItemId());
-        if (event.getState() == MigrationState.ABORTED || event.getState() == MigrationState.REFUSED) {
+        if (OutcomeRules.endsWithoutMove(event)) {
             failures.put(item, event.getCause() + " (" + event.getDetail() + ")");
         } else if (event.getState() == MigrationState.COMMITTED) {
             failures.remove(item);

@@ -14,6 +14,7 @@ import io.foreshard.schemas.Verdict;
 import io.foreshard.schemas.codec.RecordCodec;
 import io.foreshard.schemas.codec.RecordKeys;
 import io.foreshard.schemas.codec.Topic;
+import io.foreshard.schemas.moves.OutcomeRules;
 import io.foreshard.schemas.topics.ProducerSettings;
 import io.foreshard.stack.TopicTail;
 import java.time.Duration;
@@ -28,11 +29,11 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /** Counts the moves of the planner, and measures how many per second the executor makes when it is asked for more. Thread-safe. */
 final class MoveCounter implements AutoCloseable {
-    private static final String OWN = "growth-";
     private static final Duration TIMEOUT = Duration.ofMinutes(3);
     private static final long POLL_MILLIS = 20;
 
     private final ForeshardConfiguration configuration;
+    private final Set<String> requested = ConcurrentHashMap.newKeySet();
     private final Set<String> planned = ConcurrentHashMap.newKeySet();
     private final Set<String> committed = ConcurrentHashMap.newKeySet();
     private final Set<String> failed = ConcurrentHashMap.newKeySet();
@@ -49,9 +50,8 @@ final class MoveCounter implements AutoCloseable {
     private void count(MigrationEvent event) {
         String id = event.getMigrationId();
         if (event.getState() == MigrationState.COMMITTED) {
-            (id.startsWith(OWN) ? committed : planned).add(id);
-        } else if (id.startsWith(OWN)
-                && (event.getState() == MigrationState.ABORTED || event.getState() == MigrationState.REFUSED)) {
+            (requested.contains(id) ? committed : planned).add(id);
+        } else if (requested.contains(id) && OutcomeRules.endsWithoutMove(event)) {
             failed.add(id);
         }
     }
@@ -64,6 +64,7 @@ final class MoveCounter implements AutoCloseable {
     double perSecond(List<ItemId> items, Customers customers) throws InterruptedException {
         List<MigrationRequest> requests =
                 items.stream().map(item -> request(item, customers)).toList();
+        requests.forEach(request -> requested.add(request.getId()));
         RecordCodec<MigrationRequest> codec = RecordCodec.of(MigrationRequest.class);
         String topic = configuration.kafka().name(Topic.MIGRATION_REQUESTS);
         Stopwatch watch = new Stopwatch();
@@ -88,7 +89,7 @@ final class MoveCounter implements AutoCloseable {
         PartitionId target = customers.partitionIn(GrowthPlan.next(region));
         long now = System.currentTimeMillis();
         return MigrationRequest.newBuilder()
-                .setId(OWN + item.customerId())
+                .setId("growth-" + item.customerId())
                 .setCustomerId(item.customerId())
                 .setItemId(item.itemId())
                 .setSourcePartition(home.partition().name())

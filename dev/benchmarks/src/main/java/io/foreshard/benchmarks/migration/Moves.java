@@ -6,11 +6,14 @@ import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.schemas.MigrationEvent;
 import io.foreshard.schemas.MigrationRequest;
+import io.foreshard.schemas.MigrationState;
+import io.foreshard.schemas.MoveOutcome;
 import io.foreshard.schemas.RequestTrigger;
 import io.foreshard.schemas.Verdict;
 import io.foreshard.schemas.codec.RecordCodec;
 import io.foreshard.schemas.codec.RecordKeys;
 import io.foreshard.schemas.codec.Topic;
+import io.foreshard.schemas.moves.OutcomeRules;
 import io.foreshard.schemas.topics.ProducerSettings;
 import io.foreshard.stack.TopicTail;
 import java.time.Duration;
@@ -55,14 +58,12 @@ final class Moves implements AutoCloseable {
 
         private Move follow(MigrationEvent event) {
             pauseMicros.accumulateAndGet(event.getPauseMicros(), Math::max);
-            switch (event.getState()) {
-                case COMMITTED -> committed = true;
-                case COOLDOWN -> endedMillis = event.getTimestamp();
-                case REFUSED, ABORTED -> {
-                    refusal = event.getState() + " " + event.getCause() + " " + event.getDetail();
-                    endedMillis = event.getTimestamp();
-                }
-                default -> {}
+            committed |= event.getOutcome() == MoveOutcome.MOVED;
+            if (event.getState() == MigrationState.COOLDOWN) {
+                endedMillis = event.getTimestamp();
+            } else if (OutcomeRules.endsWithoutMove(event)) {
+                refusal = event.getOutcome() + " " + event.getCause() + " " + event.getDetail();
+                endedMillis = event.getTimestamp();
             }
             return this;
         }

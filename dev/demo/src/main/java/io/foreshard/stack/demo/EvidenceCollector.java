@@ -5,14 +5,15 @@ import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.Region;
 import io.foreshard.core.Topology;
-import io.foreshard.core.migration.Probation;
 import io.foreshard.core.migration.Trigger;
 import io.foreshard.schemas.AccessAnomaly;
 import io.foreshard.schemas.AccessEvent;
 import io.foreshard.schemas.MigrationEvent;
 import io.foreshard.schemas.MigrationRequest;
 import io.foreshard.schemas.MobilityScore;
+import io.foreshard.schemas.MoveOutcome;
 import io.foreshard.schemas.ServedBy;
+import io.foreshard.schemas.Verdict;
 import io.foreshard.schemas.codec.Topic;
 import io.foreshard.stack.TopicTail;
 import io.foreshard.stack.demo.DemoResult.Activity;
@@ -86,20 +87,19 @@ final class EvidenceCollector implements AutoCloseable {
 
     private synchronized void onMigration(MigrationEvent event) {
         // A sign-up moves no data, so it does not count as a migration.
-        if (Trigger.named(event.getTrigger()) == Trigger.SIGN_UP || !seenEvents.add(event.getId())) {
+        if (Trigger.named(event.getTrigger()) == Trigger.SIGN_UP
+                || event.getRedundant()
+                || !seenEvents.add(event.getId())) {
             return;
         }
-        String state = event.getState().name();
-        if (Probation.isRedundantRefusal(event.getMigrationId(), state, event.getCause())) {
-            return;
+        if (event.getVerdict().equals(Verdict.PROBATION.name()) && event.getOutcome() != MoveOutcome.PENDING) {
+            probations.putIfAbsent(
+                    event.getMigrationId(), new EndedProbation(event.getOutcome(), event.getEventTime()));
         }
-        Probation.endOf(event.getVerdict(), state, event.getCause(), event.getDetail())
-                .ifPresent(end ->
-                        probations.putIfAbsent(event.getMigrationId(), new EndedProbation(end, event.getEventTime())));
         MoveObserved move = moves.computeIfAbsent(event.getMigrationId(), id -> first(event));
         moves.put(
                 event.getMigrationId(),
-                move.after(state, event.getCause(), event.getEventTime(), event.getPauseMicros()));
+                move.after(event.getState().name(), event.getCause(), event.getEventTime(), event.getPauseMicros()));
     }
 
     private MoveObserved first(MigrationEvent event) {
@@ -135,13 +135,13 @@ final class EvidenceCollector implements AutoCloseable {
                         .count(),
                 prefetch.fetched(),
                 prefetch.hits(),
-                shadows(Probation.End.CONFIRMED, during),
-                shadows(Probation.End.DROPPED, during));
+                shadows(MoveOutcome.MOVED, during),
+                shadows(MoveOutcome.DROPPED, during));
     }
 
-    private record EndedProbation(Probation.End end, long eventMillis) {}
+    private record EndedProbation(MoveOutcome end, long eventMillis) {}
 
-    private synchronized long shadows(Probation.End end, LongPredicate during) {
+    private synchronized long shadows(MoveOutcome end, LongPredicate during) {
         return probations.values().stream()
                 .filter(one -> one.end() == end && during.test(one.eventMillis()))
                 .count();

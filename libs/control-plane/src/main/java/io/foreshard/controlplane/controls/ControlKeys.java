@@ -13,6 +13,8 @@ import io.foreshard.controlplane.controls.OperatorControls.Cancellation;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.Region;
+import io.foreshard.core.migration.CompatibleTexts;
+import io.foreshard.schemas.upgrade.StoredMigrations;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -117,7 +119,19 @@ public final class ControlKeys {
      * @return the revision by which {@link #endCancel} recognizes this cancellation
      */
     public long cancel(ItemId item, String migrationId, String reason) {
-        ByteSequence value = signed(Json.object().put("migration", migrationId).put("reason", reason));
+        return cancel(item, migrationId, reason, /* overrules= */ false);
+    }
+
+    /** Does the same as {@link #cancel} for a shadow that has to give way to a move to another target. */
+    public long overrule(ItemId item, String migrationId) {
+        return cancel(item, migrationId, CompatibleTexts.OVERRULED, /* overrules= */ true);
+    }
+
+    private long cancel(ItemId item, String migrationId, String reason, boolean overrules) {
+        ByteSequence value = signed(Json.object()
+                .put("migration", migrationId)
+                .put("reason", reason)
+                .put("overrules", overrules));
         String key = prefix + CANCEL + item.key();
         return client.change("set " + key, List.of(), Ops.put(key, value))
                 .getHeader()
@@ -283,12 +297,12 @@ public final class ControlKeys {
     }
 
     private static Cancellation cancellation(KeyValue stored) {
-        return Json.read(
-                stored,
-                node -> new Cancellation(
-                        Json.text(node, "migration"),
-                        Json.optionalText(node, "by"),
-                        Json.optionalText(node, "reason").orElse("")));
+        return Json.read(stored, node -> {
+            String reason = Json.optionalText(node, "reason").orElse("");
+            boolean overrules =
+                    node.has("overrules") ? node.path("overrules").asBoolean() : StoredMigrations.overrules(reason);
+            return new Cancellation(Json.text(node, "migration"), Json.optionalText(node, "by"), reason, overrules);
+        });
     }
 
     /** A pause holds even if its reason cannot be read. */

@@ -42,9 +42,10 @@ public record OperatorControls(
     /**
      * An operator's request to abort one migration.
      *
-     * @param by empty if an erasure or an earlier release has asked for it
+     * @param by empty if an erasure or an executor has asked for it
+     * @param overrules whether a move to another target takes the place of the shadow
      */
-    public record Cancellation(String migrationId, Optional<String> by, String reason) {
+    public record Cancellation(String migrationId, Optional<String> by, String reason, boolean overrules) {
 
         /** Returns who has cancelled the migration and why, as its events report it. */
         public String describe() {

@@ -13,7 +13,9 @@ import io.foreshard.core.migration.MigrationState;
 import io.foreshard.core.migration.Origin;
 import io.foreshard.core.migration.ParkedRecord;
 import io.foreshard.core.migration.StoredRecord;
+import io.foreshard.core.migration.Trigger;
 import io.foreshard.core.migration.Verdict;
+import io.foreshard.schemas.upgrade.StoredMigrations;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -70,7 +72,8 @@ public final class MigrationCodec {
                 .put("createdAt", record.createdAt().toEpochMilli())
                 .put("deadline", record.deadline().toEpochMilli())
                 .put("stateSince", record.stateSince().toEpochMilli())
-                .put("cause", record.cause());
+                .put("cause", record.cause())
+                .put("dropsShadow", record.dropsShadow());
         record.predictedArrival().map(Instant::toEpochMilli).ifPresent(at -> node.put("predictedArrival", at));
         record.group().ifPresent(group -> node.put("group", group));
         record.reverses().ifPresent(reversed -> node.put("reverses", reversed));
@@ -90,7 +93,27 @@ public final class MigrationCodec {
         });
     }
 
+    /** Returns the value of a parked migration's entry in the queue of its old copy. */
+    static ByteSequence encodeOldCopy(MigrationRecord record) {
+        return Json.bytes(Json.object()
+                .put("migration", record.migrationId())
+                .put("trigger", record.origin().trigger()));
+    }
+
+    static Trigger triggerOfOldCopy(KeyValue stored) {
+        return Trigger.named(Json.read(
+                stored,
+                node -> Json.optionalText(node, "trigger")
+                        .orElseGet(() -> StoredMigrations.triggerOf("", Json.text(node, "migration")))));
+    }
+
     private static MigrationRecord record(JsonNode node) {
+        String trigger = Json.optionalText(node, "trigger").orElse("");
+        boolean dropsShadow = node.path("dropsShadow").asBoolean();
+        if (!node.has("dropsShadow")) {
+            trigger = StoredMigrations.triggerOf(trigger, Json.text(node, "migration"));
+            dropsShadow = StoredMigrations.dropsShadow(Json.text(node, "verdict"), Json.text(node, "cause"), "");
+        }
         return new MigrationRecord(
                 Json.text(node, "migration"),
                 ItemId.parse(Json.text(node, "item")),
@@ -108,8 +131,7 @@ public final class MigrationCodec {
                 Json.text(node, "cause"),
                 Json.optionalText(node, "group"),
                 Json.optionalText(node, "reverses"),
-                new Origin(
-                        Json.optionalText(node, "trigger").orElse(""),
-                        Json.optionalText(node, "reason").orElse("")));
+                new Origin(trigger, Json.optionalText(node, "reason").orElse("")),
+                dropsShadow);
     }
 }

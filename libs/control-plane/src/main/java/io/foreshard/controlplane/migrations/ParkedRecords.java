@@ -20,12 +20,12 @@ import io.foreshard.core.PartitionId;
 import io.foreshard.core.migration.MigrationRecord;
 import io.foreshard.core.migration.ParkedRecord;
 import io.foreshard.core.migration.StoredRecord;
+import io.foreshard.core.migration.Trigger;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -98,7 +98,7 @@ public final class ParkedRecords {
         List<Op> changes = new ArrayList<>(furtherChanges);
         changes.add(Ops.delete(keys.record(item)));
         changes.add(Ops.put(keys.parkedRecord(item), MigrationCodec.encode(parked)));
-        changes.add(Ops.put(keys.oldCopy(record), Json.of("migration", record.migrationId())));
+        changes.add(Ops.put(keys.oldCopy(record), MigrationCodec.encodeOldCopy(record)));
         return Ops.nested(compares, changes, List.of());
     }
 
@@ -209,12 +209,12 @@ public final class ParkedRecords {
         return upTo(source, Instant.ofEpochMilli(Long.MAX_VALUE), limit);
     }
 
-    /** Returns whether a migration with such an id has left an old copy in a partition. */
-    public boolean anyFrom(PartitionId source, Predicate<String> migrationId) {
+    /** Returns whether a migration with this trigger has left an old copy in a partition. */
+    public boolean anyFrom(PartitionId source, Trigger trigger) {
         PagedRange range = PagedRange.of(keys.oldCopies(source), 0);
         while (true) {
             GetResponse page = client.await(client.get(range.from(), range.onePage()));
-            if (page.getKvs().stream().anyMatch(entry -> migrationId.test(Json.text(entry, "migration")))) {
+            if (page.getKvs().stream().anyMatch(entry -> MigrationCodec.triggerOfOldCopy(entry) == trigger)) {
                 return true;
             }
             if (!page.isMore()) {

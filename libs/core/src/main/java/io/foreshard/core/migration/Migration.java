@@ -19,6 +19,7 @@ import java.util.Optional;
  * @param abortAt clock time after which it is aborted if it is not committed
  * @param cause of the latest transition
  * @param detail the cause in words; may be empty
+ * @param abort is set when the migration turns to an abort
  */
 public record Migration(
         Phase phase,
@@ -34,7 +35,8 @@ public record Migration(
         Copy copy,
         Pause pause,
         Cause cause,
-        String detail) {
+        String detail,
+        AbortFacts abort) {
 
     /**
      * The copy at the target.
@@ -157,7 +159,12 @@ public record Migration(
     }
 
     private Migration with(
-            MigrationRecord newRecord, long newEpoch, long newRevision, Instant abort, Copy newCopy, Pause newPause) {
+            MigrationRecord newRecord,
+            long newEpoch,
+            long newRevision,
+            Instant newAbortAt,
+            Copy newCopy,
+            Pause newPause) {
         return new Migration(
                 phase,
                 state,
@@ -168,11 +175,31 @@ public record Migration(
                 attempt,
                 stateSince,
                 phaseSince,
-                abort,
+                newAbortAt,
                 newCopy,
                 newPause,
                 cause,
-                detail);
+                detail,
+                abort);
+    }
+
+    Migration with(AbortFacts changed) {
+        return new Migration(
+                phase,
+                state,
+                record,
+                epoch,
+                revision,
+                ticket,
+                attempt,
+                stateSince,
+                phaseSince,
+                abortAt,
+                copy,
+                pause,
+                cause,
+                detail,
+                changed);
     }
 
     Migration again(String why) {
@@ -190,7 +217,8 @@ public record Migration(
                 copy,
                 pause,
                 cause,
-                why);
+                why,
+                abort);
     }
 
     /** In another phase, with a new ticket. */
@@ -211,6 +239,7 @@ public record Migration(
                 copy,
                 pause,
                 why,
-                words);
+                words,
+                abort);
     }
 }

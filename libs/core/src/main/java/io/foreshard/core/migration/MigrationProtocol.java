@@ -1,6 +1,5 @@
 package io.foreshard.core.migration;
 
-import io.foreshard.core.StoredTexts;
 import io.foreshard.core.migration.Migration.Copy;
 import io.foreshard.core.migration.Migration.Pause;
 import io.foreshard.core.migration.MigrationTable.Move;
@@ -89,7 +88,7 @@ public final class MigrationProtocol {
         }
         Row row = MigrationTable.find(new Guard.Context(migration, signal, now, limits))
                 .orElseThrow(() -> new IllegalSignalException(migration, signal));
-        Migration next = move(absorb(migration, signal), row, words(signal), now);
+        Migration next = move(absorb(migration, signal), row, signal, now);
         Optional<Effect> effect = row.move() == Move.STAY ? Optional.empty() : PhaseEffects.of(next);
         return new Step(next, effect, transition(migration, next, now), wakeAt(next), Optional.of(row));
     }
@@ -97,8 +96,9 @@ public final class MigrationProtocol {
     private Migration start(
             Phase phase, MigrationState state, MigrationRecord record, long epoch, long revision, Instant now) {
         Cause cause = phase == Phase.CLAIMING ? Cause.TAKEN_OVER : Cause.REQUESTED;
+        AbortFacts abort = new AbortFacts(record.dropsShadow(), Optional.empty());
         Migration migration = new Migration(
-                phase, state, record, epoch, revision, 1, 0, now, now, now, Copy.NONE, Pause.NONE, cause, "");
+                phase, state, record, epoch, revision, 1, 0, now, now, now, Copy.NONE, Pause.NONE, cause, "", abort);
         return migration.abortingAt(deadline(migration, now));
     }
 
@@ -153,11 +153,11 @@ public final class MigrationProtocol {
         };
     }
 
-    private Migration move(Migration at, Row row, String words, Instant now) {
+    private Migration move(Migration at, Row row, Signal signal, Instant now) {
         return switch (row.move()) {
             case STAY -> at;
-            case REPEAT -> at.again(ABORT_PHASES.contains(at.phase()) ? at.detail() : words);
-            case ENTER -> arrive(at, enter(at, row, words, now), now);
+            case REPEAT -> at.again(ABORT_PHASES.contains(at.phase()) ? at.detail() : words(signal));
+            case ENTER -> arrive(at, enter(at, row, signal, now), now);
         };
     }
 
@@ -165,17 +165,28 @@ public final class MigrationProtocol {
      * Returns the migration in the phase that the row leads to. An abort keeps its reason to the end: the state changes, and is reported, only some phases
      * after the signal that led to it.
      */
-    private static Migration enter(Migration at, Row row, String words, Instant now) {
+    private static Migration enter(Migration at, Row row, Signal signal, Instant now) {
         if (ABORT_PHASES.contains(at.phase()) && ABORT_PHASES.contains(row.to())) {
             return at.entering(row.to(), now, at.cause(), at.detail());
         }
-        if (row.cause() == Cause.DEADLINE && at.attempt() == 0 && wasConfirmed(at)) {
-            return at.entering(row.to(), now, row.cause(), StoredTexts.NOT_FROZEN_IN_TIME);
-        }
-        boolean interruptsRetries = row.to() == Phase.DECIDING_ABORT
-                && at.attempt() > 0
-                && (row.on() == Signal.Kind.ABORT || row.on() == Signal.Kind.WOKEN);
-        return at.entering(row.to(), now, row.cause(), interruptsRetries ? withLastFailure(words, at.detail()) : words);
+        return row.to() == Phase.DECIDING_ABORT
+                ? beginAbort(at, row, signal, now)
+                : at.entering(row.to(), now, row.cause(), words(signal));
+    }
+
+    private static Migration beginAbort(Migration at, Row row, Signal signal, Instant now) {
+        boolean interruptsRetries =
+                at.attempt() > 0 && (row.on() == Signal.Kind.ABORT || row.on() == Signal.Kind.WOKEN);
+        Optional<String> lastFailure = interruptsRetries ? Optional.of(at.detail()) : Optional.empty();
+        boolean isOverdue = row.cause() == Cause.DEADLINE && !interruptsRetries;
+        boolean isUnneeded = (isOverdue && !wasConfirmed(at))
+                || row.cause() == Cause.NOTHING_TO_MOVE
+                || (signal instanceof Signal.Abort abort && abort.overrules());
+        String words = isOverdue && wasConfirmed(at) ? CompatibleTexts.NOT_FROZEN_IN_TIME : words(signal);
+        String detail =
+                lastFailure.map(failure -> withLastFailure(words, failure)).orElse(words);
+        return at.entering(row.to(), now, row.cause(), detail)
+                .with(new AbortFacts(isUnneeded && at.record().verdict() == Verdict.PROBATION, lastFailure));
     }
 
     private static boolean wasConfirmed(Migration at) {
@@ -185,13 +196,7 @@ public final class MigrationProtocol {
 
     /** Appends the last failure to the detail of an abort. When time runs out between retries, the store's message is what explains the abort. */
     private static String withLastFailure(String words, String failure) {
-        return (words.isEmpty() ? "" : words + "; ") + StoredTexts.LAST_FAILURE + failure;
-    }
-
-    /** Returns the failure that was being retried when time ran out, if the detail of an abort names one. */
-    public static Optional<String> lastFailure(String detail) {
-        int start = detail.indexOf(StoredTexts.LAST_FAILURE);
-        return start < 0 ? Optional.empty() : Optional.of(detail.substring(start + StoredTexts.LAST_FAILURE.length()));
+        return (words.isEmpty() ? "" : words + "; ") + CompatibleTexts.LAST_FAILURE + failure;
     }
 
     /** Updates the migration with whatever begins or ends when it enters a phase. */

@@ -20,6 +20,7 @@ import java.util.Optional;
  * @param stateSince clock time of the latest transition
  * @param cause stable code of the latest transition's cause
  * @param origin why it was requested
+ * @param dropsShadow whether it is being aborted only because its shadow was not needed; every executor then reports the same outcome
  */
 public record MigrationRecord(
         String migrationId,
@@ -38,7 +39,8 @@ public record MigrationRecord(
         String cause,
         Optional<String> group,
         Optional<String> reverses,
-        Origin origin) {
+        Origin origin,
+        boolean dropsShadow) {
 
     public MigrationRecord {
         if (claim < 1) {
@@ -49,23 +51,73 @@ public record MigrationRecord(
         }
     }
 
+    /** Creates a record that does not drop its shadow. */
+    public MigrationRecord(
+            String migrationId,
+            ItemId item,
+            Home sourceHome,
+            PartitionId target,
+            MigrationState state,
+            long claim,
+            String executor,
+            long finalVersion,
+            Verdict verdict,
+            Instant createdAt,
+            Instant deadline,
+            Optional<Instant> predictedArrival,
+            Instant stateSince,
+            String cause,
+            Optional<String> group,
+            Optional<String> reverses,
+            Origin origin) {
+        this(
+                migrationId,
+                item,
+                sourceHome,
+                target,
+                state,
+                claim,
+                executor,
+                finalVersion,
+                verdict,
+                createdAt,
+                deadline,
+                predictedArrival,
+                stateSince,
+                cause,
+                group,
+                reverses,
+                origin,
+                false);
+    }
+
     /** The same attempt after a transition. */
     public MigrationRecord moved(MigrationState to, String why, Instant now) {
-        return with(to, claim, executor, finalVersion, now, why);
+        return with(to, claim, executor, finalVersion, now, why, dropsShadow);
     }
 
     /** The same attempt in the hands of another executor, its claim raised by one. */
     public MigrationRecord claimedBy(String successor) {
-        return with(state, claim + 1, successor, finalVersion, stateSince, cause);
+        return with(state, claim + 1, successor, finalVersion, stateSince, cause, dropsShadow);
     }
 
     /** The same attempt, its writes frozen at this version. */
     public MigrationRecord frozenAt(long version) {
-        return with(state, claim, executor, version, stateSince, cause);
+        return with(state, claim, executor, version, stateSince, cause, dropsShadow);
+    }
+
+    public MigrationRecord withDropsShadow(boolean drops) {
+        return with(state, claim, executor, finalVersion, stateSince, cause, drops);
     }
 
     private MigrationRecord with(
-            MigrationState newState, long newClaim, String holder, long version, Instant since, String newCause) {
+            MigrationState newState,
+            long newClaim,
+            String holder,
+            long version,
+            Instant since,
+            String newCause,
+            boolean drops) {
         return new MigrationRecord(
                 migrationId,
                 item,
@@ -83,6 +135,7 @@ public record MigrationRecord(
                 newCause,
                 group,
                 reverses,
-                origin);
+                origin,
+                drops);
     }
 }

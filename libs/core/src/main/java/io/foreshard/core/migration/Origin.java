@@ -11,7 +11,7 @@ public record Origin(String trigger, String reason) {
 
     public static final int MAX_REASON_LENGTH = 400;
 
-    /** The origin of a record that an earlier release has written. */
+    /** The origin of a stored record that has none. */
     public static final Origin UNKNOWN = new Origin("", "");
 
     public Origin {
@@ -20,7 +20,7 @@ public record Origin(String trigger, String reason) {
         }
     }
 
-    boolean followsDemand() {
+    public boolean followsDemand() {
         return Trigger.named(trigger).followsDemand();
     }
 }

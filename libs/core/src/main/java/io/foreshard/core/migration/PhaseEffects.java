@@ -37,8 +37,9 @@ final class PhaseEffects {
         Fence fence = at.fence();
         Effect effect = switch (at.phase()) {
             case CREATING -> new Effect.CreateRecord(changed(at));
-            case CLAIMING, ANNOUNCING, INTENDING, RETIRING, DECIDING_ABORT ->
-                new Effect.PersistRecord(changed(at), at.revision());
+            case CLAIMING, ANNOUNCING, INTENDING, RETIRING -> new Effect.PersistRecord(changed(at), at.revision());
+            case DECIDING_ABORT ->
+                new Effect.PersistRecord(changed(at).withDropsShadow(at.abort().dropsShadow()), at.revision());
             case READING -> inspect(at, Optional.empty());
             case COPYING, RECOPYING, REFRESHING -> installShadow(at);
             case COMPARING, OBSERVING -> inspect(at, Optional.of(at.target()));

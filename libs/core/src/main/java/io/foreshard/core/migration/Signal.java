@@ -140,8 +140,16 @@ public sealed interface Signal {
         }
     }
 
-    /** A request to abort it; without effect after the commit. */
-    record Abort(String why) implements Signal {
+    /**
+     * A request to abort it; without effect after the commit.
+     *
+     * @param overrules whether a move to another target takes the place of the shadow
+     */
+    record Abort(String why, boolean overrules) implements Signal {
+        public Abort(String why) {
+            this(why, /* overrules= */ false);
+        }
+
         @Override
         public Kind kind() {
             return Kind.ABORT;

@@ -1,14 +1,13 @@
 package io.foreshard.core.migration;
 
-import io.foreshard.core.StoredTexts;
 import java.util.Arrays;
 import java.util.Locale;
 
 /**
  * What has led to a migration, and what such a migration may override.
  *
- * <p>Executors of earlier releases take a request's permissions from its symbol, and would refuse an evacuation under a symbol that they do not know. A trigger
- * without a symbol of its own is therefore requested under the one with the same permissions, and the beginning of the request's id identifies it.
+ * <p>A request has its permissions from its field {@code trigger}. Evacuations, balancings and sign-ups have no symbol there. They are requested under the one
+ * with the same permissions, and the field {@code purpose} names them.
  */
 public enum Trigger {
     UNKNOWN,
@@ -32,13 +31,11 @@ public enum Trigger {
                 .orElse(UNKNOWN);
     }
 
-    /** Returns the trigger of a request. Its id never gives it a permission that its symbol lacks. */
-    public static Trigger ofRequest(String symbol, String id) {
+    /** Returns the trigger of a request. Its purpose never gives it a permission that its symbol lacks. */
+    public static Trigger ofRequest(String symbol, String purpose) {
         Trigger requested = named(symbol);
-        return Arrays.stream(values())
-                .filter(trigger -> trigger.requestedAs() == requested && id.startsWith(trigger.idPrefix()))
-                .findAny()
-                .orElse(requested);
+        Trigger narrowed = named(purpose);
+        return narrowed.requestedAs() == requested ? narrowed : requested;
     }
 
     /** Returns the trigger whose name stands in the request. */
@@ -53,9 +50,9 @@ public enum Trigger {
     /** Returns how the id begins if an executor, a sidecar or an operator makes the request. */
     public String idPrefix() {
         return switch (this) {
-            case CAPACITY -> StoredTexts.CAPACITY_PREFIX;
-            case EVACUATION -> StoredTexts.EVACUATION_PREFIX;
-            case SIGN_UP -> StoredTexts.SIGN_UP_PREFIX;
+            case CAPACITY -> CompatibleTexts.CAPACITY_PREFIX;
+            case EVACUATION -> CompatibleTexts.EVACUATION_PREFIX;
+            case SIGN_UP -> CompatibleTexts.SIGN_UP_PREFIX;
             case UNKNOWN, SCORE, RUN, FORECAST, ANOMALY, OPERATOR, DRAIN, POLICY ->
                 name().toLowerCase(Locale.ROOT) + "-";
         };

@@ -2,7 +2,7 @@
  * The migration protocol as a pure state machine: records, states, events, effects.
  *
  * <p>{@code MigrationTable} says which step comes next, and {@code DeletionGuard} whether a copy may be deleted. {@code Conflict} says what becomes of a
- * request for an item that is moving, {@code Trigger} what a move may override, and {@code Probation} how a probation has ended.
+ * request for an item that is moving, and {@code Trigger} what a move may override.
  *
  * <p>This package is internal and may change in any release.
  */

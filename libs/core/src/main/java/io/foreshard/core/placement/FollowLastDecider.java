@@ -36,6 +36,7 @@ record FollowLastDecider(DecisionGate gate) implements PlacementDecider {
                 item.homeRegion(),
                 target,
                 Verdict.CONFIDENT,
+                /* confirms= */ false,
                 MoveTrigger.RUN,
                 null,
                 deadline,

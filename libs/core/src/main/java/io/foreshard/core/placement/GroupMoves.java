@@ -40,20 +40,23 @@ public final class GroupMoves {
             if (item.pendingTarget(now).isEmpty()
                     && gate.obstacle(item, leader.target(), now).isEmpty()) {
                 long begin = leader.verdict() == Verdict.CONFIDENT ? now.toEpochMilli() : PlacementTime.NEVER;
+                boolean confirms =
+                        leader.verdict() == Verdict.CONFIDENT && item.moves.awaitsConfirmation(leader.target());
                 item.moves.begin(leader.target(), begin, leader.deadline().toEpochMilli());
-                moves.add(follow(leader, item, now));
+                moves.add(follow(leader, item, confirms, now));
             }
         }
         return moves;
     }
 
-    private Move follow(Move leader, ItemPlacement item, Instant now) {
+    private Move follow(Move leader, ItemPlacement item, boolean confirms, Instant now) {
         return new Move(
                 item.item(),
                 item.home(),
                 item.homeRegion(),
                 leader.target(),
                 leader.verdict(),
+                confirms,
                 leader.trigger(),
                 leader.predictedArrivalOrNull(),
                 leader.deadline(),

@@ -164,6 +164,7 @@ record MoveProposer(DecisionGate gate, BenefitEstimator benefits, Population pop
         Instant arrival = wish.ahead() ? arrival(item, wish.target(), plan, now) : null;
         Instant deadline = (arrival == null ? now : arrival).plusMillis(validMillis(wish, prices));
         Verdict verdict = isCertain(item, wish, estimate) ? Verdict.CONFIDENT : Verdict.PROBATION;
+        boolean confirms = verdict == Verdict.CONFIDENT && item.moves.awaitsConfirmation(target);
         if (verdict == Verdict.CONFIDENT) {
             item.moves.begin(target, now.toEpochMilli(), deadline.toEpochMilli());
         } else {
@@ -184,6 +185,7 @@ record MoveProposer(DecisionGate gate, BenefitEstimator benefits, Population pop
                 item.homeRegion(),
                 target,
                 verdict,
+                confirms,
                 wish.ahead() && wish.trigger() == MoveTrigger.RUN ? MoveTrigger.FORECAST : wish.trigger(),
                 arrival,
                 deadline,

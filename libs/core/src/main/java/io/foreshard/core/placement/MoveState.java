@@ -48,6 +48,11 @@ final class MoveState {
         return startedAt == PlacementTime.NEVER;
     }
 
+    /** Returns whether the latest move was decided on probation for this region, and has had no outcome. Its deadline may have passed. */
+    boolean awaitsConfirmation(Region target) {
+        return target.equals(pendingTarget) && isOnProbation();
+    }
+
     /** How long the move to this region has taken until now, if it is under way and waits for nothing. */
     OptionalLong millisUnderWay(Region target, long nowMillis) {
         return target.equals(pendingTarget) && startedAt != PlacementTime.NEVER

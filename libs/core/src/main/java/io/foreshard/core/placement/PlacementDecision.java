@@ -24,6 +24,7 @@ public sealed interface PlacementDecision extends Serializable {
      *
      * @param source the home it was decided for
      * @param target the region of the home to be; the source's own only to leave a partition that drains
+     * @param confirms whether it is confident, and follows a move on probation to the same target that has had no outcome
      * @param predictedArrivalOrNull first predicted access from there, if the move is ahead of it
      * @param forecastOrNull accesses expected from there in the next 24 hours; absent before there is a forecast
      * @param scoreThreshold mobility score from which on the item may move
@@ -35,6 +36,7 @@ public sealed interface PlacementDecision extends Serializable {
             Region sourceRegion,
             Region target,
             Verdict verdict,
+            boolean confirms,
             MoveTrigger trigger,
             @Nullable Instant predictedArrivalOrNull,
             Instant deadline,

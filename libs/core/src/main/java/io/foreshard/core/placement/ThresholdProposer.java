@@ -139,6 +139,7 @@ record ThresholdProposer(DecisionGate gate, RegionPrices configured) {
     private PlacementDecision move(
             ItemPlacement item, BestRegion best, Verdict verdict, MoveTrigger trigger, Instant now) {
         Instant deadline = now.plus(gate.settings().requestDeadline());
+        boolean confirms = verdict == Verdict.CONFIDENT && item.moves.awaitsConfirmation(best.region());
         if (verdict == Verdict.PROBATION) {
             item.moves.beginOnProbation(best.region(), deadline.toEpochMilli());
         } else {
@@ -154,6 +155,7 @@ record ThresholdProposer(DecisionGate gate, RegionPrices configured) {
                 item.homeRegion(),
                 best.region(),
                 verdict,
+                confirms,
                 trigger,
                 null,
                 deadline,

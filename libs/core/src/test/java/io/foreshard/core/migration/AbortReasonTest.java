@@ -3,7 +3,10 @@ package io.foreshard.core.migration;
 import static io.foreshard.core.migration.MigrationSamples.START;
 import static io.foreshard.core.migration.MigrationSamples.stored;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** The store's message reaches the last transition of an abort. */
@@ -52,9 +55,54 @@ class AbortReasonTest {
         assertEquals("the reason", end.detail());
     }
 
+    @Test
+    void a_deadline_between_retries_is_a_failure_even_on_probation() {
+        Migration reading = reading(Verdict.PROBATION);
+        Migration retrying = step(reading, new Signal.Failed(reading.ticket(), "lock timeout"));
+
+        assertEquals(
+                new AbortFacts(false, Optional.of("lock timeout")),
+                overdue(retrying).abort());
+        assertEquals(new AbortFacts(true, Optional.empty()), overdue(reading).abort());
+        assertEquals(AbortFacts.NONE, overdue(reading(Verdict.CONFIDENT)).abort());
+    }
+
+    @Test
+    void an_operators_words_do_not_turn_an_abort_into_a_drop() {
+        Migration reading = reading(Verdict.PROBATION);
+
+        assertFalse(step(reading, new Signal.Abort(CompatibleTexts.OVERRULED))
+                .abort()
+                .dropsShadow());
+        assertTrue(step(reading, new Signal.Abort("", /* overrules= */ true))
+                .abort()
+                .dropsShadow());
+    }
+
+    @Test
+    void a_successor_knows_that_the_shadow_was_not_needed() {
+        Step deciding = protocol.step(reading(Verdict.PROBATION), new Signal.Abort("", /* overrules= */ true), START);
+        MigrationRecord written = ((Effect.PersistRecord) deciding.effect().orElseThrow()).record();
+
+        Migration claiming =
+                protocol.takeOver(stored(written, 101), "successor", START).next();
+        Migration thawing = step(claiming, new Signal.Persisted(claiming.ticket(), stored(claiming.record(), 102)));
+
+        assertEquals(Phase.THAWING, thawing.phase());
+        assertTrue(thawing.abort().dropsShadow());
+    }
+
+    private Migration overdue(Migration at) {
+        return protocol.step(at, new Signal.Woken(), at.abortAt()).next();
+    }
+
     private Migration reading() {
-        Migration creating = protocol.begin(MigrationSamples.record(Verdict.CONFIDENT), START)
-                .next();
+        return reading(Verdict.CONFIDENT);
+    }
+
+    private Migration reading(Verdict verdict) {
+        Migration creating =
+                protocol.begin(MigrationSamples.record(verdict), START).next();
         return step(creating, new Signal.Persisted(creating.ticket(), stored(creating.record(), 100)));
     }
 

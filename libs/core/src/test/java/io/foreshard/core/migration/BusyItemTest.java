@@ -76,15 +76,14 @@ class BusyItemTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"0,DROPPED", "10,INTERRUPTED"})
-    void only_an_unused_shadow_counts_as_dropped_when_time_runs_out(long reads, Probation.End end) {
+    @CsvSource({"0,true", "10,false"})
+    void only_an_unused_shadow_counts_as_dropped_when_time_runs_out(long reads, boolean isDropped) {
         observe();
         look(copy(4), copy(3), SLOW, reads);
         now = now.plus(Duration.ofDays(1));
         step(new Signal.Woken());
-        assertEquals(
-                Optional.of(end),
-                Probation.endOf("PROBATION", "ABORTED", at.cause().name(), at.detail()));
+        assertEquals(Cause.DEADLINE, at.cause());
+        assertEquals(isDropped, at.abort().dropsShadow());
     }
 
     @Test

@@ -4,6 +4,7 @@ import static io.foreshard.core.placement.Fixture.AP;
 import static io.foreshard.core.placement.Fixture.EU;
 import static io.foreshard.core.placement.Fixture.US;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.foreshard.core.Home;
@@ -53,6 +54,7 @@ class SingleReadsTest {
         settled().write(US);
 
         assertEquals(List.of(Verdict.CONFIDENT), verdicts());
+        assertFalse(moves.get(0).confirms());
     }
 
     /** The second access may come before the shadow is there to count it. */
@@ -63,6 +65,7 @@ class SingleReadsTest {
         key.read(US);
 
         assertEquals(List.of(Verdict.PROBATION, Verdict.CONFIDENT), verdicts());
+        assertEquals(List.of(false, true), moves.stream().map(Move::confirms).toList());
     }
 
     @ParameterizedTest

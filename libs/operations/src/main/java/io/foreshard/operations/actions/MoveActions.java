@@ -12,6 +12,7 @@ import io.foreshard.operations.Servers;
 import io.foreshard.operations.kafka.TopicReading;
 import io.foreshard.schemas.MigrationEvent;
 import io.foreshard.schemas.MigrationRequest;
+import io.foreshard.schemas.MoveOutcome;
 import io.foreshard.schemas.codec.RecordKeys;
 import io.foreshard.schemas.codec.Topic;
 import java.time.Duration;
@@ -89,7 +90,7 @@ public record MoveActions(Servers servers) {
             return move + " is requested; it waits for a limit, a pause or an executor, and expires after "
                     + OperatorRequests.DEADLINE.toMinutes() + " minutes";
         }
-        if (answer.get().getState() == io.foreshard.schemas.MigrationState.REFUSED) {
+        if (answer.get().getOutcome() == MoveOutcome.REFUSED) {
             throw OperationException.refused(
                     move + " was refused: " + answer.get().getDetail());
         }

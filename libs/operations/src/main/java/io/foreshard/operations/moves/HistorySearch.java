@@ -1,6 +1,5 @@
 package io.foreshard.operations.moves;
 
-import io.foreshard.core.migration.Probation;
 import io.foreshard.operations.Servers;
 import io.foreshard.operations.Words;
 import io.foreshard.operations.kafka.Offsets;
@@ -41,8 +40,8 @@ public record HistorySearch(Servers servers) {
                 until,
                 moves,
                 truncated,
-                count(moves, Probation.End.CONFIRMED),
-                count(moves, Probation.End.DROPPED),
+                count(moves, PastMove.Probation.CONFIRMED),
+                count(moves, PastMove.Probation.DROPPED),
                 summary(moves, truncated, filter.since(), until));
     }
 
@@ -92,20 +91,20 @@ public record HistorySearch(Servers servers) {
                 .toList();
         long bytes = done.stream().mapToLong(PastMove::bytes).sum();
         return Words.count(done.size(), "move") + " with " + Words.bytes(bytes) + ", and "
-                + Words.count(moves.size() - done.size() - count(moves, Probation.End.DROPPED), "failed attempt")
+                + Words.count(moves.size() - done.size() - count(moves, PastMove.Probation.DROPPED), "failed attempt")
                 + (truncated ? ". These are only the latest ones " + period + "." : ", " + period + ".")
                 + shadows(moves);
     }
 
     private static String shadows(List<PastMove> moves) {
-        long confirmed = count(moves, Probation.End.CONFIRMED);
-        long dropped = count(moves, Probation.End.DROPPED);
+        long confirmed = count(moves, PastMove.Probation.CONFIRMED);
+        long dropped = count(moves, PastMove.Probation.DROPPED);
         return confirmed + dropped == 0
                 ? ""
                 : " Shadows on probation: " + confirmed + " confirmed, " + dropped + " dropped.";
     }
 
-    private static long count(List<PastMove> moves, Probation.End end) {
+    private static long count(List<PastMove> moves, PastMove.Probation end) {
         return moves.stream().filter(move -> move.probation() == end).count();
     }
 }

@@ -1,6 +1,5 @@
 package io.foreshard.operations.moves;
 
-import io.foreshard.core.migration.Probation;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
@@ -12,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param source a partition
  * @param target a partition
  * @param trigger what led to it, as in {@code migration-requests}
- * @param reason why it was requested; empty if an executor of an earlier release has reported it
+ * @param reason why it was requested; empty if its events have none
  * @param failure why it was aborted or refused
  * @param pauseMillis how long writes waited
  * @param probation how its probation has ended; absent if it had none
@@ -33,8 +32,18 @@ public record PastMove(
         @Nullable String failure,
         long bytes,
         double pauseMillis,
-        Probation.@Nullable End probation,
+        @Nullable Probation probation,
         String text) {
+
+    /** How a probation has ended. */
+    public enum Probation {
+        /** The item has moved. */
+        CONFIRMED,
+        /** The shadow was not needed, which is no failure. */
+        DROPPED,
+        /** A failure, an operator or a policy has aborted the migration. */
+        INTERRUPTED
+    }
 
     /** How a move has ended. */
     public enum Outcome {

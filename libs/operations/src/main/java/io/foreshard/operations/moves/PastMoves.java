@@ -1,11 +1,11 @@
 package io.foreshard.operations.moves;
 
 import io.foreshard.core.migration.Cause;
-import io.foreshard.core.migration.Probation;
 import io.foreshard.core.migration.Trigger;
 import io.foreshard.operations.Words;
 import io.foreshard.schemas.MigrationEvent;
 import io.foreshard.schemas.MigrationState;
+import io.foreshard.schemas.Verdict;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -56,9 +56,7 @@ public final class PastMoves {
     }
 
     public void add(MigrationEvent event) {
-        if (isWanted(event)
-                && !Probation.isRedundantRefusal(
-                        event.getMigrationId(), event.getState().name(), event.getCause())) {
+        if (isWanted(event) && !event.getRedundant()) {
             outcomeOf(event)
                     .map(outcome -> new Entry(outcome, timeOf(event), event, event.getBytes(), event.getPauseMicros()))
                     .ifPresent(this::add);
@@ -88,14 +86,30 @@ public final class PastMoves {
         if (takenOverLate || event.getCause().equals(Cause.CLEANUP_BLOCKED.name())) {
             return Optional.empty();
         }
-        boolean ofCustomer = event.getMigrationId().equals(event.getGroup());
-        return switch (event.getState()) {
-            case COMMITTED, RELEASING, COOLDOWN -> Optional.of(PastMove.Outcome.MOVED);
-            case CLEANING, DONE ->
-                ofCustomer || isEndOfCooldown(event) ? Optional.of(PastMove.Outcome.MOVED) : Optional.empty();
-            case ABORTING, ABORTED -> Optional.of(PastMove.Outcome.ABORTED);
+        return switch (event.getOutcome()) {
+            case MOVED -> showsTimeOfMove(event) ? Optional.of(PastMove.Outcome.MOVED) : Optional.empty();
+            case ABORTED, DROPPED -> Optional.of(PastMove.Outcome.ABORTED);
             case REFUSED -> Optional.of(PastMove.Outcome.REFUSED);
-            default -> Optional.empty();
+            case PENDING -> Optional.empty();
+        };
+    }
+
+    /** The clean-up comes long after the move of an item. The move of a whole customer has none. */
+    private static boolean showsTimeOfMove(MigrationEvent moved) {
+        return moved.getState().compareTo(MigrationState.COOLDOWN) <= 0
+                || isEndOfCooldown(moved)
+                || moved.getMigrationId().equals(moved.getGroup());
+    }
+
+    private static PastMove.@Nullable Probation probationOf(MigrationEvent event) {
+        if (!event.getVerdict().equals(Verdict.PROBATION.name())) {
+            return null;
+        }
+        return switch (event.getOutcome()) {
+            case MOVED -> PastMove.Probation.CONFIRMED;
+            case DROPPED -> PastMove.Probation.DROPPED;
+            case ABORTED -> PastMove.Probation.INTERRUPTED;
+            case PENDING, REFUSED -> null;
         };
     }
 
@@ -144,9 +158,7 @@ public final class PastMoves {
         MigrationEvent event = entry.first();
         String detail = event.getDetail().isEmpty() ? "" : " (" + event.getDetail() + ")";
         String failure = entry.outcome() == PastMove.Outcome.MOVED ? null : event.getCause() + detail;
-        Probation.End probation = Probation.endOf(
-                        event.getVerdict(), event.getState().name(), event.getCause(), event.getDetail())
-                .orElse(null);
+        PastMove.Probation probation = probationOf(event);
         String what = what(entry, probation, failure);
         String why = why(event.getTrigger(), event.getReason());
         return new PastMove(
@@ -168,7 +180,7 @@ public final class PastMoves {
                 why.isEmpty() ? what : what + " " + why);
     }
 
-    private static String what(Entry entry, Probation.@Nullable End probation, @Nullable String failure) {
+    private static String what(Entry entry, PastMove.@Nullable Probation probation, @Nullable String failure) {
         MigrationEvent event = entry.first();
         String way = "from " + event.getSourcePartition() + " to " + event.getTargetPartition();
         if (probation == null) {

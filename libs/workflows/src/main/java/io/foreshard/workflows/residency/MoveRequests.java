@@ -6,6 +6,7 @@ import io.foreshard.core.PartitionId;
 import io.foreshard.core.TimeScale;
 import io.foreshard.core.migration.Trigger;
 import io.foreshard.schemas.MigrationRequest;
+import io.foreshard.schemas.RequestPurpose;
 import io.foreshard.schemas.RequestTrigger;
 import io.foreshard.schemas.Verdict;
 import java.time.Duration;
@@ -33,6 +34,8 @@ public record MoveRequests(TimeScale timeScale, InstantSource clock, Duration ti
                 .setExpectedEpoch(home.epoch())
                 .setVerdict(Verdict.CONFIDENT)
                 .setTrigger(RequestTrigger.valueOf(trigger.requestedAs().name()))
+                .setPurpose(
+                        trigger == trigger.requestedAs() ? RequestPurpose.NONE : RequestPurpose.valueOf(trigger.name()))
                 .setCreatedAt(timeScale.toEventTime(now).toEpochMilli())
                 .setDeadline(timeScale.toEventTime(now.plus(timeToLive)).toEpochMilli())
                 .setReason(reason);
@@ -43,6 +46,7 @@ public record MoveRequests(TimeScale timeScale, InstantSource clock, Duration ti
     }
 
     public static Trigger triggerOf(MigrationRequest request) {
-        return Trigger.ofRequest(request.getTrigger().name(), request.getId());
+        return Trigger.ofRequest(
+                request.getTrigger().name(), request.getPurpose().name());
     }
 }
