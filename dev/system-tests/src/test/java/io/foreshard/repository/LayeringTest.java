@@ -188,7 +188,8 @@ class LayeringTest {
     /** A wrong forecast may cost time, but must not be able to cost a write. */
     @Test
     void theHalfOfTheCoreThatKeepsDataSafeUsesNothingOfTheHalfThatPredicts() {
-        String[] predicting = Stream.of("anomaly", "forecast", "mobility", "placement", "prefetch", "window")
+        String[] predicting = Stream.of(
+                        "anomaly", "forecast", "mobility", "placement", "prefetch", "savepoint", "window")
                 .map(name -> OURS + "core." + name + "..")
                 .toArray(String[]::new);
         noClasses()
@@ -199,6 +200,18 @@ class LayeringTest {
                 .should()
                 .dependOnClassesThat()
                 .resideInAnyPackage(predicting)
+                .check(CLASSES);
+    }
+
+    /** The models read one format. The jobs convert older ones where they read their state. */
+    @Test
+    void onlyTheJobsUseTheReadersOfOldSavepoints() {
+        noClasses()
+                .that()
+                .resideOutsideOfPackages(OURS + "flink..", OURS + "*.savepoint")
+                .should()
+                .dependOnClassesThat()
+                .resideInAPackage(OURS + "*.savepoint")
                 .check(CLASSES);
     }
 

@@ -3,6 +3,7 @@ package io.foreshard.flink.analyzer;
 import io.foreshard.analysis.Due;
 import io.foreshard.core.Home;
 import io.foreshard.core.PartitionId;
+import io.foreshard.flink.savepoint.OldAnalyzerState;
 import io.foreshard.flink.wire.ValueCodec;
 import io.foreshard.flink.wire.ValueType;
 import java.io.IOException;
@@ -59,15 +60,12 @@ record CustomerAgenda(
         }
     }
 
-    /**
-     * The timer's time is stored as its complement: release 0.1 stored it as it is, but its timers lie where a function cannot read them, so a
-     * customer of that release has none.
-     */
+    /** The timer's time is stored as its complement. Savepoints name this class. */
     private record Codec() implements ValueCodec<CustomerAgenda> {
 
         private static final long serialVersionUID = -2064490552632926489L;
 
-        /** These flags share one byte. The releases 0.1 and 0.2 know only the first. */
+        /** These flags share one byte. */
         private static final int MAPPED = 1;
 
         private static final int DELAYED = 2;
@@ -123,8 +121,7 @@ record CustomerAgenda(
 
         @Override
         public CustomerAgenda read(DataInputView in) throws IOException {
-            long stored = in.readLong();
-            long timer = stored < 0 ? ~stored : NO_TIMER;
+            long timer = ~OldAnalyzerState.presentTimer(in.readLong(), NO_TIMER);
             int flags = in.readByte();
             long revision = (flags & REVISED) != 0 ? in.readLong() : 0;
             int delay = (flags & DELAYED) != 0 ? in.readInt() : 0;

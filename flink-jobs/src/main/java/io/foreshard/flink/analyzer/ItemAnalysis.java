@@ -7,8 +7,8 @@ import io.foreshard.analysis.OperatorTime;
 import io.foreshard.core.DefaultRule;
 import io.foreshard.flink.queries.ErasureMemory;
 import io.foreshard.flink.queries.Queries;
+import io.foreshard.flink.savepoint.UpgradePass;
 import io.foreshard.flink.state.BoundedVisits;
-import io.foreshard.flink.state.UpgradePass;
 import io.foreshard.flink.wire.Outgoing;
 import io.foreshard.flink.wire.OutgoingCodec;
 import io.foreshard.flink.wire.RecordType;
@@ -202,11 +202,7 @@ final class ItemAnalysis
     }
 
     private void closeWindowsWithoutTimer(Context context, Collector<Outgoing<MobilityScore>> out) throws Exception {
-        if (upgrade.isDue()) {
-            context.applyToKeyedState(
-                    Customer.AGENDA, (customerId, agenda) -> untimed.addIfUntimed(customers.get(customerId)));
-            upgrade.complete();
-        }
+        upgrade.runIfDue(context, Customer.AGENDA, customerId -> untimed.addIfUntimed(customers.get(customerId)));
         OperatorTime operatorTime = operatorTime(context.currentWatermark(), context.currentProcessingTime());
         if (operatorTime.watermarkKnown() && !operatorTime.endOfTime()) {
             untimed.step(context, evaluation.endOfOpenWindow(operatorTime), withoutTimer(context, out, visit -> {

@@ -3,12 +3,14 @@ package io.foreshard.flink.analyzer;
 import io.foreshard.core.Region;
 import io.foreshard.core.mobility.PopulationProfile;
 import io.foreshard.core.mobility.PopulationProfiles;
+import io.foreshard.flink.savepoint.OldAnalyzerState;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.TreeSet;
+import java.util.stream.StreamSupport;
 
 /**
  * The population profile of each region as one parallel instance has learnt it: no more than the topology has regions, since
@@ -34,13 +36,12 @@ final class RegionProfiles implements PopulationProfiles {
     /**
      * Restores what this instance had learnt. After a change of parallelism, it gets an equal share of what all had learnt.
      *
-     * @param writers the instances that took the checkpoint; the releases up to 0.5 name only those with a profile, in their snapshots
+     * @param writers the instances that took the checkpoint
      */
     static RegionProfiles restore(
             Iterable<RegionSnapshot> all, Iterable<Integer> writers, int instance, int parallelism) {
-        NavigableSet<Integer> before = new TreeSet<>();
-        writers.forEach(before::add);
-        all.forEach(snapshot -> before.add(snapshot.instance()));
+        NavigableSet<Integer> before = new TreeSet<>(OldAnalyzerState.profileWriters(
+                writers, StreamSupport.stream(all.spliterator(), false).map(RegionSnapshot::instance)));
         boolean rescaled = !before.isEmpty() && before.last() + 1 != parallelism;
         RegionProfiles restored = new RegionProfiles();
         Map<Region, List<PopulationProfile>> pooled = new HashMap<>();

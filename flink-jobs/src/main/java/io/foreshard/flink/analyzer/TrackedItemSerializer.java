@@ -1,6 +1,7 @@
 package io.foreshard.flink.analyzer;
 
 import io.foreshard.analysis.TrackedItem;
+import io.foreshard.analysis.savepoint.OldTrackedItems;
 import io.foreshard.flink.wire.ChangingStateSerializer;
 import java.io.IOException;
 import org.apache.flink.api.common.typeutils.SimpleTypeSerializerSnapshot;
@@ -18,7 +19,7 @@ final class TrackedItemSerializer extends ChangingStateSerializer<TrackedItem> {
 
     @Override
     protected TrackedItem fromBytes(byte[] bytes) throws IOException {
-        return TrackedItem.fromBytes(bytes);
+        return TrackedItem.fromBytes(OldTrackedItems.toPresent(bytes));
     }
 
     @Override

@@ -4,35 +4,31 @@ import static java.util.Objects.requireNonNull;
 
 import io.foreshard.analysis.TrackedItem;
 import io.foreshard.core.mobility.ItemModels;
+import io.foreshard.flink.savepoint.FirstItemStore;
 import io.foreshard.flink.state.CachedMapState;
 import io.foreshard.flink.state.StateCache;
 import java.io.IOException;
 import java.util.Optional;
 import org.apache.flink.api.common.functions.RuntimeContext;
-import org.apache.flink.api.common.state.MapState;
 import org.apache.flink.api.common.state.MapStateDescriptor;
-import org.apache.flink.api.common.typeinfo.PrimitiveArrayTypeInfo;
 import org.apache.flink.api.common.typeinfo.Types;
 
 /**
  * The items of Flink's current key. Each has a small record that every access changes, and one with its models, which is read and written only when the analysis
- * asks for them. An item that an earlier release has stored in one piece is split when it is next written. Not thread-safe.
+ * asks for them. Not thread-safe.
  */
 final class TrackedItemStore {
 
     private final CachedMapState<String, TrackedItem> items;
     private final CachedMapState<String, ItemModels> models;
-
-    /** Release 0.1 stored the items here. Each is moved when it is needed. */
-    private final MapState<String, byte[]> packedItems;
+    private final FirstItemStore unconverted;
 
     TrackedItemStore(RuntimeContext context, StateCache cache) {
         items = cache.mapState(new MapStateDescriptor<>(
                 "tracked-items", context.createSerializer(Types.STRING), new TrackedItemSerializer()));
         models = cache.mapState(new MapStateDescriptor<>(
                 "item-models", context.createSerializer(Types.STRING), new ItemModelsSerializer()));
-        packedItems = context.getMapState(
-                new MapStateDescriptor<>("items", Types.STRING, PrimitiveArrayTypeInfo.BYTE_PRIMITIVE_ARRAY_TYPE_INFO));
+        unconverted = new FirstItemStore(context);
     }
 
     /** Returns an item that is known. It has to be {@linkplain #put put} back if it is changed or forecast. */
@@ -54,14 +50,10 @@ final class TrackedItemStore {
         if (item != null) {
             return item;
         }
-        byte[] packed = packedItems.get(itemId);
-        if (packed == null) {
-            throw new IOException("an item in the agenda has no state");
-        }
-        packedItems.remove(itemId);
-        TrackedItem unpacked = TrackedItem.fromBytes(packed);
-        items.put(itemId, unpacked);
-        return unpacked;
+        TrackedItem converted =
+                unconverted.take(itemId).orElseThrow(() -> new IOException("an item in the agenda has no state"));
+        items.put(itemId, converted);
+        return converted;
     }
 
     private ItemModels modelsOf(String itemId) {
@@ -83,12 +75,12 @@ final class TrackedItemStore {
     void remove(String itemId) throws Exception {
         items.remove(itemId);
         models.remove(itemId);
-        packedItems.remove(itemId);
+        unconverted.remove(itemId);
     }
 
     void clear() throws Exception {
         items.clear();
         models.clear();
-        packedItems.clear();
+        unconverted.clear();
     }
 }

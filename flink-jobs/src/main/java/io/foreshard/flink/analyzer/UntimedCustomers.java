@@ -7,8 +7,7 @@ import org.apache.flink.api.common.functions.RuntimeContext;
 import org.apache.flink.streaming.api.functions.co.KeyedBroadcastProcessFunction;
 
 /**
- * The customers with an item that is due before their timer fires. Those in a savepoint of release 0.1 have no timer that a function can read, a drained job
- * has fired them all, and a broadcast record cannot set one.
+ * The customers with an item that is due before their timer fires. A drained job has fired all timers, and a broadcast record cannot set one.
  * Ticks visit them in one round per window, until an access or their old timer gives them a new one. Not thread-safe.
  */
 final class UntimedCustomers {

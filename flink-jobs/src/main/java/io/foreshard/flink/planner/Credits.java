@@ -77,7 +77,7 @@ final class Credits {
         out.writeInt(leases.size());
         for (Map.Entry<String, Lease> lease : leases.entrySet()) {
             out.writeUTF(lease.getKey());
-            out.writeUTF(""); // release 0.1 had credits of pairs of regions, too
+            out.writeUTF(""); // the format has an unused text here
             out.writeByte(lease.getValue().partitions().size());
             for (String partition : lease.getValue().partitions()) {
                 out.writeUTF(partition);

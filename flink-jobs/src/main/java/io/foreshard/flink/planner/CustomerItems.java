@@ -24,8 +24,7 @@ import org.apache.flink.streaming.api.TimerService;
  * The items of the customer at hand, in keyed state, with the event-time timers that wake them.
  *
  * <p>Only a <em>sweep</em> reads all items, at most twice per time to live. An item that is due before the next sweep has an entry in {@link ItemTimers}.
- * All others need none, and these include the residents in use. The state of release 0.4 or earlier has one timer for its earliest item, which serves as the
- * first sweep. A customer without items leaves neither state nor timer. Not thread-safe.
+ * All others need none, and these include the residents in use. A customer without items leaves neither state nor timer. Not thread-safe.
  */
 final class CustomerItems {
 

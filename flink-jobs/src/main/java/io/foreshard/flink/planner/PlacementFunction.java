@@ -16,8 +16,8 @@ import io.foreshard.core.placement.PlacementDecision.Move;
 import io.foreshard.core.placement.PlacementExplainer;
 import io.foreshard.flink.queries.ErasureMemory;
 import io.foreshard.flink.queries.Queries;
+import io.foreshard.flink.savepoint.UpgradePass;
 import io.foreshard.flink.state.StateCache;
-import io.foreshard.flink.state.UpgradePass;
 import io.foreshard.schemas.AccessRun;
 import io.foreshard.schemas.CustomerQuery;
 import io.foreshard.schemas.CustomerReport;
@@ -130,12 +130,10 @@ final class PlacementFunction
     public void processBroadcastElement(PlannerRecord record, Context context, Collector<MigrationRequest> out)
             throws Exception {
         demands.put(record);
-        if (upgrade.isDue()) {
-            context.applyToKeyedState(
-                    CustomerItems.countDescriptor(),
-                    (customer, count) -> items.advised().add());
-            upgrade.complete();
-        }
+        upgrade.runIfDue(
+                context,
+                CustomerItems.countDescriptor(),
+                customer -> items.advised().add());
         long watermark = context.currentWatermark();
         if (watermark == Long.MIN_VALUE || watermark == Long.MAX_VALUE) {
             return;

@@ -25,21 +25,6 @@ final class PlannedItem {
 
     private static final int VERSION = 7;
 
-    /** The version of release 0.5, which does not say since when the home is known. */
-    private static final int WITHOUT_LEARNING_TIME = 6;
-
-    /** The version of release 0.4. Up to it, advice was stored as a pending move without a request. */
-    private static final int WITHOUT_ADVICE = 5;
-
-    /** The version of release 0.3. */
-    private static final int WITHOUT_WAITING = 4;
-
-    /** The version of release 0.2, which does not say when and by whom the item was moved. */
-    private static final int WITHOUT_MOVE = 3;
-
-    /** The version of release 0.1, whose books have no forecast either. */
-    private static final int WITHOUT_FORECAST = 2;
-
     private static final int USUAL_BYTES = 2048;
     private static final long NO_TICK = Long.MAX_VALUE;
     private static final long NOT_MOVED = Long.MIN_VALUE;
@@ -239,11 +224,11 @@ final class PlannedItem {
         return bytes.toByteArray();
     }
 
-    /** @throws IllegalArgumentException if the bytes are cut off or of an unknown version */
+    /** @throws IllegalArgumentException if the bytes are cut off or of another version */
     static PlannedItem fromBytes(byte[] bytes) {
         try (DataInputStream in = new DataInputStream(new UnlockedStreams.Input(bytes))) {
             int version = in.readByte();
-            if (version < WITHOUT_FORECAST || version > VERSION) {
+            if (version != VERSION) {
                 throw new IllegalArgumentException("planned item of version " + version + ": expected " + VERSION);
             }
             long now = in.readLong();
@@ -251,12 +236,12 @@ final class PlannedItem {
             long tick = in.readLong();
             String request = in.readUTF();
             double predicted = in.readDouble();
-            long movedAt = version > WITHOUT_MOVE ? in.readLong() : NOT_MOVED;
-            boolean imposed = version > WITHOUT_MOVE && in.readBoolean();
-            StayCosts book = StayCosts.readFrom(in, version != WITHOUT_FORECAST);
-            LatencySavings waiting = version > WITHOUT_WAITING ? LatencySavings.readFrom(in) : new LatencySavings();
-            Advised advised = version > WITHOUT_ADVICE && in.readBoolean() ? Advised.readFrom(in) : null;
-            long homeLearned = version > WITHOUT_LEARNING_TIME ? in.readLong() : now;
+            long movedAt = in.readLong();
+            boolean imposed = in.readBoolean();
+            StayCosts book = StayCosts.readFrom(in);
+            LatencySavings waiting = LatencySavings.readFrom(in);
+            Advised advised = in.readBoolean() ? Advised.readFrom(in) : null;
+            long homeLearned = in.readLong();
             PlannedItem item = new PlannedItem(
                     ItemPlacement.fromBytes(in.readNBytes(in.available())), book, Instant.ofEpochMilli(now));
             item.waiting = waiting;
@@ -268,20 +253,9 @@ final class PlannedItem {
             item.movedAtMillis = movedAt;
             item.imposed = imposed;
             item.advised = advised;
-            if (version <= WITHOUT_ADVICE) {
-                item.convertPendingAdvice();
-            }
             return item;
         } catch (IOException e) {
             throw new IllegalArgumentException("planned item of " + bytes.length + " bytes is cut off", e);
-        }
-    }
-
-    private void convertPendingAdvice() {
-        Optional<Region> pending = placement.pendingTarget(Instant.ofEpochMilli(nowMillis));
-        if (pending.isPresent() && requests.isEmpty()) {
-            placement.withdrawMove();
-            advised = new Advised(pending.get(), nowMillis);
         }
     }
 }

@@ -1,5 +1,7 @@
 package io.foreshard.flink.planner;
 
+import io.foreshard.flink.savepoint.OldPlannedItems;
+import io.foreshard.flink.savepoint.OldResidents;
 import io.foreshard.flink.wire.ChangingStateSerializer;
 import java.io.IOException;
 import org.apache.flink.api.common.typeutils.SimpleTypeSerializerSnapshot;
@@ -17,7 +19,9 @@ final class PlannedItemSerializer extends ChangingStateSerializer<StoredItem> {
 
     @Override
     protected StoredItem fromBytes(byte[] bytes) throws IOException {
-        return StoredItem.fromBytes(bytes);
+        return OldResidents.isOne(bytes)
+                ? StoredItem.of(PlannedItem.fromBytes(OldResidents.unpack(bytes)))
+                : StoredItem.fromBytes(OldPlannedItems.toPresent(bytes));
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.foreshard.flink.planner;
 
 import io.foreshard.core.placement.Population;
+import io.foreshard.core.savepoint.OldPopulations;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -54,9 +55,9 @@ final class PopulationState {
             byte[] learned = new byte[bytes.remaining()];
             bytes.get(learned);
             if (!same) {
-                all.add(Population.fromBytes(learned));
+                all.add(Population.fromBytes(OldPopulations.toPresent(learned)));
             } else if (writer == index) {
-                return Population.fromBytes(learned);
+                return Population.fromBytes(OldPopulations.toPresent(learned));
             }
         }
         return Population.shareOf(all, parallelism);

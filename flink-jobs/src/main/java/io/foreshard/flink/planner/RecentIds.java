@@ -16,7 +16,7 @@ import org.apache.flink.api.common.typeinfo.Types;
  * Remembers the ids of at least the last {@value #CAPACITY} records of the customer at hand, as 64-bit hashes in keyed state.
  *
  * <p>Adding an id rewrites only a small open page. A full page replaces the oldest one in a ring. Once there is a full page, the open one ends with a
- * further byte, which is its place in the ring. Releases up to 0.4 kept all ids in the open page. Not thread-safe.
+ * further byte, which is its place in the ring. Not thread-safe.
  */
 final class RecentIds {
 

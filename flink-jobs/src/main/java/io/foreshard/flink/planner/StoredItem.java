@@ -2,6 +2,8 @@ package io.foreshard.flink.planner;
 
 import io.foreshard.core.StableHash;
 import io.foreshard.core.placement.ItemPlacement;
+import io.foreshard.flink.savepoint.OldPlannedItems;
+import io.foreshard.flink.wire.Compression;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -13,12 +15,6 @@ import java.time.Duration;
 sealed interface StoredItem {
     /** The first byte of a compressed item. Those of {@link PlannedItem#toBytes} are its versions, and stay far below this one. */
     byte COMPRESSED = 0x42;
-
-    /** The first byte of an item that release 0.4 has compressed. */
-    byte WITHOUT_HOME = 0x41;
-
-    /** The first byte of an item that release 0.3 has compressed. */
-    byte DEFLATED = 0x40;
 
     /** Returns the item, which has to be stored again if it is changed. */
     PlannedItem open();
@@ -37,7 +33,7 @@ sealed interface StoredItem {
         }
         byte[] compressed = Compression.compress(item.toBytes());
         ItemPlacement placement = item.placement();
-        return new Compressed(ByteBuffer.allocate(Compressed.HEAD_BYTES + Long.BYTES + compressed.length)
+        return new Compressed(ByteBuffer.allocate(Compressed.HEAD_BYTES + compressed.length)
                 .put(COMPRESSED)
                 .putLong(item.newsMillis())
                 .putLong(Compressed.hashOfHome(
@@ -47,8 +43,7 @@ sealed interface StoredItem {
     }
 
     static StoredItem fromBytes(byte[] bytes) {
-        return bytes.length > Compressed.HEAD_BYTES
-                        && (bytes[0] == COMPRESSED || bytes[0] == WITHOUT_HOME || bytes[0] == DEFLATED)
+        return bytes.length > Compressed.HEAD_BYTES && bytes[0] == COMPRESSED
                 ? new Compressed(bytes)
                 : new Whole(PlannedItem.fromBytes(bytes));
     }
@@ -78,7 +73,8 @@ sealed interface StoredItem {
 
     /** A resident item. The time of its news and a hash of its home stand in front, so that neither a sweep nor a score decompresses it. Immutable. */
     final class Compressed implements StoredItem {
-        private static final int HEAD_BYTES = 1 + Long.BYTES;
+        private static final int HOME_OFFSET = 1 + Long.BYTES;
+        private static final int HEAD_BYTES = HOME_OFFSET + Long.BYTES;
 
         private final byte[] bytes;
 
@@ -91,19 +87,14 @@ sealed interface StoredItem {
             return StableHash.of(region) + epoch;
         }
 
-        /** Returns false for the bytes of an earlier release, which do not say. */
         boolean isAt(String region, long epoch) {
-            return bytes[0] == COMPRESSED && ByteBuffer.wrap(bytes).getLong(HEAD_BYTES) == hashOfHome(region, epoch);
+            return ByteBuffer.wrap(bytes).getLong(HOME_OFFSET) == hashOfHome(region, epoch);
         }
 
+        /** The serializer does not look into a resident, so its content is converted here. */
         @Override
         public PlannedItem open() {
-            return PlannedItem.fromBytes(
-                    switch (bytes[0]) {
-                        case DEFLATED -> Compression.inflate(bytes, HEAD_BYTES);
-                        case WITHOUT_HOME -> Compression.decompress(bytes, HEAD_BYTES);
-                        default -> Compression.decompress(bytes, HEAD_BYTES + Long.BYTES);
-                    });
+            return PlannedItem.fromBytes(OldPlannedItems.toPresent(Compression.decompress(bytes, HEAD_BYTES)));
         }
 
         @Override

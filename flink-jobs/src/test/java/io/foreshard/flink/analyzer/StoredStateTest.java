@@ -7,14 +7,22 @@ import static io.foreshard.flink.analyzer.AnalysisHarness.HOUR;
 import static io.foreshard.flink.analyzer.AnalysisHarness.START;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertSame;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.foreshard.analysis.TrackedItem;
+import io.foreshard.analysis.savepoint.OldTrackedItems;
+import io.foreshard.core.mobility.PopulationProfile;
+import io.foreshard.core.savepoint.OldProfiles;
+import io.foreshard.flink.OldEntries;
 import io.foreshard.schemas.AccessRun;
 import io.foreshard.schemas.MapScope;
 import io.foreshard.schemas.MobilityScore;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -57,6 +65,29 @@ class StoredStateTest {
             JsonNode expected = JSON.readTree(FOLDER.resolve(name + ".json").toFile());
             compare(name, expected, JSON.readTree(continueFrom(snapshot).toString()));
         }
+    }
+
+    @Test
+    void anOldItemLosesNothingInItsConversion() throws Exception {
+        OldEntries.assertReadAsByRelease06(
+                "tracked", bytes -> new TrackedItemSerializer().fromBytes(bytes).toBytes());
+    }
+
+    @Test
+    void anOldProfileLosesNothingInItsConversion() throws Exception {
+        OldEntries.assertReadAsByRelease06(
+                "profile",
+                bytes -> PopulationProfile.fromBytes(OldProfiles.toPresent(bytes))
+                        .toBytes());
+    }
+
+    @Test
+    void anItemOfTodayIsNotConvertedAndOneOfALaterReleaseIsRefused() throws Exception {
+        byte[] bytes = new TrackedItem().toBytes();
+        assertSame(bytes, OldTrackedItems.toPresent(bytes));
+        bytes[0]++;
+        IOException refusal = assertThrows(IOException.class, () -> new TrackedItemSerializer().fromBytes(bytes));
+        assertTrue(String.valueOf(refusal.getMessage()).contains("resume with the release that wrote the savepoint"));
     }
 
     /** Run with the property to keep the state of today under the name that it gives. */

@@ -6,6 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.foreshard.core.ItemId;
+import io.foreshard.core.placement.Population;
+import io.foreshard.core.savepoint.OldPopulations;
+import io.foreshard.flink.OldEntries;
 import io.foreshard.flink.TestCustomers;
 import io.foreshard.schemas.MigrationRequest;
 import io.foreshard.schemas.MigrationState;
@@ -82,6 +85,20 @@ class StoredStateTest {
                 assertEquals(List.of("waiting"), harness.admitted());
             }
         }
+    }
+
+    @Test
+    void anOldItemLosesNothingInItsConversion() throws Exception {
+        OldEntries.assertReadAsByRelease06(
+                "planned",
+                bytes -> new PlannedItemSerializer().fromBytes(bytes).open().toBytes());
+    }
+
+    @Test
+    void anOldPopulationLosesNothingInItsConversion() throws Exception {
+        OldEntries.assertReadAsByRelease06(
+                "population",
+                bytes -> Population.fromBytes(OldPopulations.toPresent(bytes)).toBytes());
     }
 
     /** Run with the property to keep the state of today under the name that it gives. */

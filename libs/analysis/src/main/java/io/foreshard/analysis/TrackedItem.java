@@ -24,18 +24,6 @@ public final class TrackedItem {
 
     private static final int VERSION = 5;
 
-    /** Of release 0.5, and of all items that follow no anomaly. */
-    private static final int WITHOUT_ANOMALIES = 4;
-
-    /** Of release 0.4, and of all items whose home the shard map names. */
-    private static final int WITHOUT_FIRST_USE = 3;
-
-    /** Of the releases 0.2 and 0.3. */
-    private static final int WITHOUT_ANSWERS = 2;
-
-    /** Of release 0.1, without accesses that wait. */
-    private static final int WITHOUT_PENDING = 1;
-
     private static final int USUAL_BYTES = 256;
 
     public final ItemState state;
@@ -111,13 +99,9 @@ public final class TrackedItem {
     public byte[] toBytes() throws IOException {
         ByteArrayOutputStream bytes = new UnlockedStreams.Output(USUAL_BYTES);
         DataOutputStream out = new DataOutputStream(bytes);
-        if (followed.isEmpty()) {
-            out.writeByte(firstUse == null ? WITHOUT_FIRST_USE : WITHOUT_ANOMALIES);
-        } else {
-            out.writeByte(VERSION);
-            AnomalyFollower.Entry.writeAll(followed, out);
-            out.writeBoolean(firstUse != null);
-        }
+        out.writeByte(VERSION);
+        AnomalyFollower.Entry.writeAll(followed, out);
+        out.writeBoolean(firstUse != null);
         if (firstUse != null) {
             out.writeUTF(firstUse.region().name());
             out.writeLong(firstUse.millis());
@@ -137,29 +121,24 @@ public final class TrackedItem {
         return bytes.toByteArray();
     }
 
-    /** @throws IOException if the bytes are those of a later version */
+    /** @throws IOException if the bytes are those of another version */
     public static TrackedItem fromBytes(byte[] bytes) throws IOException {
         DataInputStream in = new DataInputStream(new UnlockedStreams.Input(bytes));
         int version = in.readByte();
-        if (version < WITHOUT_PENDING || version > VERSION) {
-            throw new IOException("tracked item of version " + version + ": expected at most " + VERSION
+        if (version != VERSION) {
+            throw new IOException("tracked item of version " + version + ": expected " + VERSION
                     + "; resume with the release that wrote the savepoint, or a later one");
         }
-        List<AnomalyFollower.Entry> followed =
-                version > WITHOUT_ANOMALIES ? AnomalyFollower.Entry.readAll(in) : List.of();
-        boolean hasFirstUse = version > WITHOUT_ANOMALIES ? in.readBoolean() : version > WITHOUT_FIRST_USE;
-        FirstUse firstUse = hasFirstUse ? new FirstUse(new Region(in.readUTF()), in.readLong()) : null;
+        List<AnomalyFollower.Entry> followed = AnomalyFollower.Entry.readAll(in);
+        FirstUse firstUse = in.readBoolean() ? new FirstUse(new Region(in.readUTF()), in.readLong()) : null;
         LastScore published = in.readBoolean() ? LastScore.read(in) : null;
-        int segments = version > WITHOUT_PENDING ? in.readInt() : 0;
+        int segments = in.readInt();
         List<AccessSegment> pending = new ArrayList<>(segments);
         for (int i = 0; i < segments; i++) {
             AccessSegment segment = AccessSegment.readAfter("", in);
-            pending.add(
-                    version > WITHOUT_ANSWERS
-                            ? segment.with(new AccessSegment.Answers(0, 0, AnswerCounts.readFrom(in)))
-                            : segment);
+            pending.add(segment.with(new AccessSegment.Answers(0, 0, AnswerCounts.readFrom(in))));
         }
-        AnswerTally answers = version > WITHOUT_ANSWERS ? AnswerTally.readFrom(in) : AnswerTally.EMPTY;
+        AnswerTally answers = AnswerTally.readFrom(in);
         TrackedItem item = new TrackedItem(ItemState.fromBytes(in.readNBytes(in.available())), published);
         item.pending = pending;
         item.answers = answers;

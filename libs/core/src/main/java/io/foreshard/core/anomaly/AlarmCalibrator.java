@@ -28,9 +28,6 @@ public final class AlarmCalibrator {
 
     private static final int VERSION = 2;
 
-    /** The releases up to 0.5 stored neither the counts by restlessness nor the threshold of new regions. */
-    private static final int WITHOUT_DERIVED = 1;
-
     /** Excursions, and windows, that the prior knowledge is worth. */
     private static final double PRIOR_EXCURSIONS = 8;
 
@@ -188,14 +185,12 @@ public final class AlarmCalibrator {
 
     /** Reads what {@link #writeTo} appended. */
     public static AlarmCalibrator readFrom(PackedInput in) {
-        int version = in.version(4, WITHOUT_DERIVED, VERSION, "alarm calibrator");
+        in.version(4, VERSION, "alarm calibrator");
         AlarmCalibrator read = new AlarmCalibrator();
-        read.kinds.values().forEach(strata -> strata.readFrom(in, version));
-        if (version > WITHOUT_DERIVED) {
-            read.newRegionThreshold = in.float64();
-            read.newRegionRate = in.float64();
-            read.newRegionWindows = in.float64();
-        }
+        read.kinds.values().forEach(strata -> strata.readFrom(in));
+        read.newRegionThreshold = in.float64();
+        read.newRegionRate = in.float64();
+        read.newRegionWindows = in.float64();
         return read;
     }
 
@@ -312,19 +307,16 @@ public final class AlarmCalibrator {
             }
         }
 
-        void readFrom(PackedInput in, int version) {
+        void readFrom(PackedInput in) {
             all.add(TailCounts.readFrom(in), 1);
             reported = (float) in.float32();
             budgeted = (float) in.float32();
             for (int i = 0; i < Stratum.COUNT; i++) {
                 if (in.flag()) {
                     each[i] = TailCounts.readFrom(in);
-                    alike(i).add(of(i), 1);
                 }
             }
-            if (version > WITHOUT_DERIVED) {
-                Arrays.setAll(byRestlessness, unread -> in.flag() ? TailCounts.readFrom(in) : new TailCounts());
-            }
+            Arrays.setAll(byRestlessness, unread -> in.flag() ? TailCounts.readFrom(in) : new TailCounts());
         }
     }
 }

@@ -61,14 +61,6 @@ public final class ItemWatch {
         return watch;
     }
 
-    /** Takes over a region of stored state that knew no alarms, with the accesses its history holds. */
-    public void adopt(Region region, double accesses) {
-        RegionDetectorState watch = new RegionDetectorState(region);
-        watch.weight = PackedOutput.rounded24(accesses);
-        regions.add(watch);
-        balance();
-    }
-
     /** The watch of a region that was accessed. */
     RegionDetectorState watch(Region region) {
         RegionDetectorState watch = find(region);
@@ -175,7 +167,7 @@ public final class ItemWatch {
         regions.forEach(watch -> watch.writeFiguresTo(out, openWindow));
     }
 
-    /** Reads what {@link #writeFiguresTo} appended. Where stored state has no figures, they begin with the next access or window. */
+    /** Reads what {@link #writeFiguresTo} appended. */
     public void readFiguresFrom(PackedInput in, long openWindow) {
         regions.forEach(watch -> watch.readFiguresFrom(in, openWindow));
     }

@@ -19,9 +19,6 @@ public final class DemandSeries implements CountedSeries {
     private static final Fading SLOW = new Fading(SLOW_HALF_LIFE);
     private static final int VERSION = 3;
 
-    /** The version of the releases up to 0.3. */
-    private static final int WITHOUT_DELAY = 2;
-
     final RegionHistory history;
     final LevelFilter fast;
     final LevelFilter slow;
@@ -203,19 +200,12 @@ public final class DemandSeries implements CountedSeries {
 
     /** Reads what {@link #writeTo} appended. */
     public static DemandSeries readFrom(PackedInput in) {
-        long version = in.bits(4);
-        if (version < WITHOUT_DELAY || version > VERSION) {
-            throw new IllegalArgumentException("demand series of version " + version + ": expected " + VERSION);
-        }
+        in.version(4, VERSION, "demand series");
         DemandSeries series = new DemandSeries(RegionHistory.readFrom(in), Prior.VAGUE);
         series.next = series.history.newestWindow() + in.signedVarint();
         series.closedWindows = in.varint();
         series.outliersInRow = (int) in.bits(4);
-        if (version == WITHOUT_DELAY) {
-            in.flag(); // release 0.1 noted here that it had reported a spike
-        } else {
-            series.delay.readFrom(in);
-        }
+        series.delay.readFrom(in);
         series.chosen = DemandModel.ofCode((int) in.bits(3));
         series.fast.readFrom(in);
         series.slow.readFrom(in);

@@ -26,15 +26,6 @@ public final class ItemState {
 
     private static final int VERSION = 5;
 
-    /** The version of release 0.4. */
-    private static final int WITHOUT_FIGURES = 4;
-
-    /** The version of release 0.3. */
-    private static final int WITHOUT_BUFFER = 3;
-
-    /** The version of the releases 0.1 and 0.2. */
-    private static final int WITHOUT_PRICE = 2;
-
     static final int MAX_REGIONS = 1024;
 
     ItemSeries series = new ItemSeries(new ItemModels());
@@ -194,21 +185,14 @@ public final class ItemState {
      */
     public static ItemState fromBytes(byte[] bytes) {
         PackedInput in = new PackedInput(bytes);
-        long version = in.bits(8);
-        if (version < WITHOUT_PRICE || version > VERSION) {
-            throw new IllegalArgumentException("item state of version " + version + ": expected " + VERSION);
-        }
+        in.version(8, VERSION, "item state");
         ItemState state = new ItemState();
         state.accesses = in.varint();
-        state.runs.readFrom(in, version > WITHOUT_BUFFER);
-        state.series = version > WITHOUT_FIGURES ? ItemSeries.readFrom(in) : new ItemSeries(ItemModels.readFrom(in));
+        state.runs.readFrom(in);
+        state.series = ItemSeries.readFrom(in);
         state.watch = ItemWatch.readFrom(in, state.series.counted().keySet());
-        if (version > WITHOUT_PRICE) {
-            state.price.readFrom(in);
-        }
-        if (version > WITHOUT_FIGURES) {
-            state.firstOpenWindow().ifPresent(open -> state.readProgressFrom(in, open));
-        }
+        state.price.readFrom(in);
+        state.firstOpenWindow().ifPresent(open -> state.readProgressFrom(in, open));
         return state;
     }
 }

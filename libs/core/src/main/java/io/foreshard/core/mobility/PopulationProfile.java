@@ -5,7 +5,6 @@ import io.foreshard.core.forecast.Prior;
 import io.foreshard.core.window.PackedInput;
 import io.foreshard.core.window.PackedOutput;
 import java.util.List;
-import java.util.function.DoubleSupplier;
 
 /**
  * What items do in the day after their first access from one region: accesses per window, and how much items differ.
@@ -23,9 +22,6 @@ public final class PopulationProfile {
     private static final double DISCOUNT = 1 - 1.0 / MEMORY;
     private static final double PRIOR_WINDOWS = 50;
     private static final int VERSION = 3;
-
-    /** The releases up to 0.5 stored the sums with single precision. */
-    private static final int ROUNDED = 2;
 
     private double windows = PRIOR_WINDOWS;
     private double sum = PRIOR_WINDOWS * Prior.VAGUE.events() / Prior.VAGUE.windows();
@@ -98,12 +94,11 @@ public final class PopulationProfile {
     /** Reads what {@link #toBytes} returned. */
     public static PopulationProfile fromBytes(byte[] bytes) {
         PackedInput in = new PackedInput(bytes);
-        int version = in.version(8, ROUNDED, VERSION, "population profile");
+        in.version(8, VERSION, "population profile");
         PopulationProfile profile = new PopulationProfile();
-        DoubleSupplier sums = version == ROUNDED ? in::float32 : in::float64;
-        profile.windows = sums.getAsDouble();
-        profile.sum = sums.getAsDouble();
-        profile.squares = sums.getAsDouble();
+        profile.windows = in.float64();
+        profile.sum = in.float64();
+        profile.squares = in.float64();
         profile.alarms = AlarmCalibrator.readFrom(in);
         return profile;
     }

@@ -129,10 +129,9 @@ final class RunTracker {
         }
     }
 
-    /** @param withBuffer whether the format has room for a buffer, which that of the releases up to 0.3 has not */
-    void readFrom(PackedInput in, boolean withBuffer) {
+    void readFrom(PackedInput in) {
         current = in.flag() ? Run.readFrom(in) : null;
         previous = in.flag() ? Run.readFrom(in) : null;
-        buffer = withBuffer && in.flag() ? ReorderBuffer.readFrom(in) : null;
+        buffer = in.flag() ? ReorderBuffer.readFrom(in) : null;
     }
 }

@@ -14,7 +14,6 @@ import io.foreshard.core.placement.prices.ItemPrice;
 import io.foreshard.core.placement.prices.RegionPrices;
 import io.foreshard.core.placement.prices.RegionTable;
 import io.foreshard.core.placement.rules.LearnedRule;
-import io.foreshard.core.placement.rules.StoredRules;
 import io.foreshard.core.placement.rules.VirtualPlacements;
 import java.io.DataInput;
 import java.io.DataOutput;
@@ -35,17 +34,6 @@ public final class ItemPlacement {
     private static final long DAY_MILLIS = 86_400_000;
 
     private static final int VERSION = 9;
-
-    /** The version of release 0.4. */
-    private static final int WITH_UNPACKED_PAUSES = 8;
-
-    private static final int WITHOUT_COPIES = 7;
-
-    /** The version of release 0.3. */
-    private static final int WITH_FOURTEEN_RULES = 6;
-
-    /** The version of release 0.1, which had a profile of its own in place of the forecast. Release 0.2 wrote version 5. */
-    private static final int WITH_PROFILE = 4;
 
     private final ItemId item;
     private Home home;
@@ -241,58 +229,30 @@ public final class ItemPlacement {
         hints.writeTo(out);
     }
 
-    /** @throws IllegalArgumentException if the bytes are cut off or of an unknown version */
+    /** @throws IllegalArgumentException if the bytes are cut off or of another version */
     public static ItemPlacement fromBytes(byte[] bytes) {
-        return StateBytes.unpack(bytes, "item placement", WITH_PROFILE, VERSION, ItemPlacement::readFrom);
+        return StateBytes.unpack(bytes, "item placement", VERSION, ItemPlacement::readFrom);
     }
 
-    private static ItemPlacement readFrom(DataInput in, int version) throws IOException {
+    private static ItemPlacement readFrom(DataInput in) throws IOException {
         ItemId item = new ItemId(in.readUTF(), in.readUTF());
         Home home = new Home(new PartitionId(in.readUTF()), in.readLong());
         ItemPlacement placement = new ItemPlacement(item, home, new Region(in.readUTF()));
         placement.regions.readFrom(in);
-        placement.expect(
-                version == WITH_PROFILE ? StoredProfile.read(in, placement.regions) : ExpectedDemand.readFrom(in));
-        boolean released = version < WITH_FOURTEEN_RULES;
-        if (released) {
-            placement.readReleasedDecisions(in);
-        } else {
-            placement.readDecisions(in, version);
-        }
+        placement.expect(ExpectedDemand.readFrom(in));
+        placement.virtual.readFrom(in);
+        placement.run.readFrom(in);
+        placement.score = in.readDouble();
+        placement.moves.readFrom(in);
+        placement.price.readFrom(in);
+        placement.timetable.readFrom(in);
+        placement.reasons.readFrom(in);
+        placement.lookAgainMillis = in.readLong();
         placement.dwell.readFrom(in);
-        placement.learned.readFrom(in, released);
+        placement.learned.readFrom(in);
         placement.quietUntil = in.readLong();
-        if (version > WITHOUT_COPIES) {
-            placement.need.readFrom(in);
-            placement.hints.readFrom(in);
-        }
+        placement.need.readFrom(in);
+        placement.hints.readFrom(in);
         return placement;
-    }
-
-    private void readDecisions(DataInput in, int version) throws IOException {
-        virtual.readFrom(in, version > WITH_FOURTEEN_RULES ? StoredRules.CURRENT : StoredRules.FOURTEEN);
-        run.readFrom(in);
-        score = in.readDouble();
-        moves.readFrom(in, false);
-        price.readFrom(in);
-        if (version > WITH_UNPACKED_PAUSES) {
-            timetable.readFrom(in);
-        } else {
-            timetable.readUnpacked(in);
-        }
-        reasons.readFrom(in);
-        lookAgainMillis = in.readLong();
-    }
-
-    /** The releases 0.1 and 0.2 also stored the time and the hysteresis of the score, and a region that was barred after a burst. These no longer have an effect. */
-    private void readReleasedDecisions(DataInput in) throws IOException {
-        virtual.readReleased(in, homeIndex());
-        run.readFrom(in);
-        in.readLong();
-        score = in.readDouble();
-        in.readBoolean();
-        moves.readFrom(in, true);
-        var unused = StateBytes.readOptional(in);
-        in.readLong();
     }
 }

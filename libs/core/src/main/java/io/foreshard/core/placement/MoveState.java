@@ -113,14 +113,13 @@ final class MoveState {
         out.writeByte(failures);
     }
 
-    /** @param released whether it is in the format of the releases 0.1 and 0.2 */
-    void readFrom(DataInput in, boolean released) throws IOException {
+    void readFrom(DataInput in) throws IOException {
         pendingTarget = StateBytes.readOptional(in);
         pendingUntil = in.readLong();
         startedAt = in.readLong();
         coolUntil = in.readLong();
         hintedRegion = StateBytes.readOptional(in);
         hintedUntil = in.readLong();
-        failures = released ? 0 : in.readUnsignedByte();
+        failures = in.readUnsignedByte();
     }
 }

@@ -7,10 +7,7 @@ import io.foreshard.core.placement.ledger.BenefitCalibration;
 import io.foreshard.core.placement.ledger.Stay;
 import io.foreshard.core.placement.prices.ItemPrice;
 import io.foreshard.core.placement.prices.RegionPrices;
-import io.foreshard.core.placement.rules.FadingRidge;
-import io.foreshard.core.placement.rules.MoveFeatures;
 import io.foreshard.core.placement.rules.RuleStatistics;
-import io.foreshard.core.placement.rules.StoredRules;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
@@ -29,17 +26,6 @@ public final class Population {
     static final double RUN_FADE = 0.9999;
 
     private static final int VERSION = 10;
-
-    /** The version of release 0.4. */
-    private static final int WITHOUT_SINGLE_READS = 9;
-
-    private static final int WITHOUT_HINTS = 8;
-
-    /** The version of release 0.3, which had fourteen rules and knew nothing of first visits. */
-    private static final int WITH_FOURTEEN_RULES = 7;
-
-    /** The version of release 0.1, which trusted the predictions for all regions alike. Release 0.2 wrote version 6. */
-    private static final int WITH_ONE_TRUST = 5;
 
     final DwellTable dwell = new DwellTable();
     final FirstVisits firstVisits = new FirstVisits();
@@ -100,37 +86,21 @@ public final class Population {
         singleReads.writeTo(out);
     }
 
-    /** @throws IllegalArgumentException if the bytes are not of a known version */
+    /** @throws IllegalArgumentException if the bytes are cut off or of another version */
     public static Population fromBytes(byte[] bytes) {
-        return StateBytes.unpack(bytes, "population state", WITH_ONE_TRUST, VERSION, Population::readFrom);
+        return StateBytes.unpack(bytes, "population state", VERSION, Population::readFrom);
     }
 
-    private static Population readFrom(DataInput in, int version) throws IOException {
+    private static Population readFrom(DataInput in) throws IOException {
         Population population = new Population();
-        if (version >= WITH_FOURTEEN_RULES) {
-            for (int left = in.readUnsignedByte(); left > 0; left--) {
-                population
-                        .statisticsOf(in.readByte())
-                        .readFrom(in, version > WITH_FOURTEEN_RULES ? StoredRules.CURRENT : StoredRules.FOURTEEN);
-            }
-            population.dwell.readFrom(in);
-        } else {
-            RuleStatistics statistics = population.statisticsOf(ItemPrice.CONFIGURED_CLASS);
-            statistics.readReleasedCosts(in);
-            population.dwell.readFrom(in);
-            statistics.movePrices.readFrom(in);
-            new FadingRidge(MoveFeatures.COUNT).readFrom(in); // the retired regression for moves between accesses
+        for (int left = in.readUnsignedByte(); left > 0; left--) {
+            population.statisticsOf(in.readByte()).readFrom(in);
         }
-        population.trust.readFrom(in, version != WITH_ONE_TRUST);
-        if (version > WITH_FOURTEEN_RULES) {
-            population.firstVisits.readFrom(in);
-        }
-        if (version > WITHOUT_HINTS) {
-            population.hints.readFrom(in);
-        }
-        if (version > WITHOUT_SINGLE_READS) {
-            population.singleReads.readFrom(in);
-        }
+        population.dwell.readFrom(in);
+        population.trust.readFrom(in);
+        population.firstVisits.readFrom(in);
+        population.hints.readFrom(in);
+        population.singleReads.readFrom(in);
         return population;
     }
 }

@@ -56,8 +56,7 @@ record RunIntake(RegionPrices configured, double moveCostPerMiB, Population popu
                     new RunIncrement(region, progress.length(), run.length(), progress.lastMillis(), last),
                     delayMillis);
         } else {
-            // The analyzers of the releases up to 0.3 began a run with an access of any age, and such runs are in
-            // stored state.
+            // A run may have begun before the known one ended. Only its time after that is new.
             long begin = progress.known() ? Math.max(start, progress.lastMillis()) : start;
             if (progress.known()) {
                 notePause(item, new Timetable.Pause(progress.region(), region, progress.lastMillis(), begin));

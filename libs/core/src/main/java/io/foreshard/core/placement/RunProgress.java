@@ -10,7 +10,7 @@ public final class RunProgress {
 
     private static final int NONE = 255;
 
-    // The bits of a stored byte. The releases up to 0.4 wrote only the first.
+    // The bits of a stored byte.
     private static final int ENDED = 1;
     private static final int SINGLE_READ = 2;
 

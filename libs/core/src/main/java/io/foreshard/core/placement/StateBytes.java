@@ -21,7 +21,7 @@ public final class StateBytes {
     }
 
     public interface Reader<T> {
-        T readFrom(DataInput in, int version) throws IOException;
+        T readFrom(DataInput in) throws IOException;
     }
 
     /** The version, then the state. */
@@ -36,14 +36,14 @@ public final class StateBytes {
         return bytes.toByteArray();
     }
 
-    /** @throws IllegalArgumentException if the bytes are cut off, or their version is outside of the given ones */
-    public static <T> T unpack(byte[] bytes, String name, int minVersion, int maxVersion, Reader<T> state) {
+    /** @throws IllegalArgumentException if the bytes are cut off, or of another version */
+    public static <T> T unpack(byte[] bytes, String name, int expected, Reader<T> state) {
         try (DataInputStream in = new DataInputStream(new UnlockedStreams.Input(bytes))) {
             int version = in.readUnsignedByte();
-            if (version < minVersion || version > maxVersion) {
-                throw new IllegalArgumentException(name + " of version " + version + ": expected " + maxVersion);
+            if (version != expected) {
+                throw new IllegalArgumentException(name + " of version " + version + ": expected " + expected);
             }
-            return state.readFrom(in, version);
+            return state.readFrom(in);
         } catch (IOException e) {
             throw new IllegalArgumentException(name + " of " + bytes.length + " bytes is cut off", e);
         }

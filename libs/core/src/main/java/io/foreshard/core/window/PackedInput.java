@@ -58,16 +58,6 @@ public final class PackedInput {
         }
     }
 
-    /** Reads and returns a version of so many bits, which must lie in a range. */
-    public int version(int count, int oldest, int newest, String what) {
-        long version = bits(count);
-        if (version < oldest || version > newest) {
-            throw new IllegalArgumentException(
-                    what + " of version " + version + ": expected " + oldest + " to " + newest);
-        }
-        return (int) version;
-    }
-
     public boolean flag() {
         return bits(1) != 0;
     }

@@ -141,11 +141,4 @@ public final class Timetable {
     public void readFrom(DataInput in) throws IOException {
         log.readFrom(in);
     }
-
-    /** Reads the format of the releases 0.3 and 0.4. */
-    public void readUnpacked(DataInput in) throws IOException {
-        for (int left = in.readUnsignedByte(); left > 0; left--) {
-            add(new Pause(in.readUnsignedByte(), in.readUnsignedByte(), in.readLong(), in.readLong()));
-        }
-    }
 }

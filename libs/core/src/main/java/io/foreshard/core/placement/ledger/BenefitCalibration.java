@@ -99,10 +99,9 @@ public final class BenefitCalibration {
         }
     }
 
-    /** @param byRegion whether what is known of single regions follows */
-    public void readFrom(DataInput in, boolean byRegion) throws IOException {
+    public void readFrom(DataInput in) throws IOException {
         all.readFrom(in);
-        for (int left = byRegion ? in.readUnsignedShort() : 0; left > 0; left--) {
+        for (int left = in.readUnsignedShort(); left > 0; left--) {
             Sums sums = new Sums();
             regions.put(new Region(in.readUTF()), sums);
             sums.readFrom(in);

@@ -35,7 +35,7 @@ public final class LatencySavings {
      * comes after all that is booked.
      *
      * @param asOfMillis the event time of its run's latest access
-     * @param fromMillis the event time up to which an earlier planner has booked
+     * @param fromMillis the event time up to which a planner has booked before this one started
      */
     public void observe(AnswerTally tally, long asOfMillis, long fromMillis) {
         boolean continues = tally.sinceMillis() == latest.sinceMillis();

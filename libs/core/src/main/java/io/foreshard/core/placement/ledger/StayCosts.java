@@ -216,12 +216,8 @@ public final class StayCosts {
         forecast.writeTo(out);
     }
 
-    /**
-     * A book as it was written.
-     *
-     * @param withForecast whether it ends with a forecast
-     */
-    public static StayCosts readFrom(DataInput in, boolean withForecast) throws IOException {
+    /** A book as it was written. */
+    public static StayCosts readFrom(DataInput in) throws IOException {
         StayCosts book = new StayCosts(new Region(in.readUTF()), Instant.EPOCH);
         book.previous = StateBytes.readOptional(in);
         book.savedBefore = in.readDouble();
@@ -235,7 +231,7 @@ public final class StayCosts {
         book.runStartMillis = in.readLong();
         book.runLength = in.readLong();
         book.optimum = StateBytes.read(in, new double[in.readUnsignedShort()]);
-        book.forecast = withForecast ? ExpectedDemand.readFrom(in) : ExpectedDemand.NONE;
+        book.forecast = ExpectedDemand.readFrom(in);
         return book;
     }
 }

@@ -120,7 +120,7 @@ public final class FadingRidge {
         }
     }
 
-    public void readFrom(DataInput in) throws IOException {
+    void readFrom(DataInput in) throws IOException {
         unit = in.readDouble();
         examples = in.readDouble();
         unsolved = in.readInt();

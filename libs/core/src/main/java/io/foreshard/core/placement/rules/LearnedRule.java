@@ -152,18 +152,10 @@ public final class LearnedRule {
         }
     }
 
-    /** @param released whether it is in the format of the releases 0.1 and 0.2, whose comparisons of moves between accesses are dropped */
-    public void readFrom(DataInput in, boolean released) throws IOException {
-        moveInputs.readFrom(in, released);
+    public void readFrom(DataInput in) throws IOException {
+        moveInputs.readFrom(in);
         for (int left = in.readUnsignedByte(); left > 0; left--) {
-            boolean betweenAccesses = released && in.readBoolean();
-            if (released) {
-                in.readLong(); // when the move was considered
-            }
-            MoveCounterfactual counterfactual = MoveCounterfactual.readFrom(in);
-            if (!betweenAccesses) {
-                counterfactuals.add(counterfactual);
-            }
+            counterfactuals.add(MoveCounterfactual.readFrom(in));
         }
     }
 }

@@ -183,8 +183,7 @@ public final class MoveInputs {
         out.writeLong(lastAccessMillis);
     }
 
-    /** @param released whether it is in the format of the releases 0.1 and 0.2 */
-    void readFrom(DataInput in, boolean released) throws IOException {
+    void readFrom(DataInput in) throws IOException {
         for (int i = 0; i < runs.length; i++) {
             runs[i] = in.readFloat();
             logLengths[i] = in.readFloat();
@@ -199,6 +198,6 @@ public final class MoveInputs {
         gapMillis = in.readFloat();
         outcomeSum = in.readDouble();
         outcomes = in.readDouble();
-        lastAccessMillis = released ? PlacementTime.NEVER : in.readLong();
+        lastAccessMillis = in.readLong();
     }
 }

@@ -34,9 +34,6 @@ public final class RuleStatistics {
     /** About ten moves make the estimate. One that remembered a past overload would start moves too early, and an early move is soon undone. */
     private static final double MOVE_TIME_FADE = 0.9;
 
-    /** Following the first access costs that access and a move, which was three round trips by default. */
-    private static final double RELEASED_COST_PER_CHANGE = 4;
-
     /** Predicts what a move costs more than staying, from {@link MoveFeatures}. */
     public final FadingRidge movePrices = new FadingRidge(MoveFeatures.COUNT);
 
@@ -124,31 +121,11 @@ public final class RuleStatistics {
         movePrices.writeTo(out);
     }
 
-    public void readFrom(DataInput in, StoredRules stored) throws IOException {
+    public void readFrom(DataInput in) throws IOException {
         changes = in.readDouble();
         movesTimed = in.readDouble();
         logMoveMillisSum = in.readDouble();
-        for (StoredRules.Slot slot : stored.slots()) {
-            double cost = in.readDouble();
-            if (!slot.retired()) {
-                ruleCosts[slot.rule().index()] = cost;
-            }
-        }
+        StateBytes.read(in, ruleCosts);
         movePrices.readFrom(in);
-    }
-
-    /** Reads the costs and times as the releases 0.1 and 0.2 stored them. They did not count changes of region, so their number is estimated. */
-    public void readReleasedCosts(DataInput in) throws IOException {
-        in.readDouble(); // the accesses behind the costs
-        movesTimed = in.readDouble();
-        logMoveMillisSum = movesTimed * Math.log1p(in.readDouble() / Math.max(1, movesTimed));
-        double[] released = StateBytes.read(in, new double[ReleasedRules.COUNT]);
-        StateBytes.read(in, new double[ReleasedRules.FOLLOWERS]);
-        double estimated = released[ReleasedRules.indexOf(Rule.FOLLOW_LAST)] / RELEASED_COST_PER_CHANGE;
-        double kept = MEMORY_CHANGES / Math.max(MEMORY_CHANGES, estimated);
-        changes = estimated * kept;
-        for (Rule rule : Rule.ALL) {
-            ruleCosts[rule.index()] = released[ReleasedRules.indexOf(rule)] * kept;
-        }
     }
 }

@@ -449,47 +449,26 @@ public final class VirtualPlacements {
         out.writeLong(bookedMillis);
         out.writeLong(changes);
         out.writeInt(changesInHour);
-        // Earlier releases wrote only the lowest bit, so their items are read as not contended.
         out.writeByte(contention.toBits() << 1 | (heldBack ? 1 : 0));
     }
 
-    public void readFrom(DataInput in, StoredRules stored) throws IOException {
-        for (StoredRules.Slot slot : stored.slots()) {
-            (slot.retired() ? new PlacementTrack() : track(slot.rule())).readFrom(in);
+    public void readFrom(DataInput in) throws IOException {
+        for (PlacementTrack track : tracks) {
+            track.readFrom(in);
         }
         actual.readFrom(in);
-        stored.readByRule(in, costs);
-        stored.readByRule(in, reserves);
+        StateBytes.read(in, costs);
+        StateBytes.read(in, reserves);
         StateBytes.read(in, visits);
         StateBytes.read(in, missed);
         work.readFrom(in);
         guard.readFrom(in);
-        elected = stored.slots().get(in.readUnsignedByte()).rule();
+        elected = Rule.ALL[in.readUnsignedByte()];
         bookedMillis = in.readLong();
         changes = in.readLong();
         changesInHour = in.readInt();
         int flags = in.readUnsignedByte();
         heldBack = (flags & 1) != 0;
         contention.restore(flags >> 1);
-    }
-
-    /** Reads the format of the releases 0.1 and 0.2. */
-    public void readReleased(DataInput in, int home) throws IOException {
-        int[] places = ReleasedRules.readPlaces(in);
-        float[] releasedCosts = StateBytes.read(in, new float[ReleasedRules.COUNT]);
-        for (Rule rule : Rule.ALL) {
-            track(rule).move(places[ReleasedRules.indexOf(rule)], PlacementTime.NEVER, Long.MAX_VALUE);
-            costs[rule.index()] = releasedCosts[ReleasedRules.indexOf(rule)];
-        }
-        actual.move(home, PlacementTime.NEVER, Long.MAX_VALUE);
-        ReleasedRules.skipOccupancy(in);
-        StateBytes.read(in, visits);
-        StateBytes.read(
-                in, new float[RegionTable.CAPACITY]); // the accesses of the last days, for the retired majority rule
-        work.readFrom(in);
-        guard.readFrom(in);
-        in.readFloat(); // the accesses behind the costs
-        long observedUntil = in.readLong();
-        bookedMillis = observedUntil == 0 ? PlacementTime.NEVER : observedUntil;
     }
 }

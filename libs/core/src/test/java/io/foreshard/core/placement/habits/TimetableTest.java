@@ -116,7 +116,6 @@ class TimetableTest {
         assertTrue(stored().length <= 800, stored().length + " bytes");
     }
 
-    /** Release 0.4 stored the same single zero after the version. */
     @Test
     void anItemThatNeverChangesItsRegionStoresOneByte() {
         timetable.add(new Pause(HOME, HOME, at(0, 1), at(0, 9)));
@@ -124,21 +123,11 @@ class TimetableTest {
     }
 
     @Test
-    void aHabitOfAnEarlierReleaseIsReadAndSurvivesPacking() {
-        byte[] released = StateBytes.pack(1, out -> {
-            out.writeByte(2);
-            for (int day : new int[] {20_000, 20_007}) {
-                out.writeByte(7);
-                out.writeByte(OFFICE);
-                out.writeLong(at(day, 2) + 123);
-                out.writeLong(at(day, 10) + 456);
-            }
-        });
-        byte[] packed = StateBytes.unpack(released, "timetable", 1, 1, (in, version) -> {
-            timetable.readUnpacked(in);
-            return stored();
-        });
-        Timetable read = StateBytes.unpack(packed, "timetable", 1, 1, (in, version) -> {
+    void aHabitSurvivesPackingToTheSecond() {
+        for (int day : new int[] {20_000, 20_007}) {
+            timetable.add(new Pause(7, OFFICE, at(day, 2) + 123, at(day, 10) + 456));
+        }
+        Timetable read = StateBytes.unpack(stored(), "timetable", 1, in -> {
             Timetable empty = new Timetable();
             empty.readFrom(in);
             return empty;

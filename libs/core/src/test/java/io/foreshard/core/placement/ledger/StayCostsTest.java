@@ -151,6 +151,6 @@ class StayCostsTest {
     private StayCosts copy(StayCosts original) throws IOException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         original.writeTo(new DataOutputStream(bytes));
-        return StayCosts.readFrom(new DataInputStream(new ByteArrayInputStream(bytes.toByteArray())), true);
+        return StayCosts.readFrom(new DataInputStream(new ByteArrayInputStream(bytes.toByteArray())));
     }
 }

@@ -1,7 +1,8 @@
-package io.foreshard.core.placement;
+package io.foreshard.core.savepoint;
 
 import io.foreshard.core.Region;
 import io.foreshard.core.forecast.ExpectedDemand;
+import io.foreshard.core.placement.StateBytes;
 import io.foreshard.core.placement.prices.RegionTable;
 import java.io.DataInput;
 import java.io.IOException;
@@ -12,7 +13,7 @@ import java.util.List;
  * Reads what the planner of release 0.1 stored in place of a forecast: faded accesses and hours of observation by hour of the week. An hour is shrunk to that hour of any day, and that to the mean.
  * What they say serves until the analyzer's next score arrives.
  */
-final class StoredProfile {
+final class HourlyCounts {
 
     private static final int HOURS = 168;
     private static final int DAY = 24;
@@ -22,7 +23,7 @@ final class StoredProfile {
     /** The epoch began on a Thursday; hour 0 of the week is Monday 00:00 UTC. */
     private static final int EPOCH_HOUR_OF_WEEK = 72;
 
-    private StoredProfile() {}
+    private HourlyCounts() {}
 
     static ExpectedDemand read(DataInput in, RegionTable regions) throws IOException {
         in.readBoolean();
