@@ -50,7 +50,7 @@ public record TableGroupConfiguration(
         @Setting(
                 value = "false",
                 text =
-                        "Whether some warnings become refusals: for sequences that may give an id twice, and for an application's table in the schema foreshard. A group that release 0.3 or an earlier one has first installed also gets the checks that were added since")
+                        "Whether some warnings become refusals: for sequences that may give an id twice, and for an application's table in the schema foreshard")
         boolean strict)
         implements Serializable {
 

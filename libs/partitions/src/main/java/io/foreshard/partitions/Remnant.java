@@ -23,9 +23,7 @@ public record Remnant(Kind kind, String name) {
         /** A materialized view may be computed from the group, and lacks the key column. */
         DERIVED_VIEW,
         /** The database has large objects whose customer is not known. */
-        UNASSIGNED_OBJECTS,
-        /** The group with this name has the functions of an earlier release, which overlook some of these places. */
-        EARLIER_INSTALLATION;
+        UNASSIGNED_OBJECTS;
 
         /** Whether data of the customer was seen there. */
         public boolean isSeen() {

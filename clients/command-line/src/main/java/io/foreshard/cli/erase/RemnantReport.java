@@ -47,7 +47,7 @@ record RemnantReport(Map<PartitionId, List<Remnant>> byPartition) {
     private static List<String> names(List<Remnant> remnants, Predicate<Kind> wanted) {
         return remnants.stream()
                 .filter(one -> wanted.test(one.kind()))
-                .map(one -> one.kind() == Kind.EARLIER_INSTALLATION ? "the tables outside " + one.name() : one.name())
+                .map(Remnant::name)
                 .distinct()
                 .sorted()
                 .toList();
@@ -71,8 +71,6 @@ record RemnantReport(Map<PartitionId, List<Remnant>> byPartition) {
             case UNSEARCHABLE ->
                 "they are foreign tables, or their key column holds no single id; search them yourself";
             case UNASSIGNED_OBJECTS -> "a large object does not name its customer; unlink those that no row references";
-            case EARLIER_INSTALLATION ->
-                "an earlier release's functions overlook some; run foreshard tables install, and erase again";
         };
     }
 }

@@ -39,10 +39,7 @@ abstract class OwnerCommand extends DeploymentCommand {
 
     void withPartitions(Consumer<Map<PartitionId, TableGroupInstallation>> work) {
         var access = new TableOwner.Access(deployment.configuration(), this::options);
-        owner.withPartitions(access, group, access.configuration().partitions().keySet(), all -> {
-            TableGroupInstallation.shareOrigin(all.values());
-            work.accept(all);
-        });
+        owner.withPartitions(access, group, access.configuration().partitions().keySet(), work);
     }
 
     /** The owner of the tables may have no access to etcd, and no password of the partition's own role. */

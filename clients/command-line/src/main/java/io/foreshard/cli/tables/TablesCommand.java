@@ -82,7 +82,7 @@ public final class TablesCommand extends CommandGroup {
             return clear.get() ? 0 : 1;
         }
 
-        /** Returns whether the sequences pass. Only a strict group fails for them, because earlier releases exit with 0 after the warning. */
+        /** Returns whether the sequences pass. Only a strict group fails for them, because a sequence that is in doubt may be safe. */
         private boolean checkSequences(Map<PartitionId, TableGroupInstallation> partitions) {
             List<String> names = group(deployment.configuration(), groupName()).strict()
                     ? SequenceWarnings.unseparated(partitions)

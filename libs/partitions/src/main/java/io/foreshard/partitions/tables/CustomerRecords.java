@@ -48,13 +48,18 @@ final class CustomerRecords {
 
     private static final String STATE_AND_START =
             "SELECT *, " + STARTS_ELSEWHERE + " FROM foreshard_tables.state(?, ?, ?)";
-    private static final String ARGUMENTS = "(?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?::json, ?, ?)";
 
-    /** Every release has this function, so a migration that is under way can end before the installation is upgraded. */
-    private static final String CHANGE_RECORD = "SELECT * FROM foreshard_tables.change" + ARGUMENTS;
+    /** Those after the group. */
+    private static final String ARGUMENTS = ", ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?::json, ?, ?)";
+
+    /** Every installation has this function, so a frozen customer does not wait for {@code tables install}. */
+    private static final String CHANGE_RECORD = "SELECT * FROM foreshard_tables.change(?" + ARGUMENTS;
 
     /** Only an installation that proves what it does to rows has this one. */
-    private static final String CHANGE_ROWS = "SELECT * FROM foreshard_tables.step" + ARGUMENTS;
+    private static final String DELETE_ROWS = "SELECT * FROM foreshard_tables.step(?" + ARGUMENTS;
+
+    private static final String TAKE_ROWS =
+            "SELECT * FROM foreshard_tables.step(" + GroupRevision.CHECKED_GROUP + ARGUMENTS;
 
     private static final String KEEP = "KEEP";
     private static final String DELETE = "DELETE";
@@ -225,7 +230,7 @@ final class CustomerRecords {
         try {
             return send(connection, change, work, rows, maxRows);
         } catch (SQLException e) {
-            // An abort has to end also where an earlier release's fence is installed, if there is nothing to delete.
+            // The abort of a move that was refused for its installation has to end, if there is nothing to delete.
             if (work.equals(DELETE)
                     && UNDEFINED_FUNCTION.equals(e.getSQLState())
                     && !hasRows(connection, call.item())) {
@@ -248,7 +253,11 @@ final class CustomerRecords {
         long version = version(change.before(), change.held(), change.decision(), call.command());
         return Statements.one(
                 connection,
-                work.equals(KEEP) ? CHANGE_RECORD : CHANGE_ROWS,
+                switch (work) {
+                    case KEEP -> CHANGE_RECORD;
+                    case DELETE -> DELETE_ROWS;
+                    default -> TAKE_ROWS;
+                },
                 row -> outcome(call, after, version, row),
                 call.item().itemId(),
                 call.item().customerId(),

@@ -34,11 +34,10 @@ public final class CustomerVerification {
 
     private static final String TABLES = """
             SELECT key, (value ->> 'count')::bigint, (value ->> 'sum')::numeric
-            FROM (VALUES (?::text, ?::text)) a (name, customer), jsonb_each(%s || foreshard_tables.manifest(foreshard_tables.all_rows(a.name, a.customer))) ORDER BY key
+            FROM (VALUES (?::text, ?::text)) a (name, customer), jsonb_each(
+                coalesce((SELECT manifest FROM foreshard_tables.old_copy WHERE table_group = a.name AND customer = a.customer), '{}')
+                || foreshard_tables.manifest(foreshard_tables.all_rows(a.name, a.customer))) ORDER BY key
             """;
-
-    private static final String SET_ASIDE =
-            "coalesce((SELECT manifest FROM foreshard_tables.old_copy WHERE table_group = a.name AND customer = a.customer), '{}')";
 
     /** What a partition is to the customer. */
     public enum Standing {
@@ -131,7 +130,7 @@ public final class CustomerVerification {
             try {
                 Statements.call(
                         connection,
-                        "SELECT foreshard_tables.require_safe(?, ?)",
+                        "SELECT foreshard_tables.require_safe(" + GroupRevision.CHECKED_GROUP + ", ?)",
                         group,
                         place.standing() != Standing.HOME);
                 tables = tables(connection, place.customer());
@@ -153,7 +152,7 @@ public final class CustomerVerification {
     private List<TableRows> tables(Connection connection, String customer) throws SQLException {
         return Statements.list(
                 connection,
-                TABLES.formatted(Scripts.keepsMeaning(connection) ? SET_ASIDE : "'{}'"),
+                TABLES,
                 row -> new TableRows(
                         row.getString(1),
                         row.getLong(2),

@@ -10,7 +10,6 @@ import io.foreshard.partitions.TableCustomers;
 import io.foreshard.partitions.postgres.LazyMeasurement;
 import io.foreshard.partitions.postgres.PostgresPool;
 import io.foreshard.partitions.postgres.Statements;
-import io.foreshard.partitions.postgres.VersionedSql;
 import io.foreshard.runtime.CurrentTask;
 import io.foreshard.runtime.LimitedLog;
 import io.foreshard.runtime.Ticker;
@@ -267,7 +266,7 @@ final class GroupCustomers implements TableCustomers {
 
     /** It does not ask for the latest revision, since policies have to reach the fence in the middle of an upgrade too. */
     private boolean hasFunctions() {
-        return pool.read(connection -> Scripts.SQL.hasRevision(connection, VersionedSql.FIRST_REVISION));
+        return pool.read(connection -> Scripts.hasFunction(connection, "sign_up"));
     }
 
     private StoreException outdated(String group) {

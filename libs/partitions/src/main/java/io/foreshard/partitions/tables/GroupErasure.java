@@ -8,9 +8,6 @@ import io.foreshard.partitions.Remnant;
 import io.foreshard.partitions.RowErasure;
 import io.foreshard.partitions.postgres.PostgresPool;
 import io.foreshard.partitions.postgres.Statements;
-import java.sql.Connection;
-import java.sql.SQLException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -26,25 +23,17 @@ record GroupErasure(PartitionOptions options, PostgresPool pool) implements RowE
             SELECT foreshard_tables.require_unreferenced(a.name, a.customer, foreshard_tables.all_rows(a.name, a.customer))
             FROM (VALUES (?::text, ?::text)) AS a(name, customer)""";
 
-    /**
-     * Release 0.3 erased beside unlisted tables, so a lenient group is refused only if such a table names this customer; rows that reference the customer have
-     * refused before. The functions of release 0.4 lack {@code is_lenient}, so this reads the settings.
-     */
+    private static final String REQUIRE_SAFE =
+            "SELECT foreshard_tables.require_safe(" + GroupRevision.CHECKED_GROUP + ", true)";
+
     private static final String REQUIRE_LISTED = """
             SELECT foreshard_tables.refuse(min(problem || '; ' || remedy))
-            FROM (VALUES (?::text, ?::text)) AS a(name, customer), foreshard_tables.installed(a.name) settings, foreshard_tables.obstacles(settings)
-            WHERE effect = 'UNLISTED' AND (NOT settings @> '{"is_upgraded": true}' OR settings @> '{"is_strict": true}' OR EXISTS (
-                SELECT FROM foreshard_tables.tables_naming(a.name, a.customer) named
-                WHERE starts_with(named || ' ', (SELECT format('%s.%I ', relnamespace::regnamespace, relname) FROM pg_class WHERE oid = subject))))""";
+            FROM foreshard_tables.obstacles(foreshard_tables.installed(?)) WHERE effect = 'UNLISTED'""";
 
     private static final String REMNANTS = """
-            SELECT r.kind, r.name FROM (VALUES (?::text, ?::text)) AS a(name, customer), LATERAL (
+            SELECT r.kind, r.name FROM (VALUES (%s, ?::text)) AS a(name, customer), LATERAL (
                 SELECT * FROM foreshard_tables.remnant_tables(a.name, a.customer)
-                UNION ALL SELECT * FROM foreshard_tables.remnant_objects(a.name, a.customer)) r""";
-
-    private static final String EARLIER_REMNANTS = """
-            SELECT CASE WHEN name = named THEN 'ROWS' ELSE 'UNREADABLE' END, name
-            FROM foreshard_tables.tables_naming(?, ?) named, regexp_replace(named, ' [(]presumably, since .*[)]$', '') name""";
+                UNION ALL SELECT * FROM foreshard_tables.remnant_objects(a.name, a.customer)) r""".formatted(GroupRevision.CHECKED_GROUP);
 
     private static final String CLOSE = """
             INSERT INTO foreshard_tables.owner AS o (table_group, customer, role, epoch, fence_epoch, closed, copied)
@@ -91,38 +80,22 @@ record GroupErasure(PartitionOptions options, PostgresPool pool) implements RowE
     @Override
     public void requireErasable(ItemId item) {
         var unused = pool.inLongTransaction(connection -> {
-            Statements.call(connection, "SELECT foreshard_tables.require_safe(?, true)", item.itemId());
+            Statements.call(connection, REQUIRE_SAFE, item.itemId());
             Statements.call(connection, REQUIRE_UNREFERENCED, item.itemId(), item.customerId());
             // The message has to name the table as foreshard.yaml would.
             Statements.run(connection, "SET LOCAL search_path TO DEFAULT");
-            return Scripts.keepsMeaning(connection)
-                    ? Statements.call(connection, REQUIRE_LISTED, item.itemId(), item.customerId())
-                    : 0;
+            return Statements.call(connection, REQUIRE_LISTED, item.itemId());
         });
     }
 
     @Override
     public List<Remnant> remnants(ItemId item) {
-        return pool.inLongTransaction(connection -> {
-            if (Scripts.knowsErasures(connection)) {
-                return remnants(connection, REMNANTS, item);
-            }
-            List<Remnant> found =
-                    new ArrayList<>(List.of(new Remnant(Remnant.Kind.EARLIER_INSTALLATION, item.itemId())));
-            if (Scripts.keepsMeaning(connection)) {
-                found.addAll(remnants(connection, EARLIER_REMNANTS, item));
-            }
-            return found;
-        });
-    }
-
-    private static List<Remnant> remnants(Connection connection, String query, ItemId item) throws SQLException {
-        return Statements.list(
+        return pool.inLongTransaction(connection -> Statements.list(
                 connection,
-                query,
+                REMNANTS,
                 row -> new Remnant(Remnant.Kind.valueOf(row.getString(1)), row.getString(2)),
                 item.itemId(),
-                item.customerId());
+                item.customerId()));
     }
 
     @Override

@@ -41,7 +41,8 @@ record GroupOwnerRecords(PostgresPool pool, String group) implements OwnerRecord
             WHERE o.table_group = ? AND o.customer = ?""";
 
     private static final String BEGIN_DELETING = "SELECT foreshard_tables.begin_writing(?, ?, true)";
-    private static final String BEGIN_ERASING = "SELECT foreshard_tables.begin_writing(?, ?, true, NULL)";
+    private static final String BEGIN_ERASING =
+            "SELECT foreshard_tables.begin_writing(" + GroupRevision.CHECKED_GROUP + ", ?, true, NULL)";
     private static final String DELETE_ROWS = "SELECT foreshard_tables.delete_old_copy(?, ?)";
 
     private static final String SET_MANIFEST = """
@@ -122,7 +123,7 @@ record GroupOwnerRecords(PostgresPool pool, String group) implements OwnerRecord
         }
         if (data != Data.KEEP) {
             // A repair keeps the record when it deletes a surplus copy, and replaces it when it repeats an erasure.
-            boolean erases = data == Data.DISCARD && !next.equals(seen.own()) && Scripts.knowsErasures(connection);
+            boolean erases = data == Data.DISCARD && !next.equals(seen.own());
             Statements.call(connection, erases ? BEGIN_ERASING : BEGIN_DELETING, group, customer);
             deleteRows(connection, customer, data);
         } else if (next.role() == Role.OWNER) {

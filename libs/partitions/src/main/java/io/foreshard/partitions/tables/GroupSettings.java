@@ -18,9 +18,7 @@ final class GroupSettings {
 
     private GroupSettings() {}
 
-    /** @param elsewhere the group's origin as the other partitions know it */
-    static String of(Connection connection, TableGroupConfiguration group, String mover, GroupOrigin elsewhere)
-            throws SQLException {
+    static String of(Connection connection, TableGroupConfiguration group, String mover) throws SQLException {
         ObjectNode settings = new ObjectMapper().createObjectNode();
         settings.put("key", group.key()).put("mover", mover).put("may_silence", maySilence(connection, mover));
         ArrayNode tables = settings.putArray("tables");
@@ -45,9 +43,6 @@ final class GroupSettings {
         group.shared().forEach(table -> shared.add(quoted(table)));
         addOptions(settings, group);
         addRecorded(settings, connection, group.name());
-        GroupOrigin origin = GroupOrigin.of(connection, group.name()).older(elsewhere);
-        settings.put("is_upgraded", origin != GroupOrigin.RECENT)
-                .put("predates_meaning", origin == GroupOrigin.PREDATES_MEANING);
         return settings.toString();
     }
 
@@ -93,7 +88,7 @@ final class GroupSettings {
     }
 
     /** Whether the current user can see that the group is installed. */
-    static boolean isInstalled(Connection connection, String group) throws SQLException {
+    private static boolean isInstalled(Connection connection, String group) throws SQLException {
         return isReadable(connection, "foreshard_tables.table_group")
                 && Statements.text(
                                 connection, "SELECT min(name) FROM foreshard_tables.table_group WHERE name = ?", group)

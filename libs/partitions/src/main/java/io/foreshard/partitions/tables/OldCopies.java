@@ -55,7 +55,7 @@ final class OldCopies {
 
     /** A claim whose answer is lost only delays its copies until they are due again. */
     private List<ItemId> claim() {
-        if (!isInstalled && !pool.read(Scripts::keepsMeaning)) {
+        if (!isInstalled && !pool.read(connection -> Scripts.hasFunction(connection, "claim_old_copies"))) {
             return List.of();
         }
         isInstalled = false; // after a failure, the fence may have been removed
@@ -102,13 +102,12 @@ final class OldCopies {
 
     /** Whether the customer has an old copy here that is set aside, or is about to be. */
     static boolean exists(Connection connection, ItemId item) throws SQLException {
-        return Scripts.keepsMeaning(connection)
-                && Statements.one(
-                        connection,
-                        "SELECT EXISTS (SELECT FROM foreshard_tables.old_copy WHERE table_group = ? AND customer = ?)",
-                        row -> row.getBoolean(1),
-                        item.itemId(),
-                        item.customerId());
+        return Statements.one(
+                connection,
+                "SELECT EXISTS (SELECT FROM foreshard_tables.old_copy WHERE table_group = ? AND customer = ?)",
+                row -> row.getBoolean(1),
+                item.itemId(),
+                item.customerId());
     }
 
     /** Puts the rows that were set aside back, in a transaction that has locked the customer's record. */
@@ -116,7 +115,6 @@ final class OldCopies {
         if (!exists(connection, item)) {
             return;
         }
-        String changes = columnChanges(connection, item);
         if (Statements.one(
                 connection,
                 "SELECT foreshard_tables.bring_back(?, ?)",
@@ -126,16 +124,12 @@ final class OldCopies {
             LOG.warn(
                     "the rows of {} were set aside before the latest schema migrations; repeat for this customer what those have changed in the rows of others{}",
                     item,
-                    changes);
+                    columnChanges(connection));
         }
     }
 
-    private static String columnChanges(Connection connection, ItemId item) throws SQLException {
-        if (!Scripts.knowsColumnChanges(connection)) {
-            return "";
-        }
-        return Statements.text(
-                        connection, "SELECT foreshard_tables.column_changes(?, ?)", item.itemId(), item.customerId())
+    private static String columnChanges(Connection connection) throws SQLException {
+        return Statements.text(connection, "SELECT nullif(current_setting('foreshard.column_changes', true), '')")
                 .map(changes -> ": " + changes)
                 .orElse("");
     }

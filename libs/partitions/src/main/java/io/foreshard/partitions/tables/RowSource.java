@@ -14,7 +14,8 @@ import java.util.Optional;
  */
 record RowSource(PartitionOptions options, PostgresPool pool, Optional<String> frozen) implements RowsValue.Source {
 
-    static final String EXPORT = "SELECT foreshard_tables.export_rows(?, ?, ?, ?)";
+    private static final String EXPORT =
+            "SELECT foreshard_tables.export_rows(" + GroupRevision.CHECKED_GROUP + ", ?, ?, ?)";
 
     /**
      * Returns the rows and their evidence as JSON, or empty if there are more.

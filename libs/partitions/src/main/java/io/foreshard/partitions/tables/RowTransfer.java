@@ -96,27 +96,26 @@ final class RowTransfer {
 
     /** Starts the log and copies the rows of one snapshot, in place of what an earlier stay has left. */
     void copy() {
-        boolean advances = target.run(Scripts::keepsMeaning);
-        if (advances) {
-            // A long leap locks a sequence, so it gets a short transaction of its own.
-            advanceSequences(sequences(), true);
-            target.run(on -> {
-                on.commit();
-                return true;
-            });
-        }
+        // A long leap locks a sequence, so it gets a short transaction of its own.
+        advanceSequences(sequences(), true);
+        target.run(on -> {
+            on.commit();
+            return true;
+        });
         target.call(SHARE_COPIES_LOCK);
         stamp = source.text("SELECT foreshard_tables.stamp(?)", group).orElse("0");
         source.call("SELECT foreshard_tables.sweep_logs()");
         source.call("SELECT foreshard_tables.begin_log(?, ?, ?)", group, customer, log);
         String definition =
                 source.text("SELECT foreshard_tables.definition(?)", group).orElseThrow();
-        target.call("SELECT foreshard_tables.begin_arrival(?, ?, ?::jsonb)", group, customer, definition);
+        target.call(
+                "SELECT foreshard_tables.begin_arrival(" + GroupRevision.CHECKED_GROUP + ", ?, ?::jsonb)",
+                group,
+                customer,
+                definition);
         String sequences = sequences();
         target.call("SELECT foreshard_tables.require_separate_sequences(?, ?::jsonb)", group, sequences);
-        if (advances) {
-            advanceSequences(sequences, false);
-        }
+        advanceSequences(sequences, false);
         source.call(BEGIN_SNAPSHOT + "; " + SHARE_COPIES_LOCK);
         for (List<Table> stage : stages()) {
             Map<String, Long> counts = new LinkedHashMap<>();

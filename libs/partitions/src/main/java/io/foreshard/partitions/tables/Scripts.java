@@ -1,9 +1,9 @@
 package io.foreshard.partitions.tables;
 
+import io.foreshard.partitions.postgres.Statements;
 import io.foreshard.partitions.postgres.VersionedSql;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -41,92 +41,22 @@ final class Scripts {
             $$;
             """;
 
-    /** Runs a script, and revokes what default privileges have granted on those objects of a query that it has created. Earlier objects keep their rights. */
-    private static final String WITHOUT_DEFAULT_PRIVILEGES = """
-            DO $private$
-            DECLARE
-                v_earlier oid[] := ARRAY(SELECT oid FROM (%1$s) o);
-                v_revoke text;
-            BEGIN
-            EXECUTE $creation$
-            %2$s
-            $creation$;
-            FOR v_revoke IN SELECT DISTINCT format('REVOKE ALL ON %%s FROM %%s', name, coalesce(nullif(grantee, 0)::regrole::text, 'PUBLIC'))
-                FROM (%1$s) o (oid, name, owner, acl), aclexplode(acl) WHERE oid <> ALL (v_earlier) AND grantee <> owner
-            LOOP
-                EXECUTE v_revoke;
-            END LOOP;
-            END $private$;
-            """;
-
-    /** The tables of the steps that hold customers' rows or their keys. {@code batches.sql} protects the relations that it creates. */
-    private static final String TABLES_WITH_ROWS = """
-            SELECT oid, oid::regclass AS name, relowner, relacl FROM pg_class
-            WHERE relnamespace = to_regnamespace('foreshard_tables') AND relname IN ('old_row', 'old_batch', 'staged', 'touched')""";
-
-    private static final String FUNCTIONS_WITH_OWNER_RIGHTS = """
-            SELECT oid, 'ROUTINE ' || oid::regprocedure, proowner, proacl FROM pg_proc
-            WHERE pronamespace = to_regnamespace('foreshard_tables') AND prosecdef""";
-
-    /** Raise this with every change of a function. */
-    private static final int REVISION = 5;
-
-    /** The first revision that sets old copies aside, advances sequences and records the options of a group. */
-    private static final int KEEPS_MEANING = 3;
-
-    /** The first revision under which a group keeps the rules of the release that first installed it. */
-    private static final int KNOWS_LENIENCE = 4;
-
-    /** The first revision that finds what an erasure leaves, and can erase without the mark of a move. */
-    private static final int KNOWS_ERASURES = 4;
-
-    /** The first revision that names the columns which have changed since rows were set aside. */
-    private static final int KNOWS_COLUMN_CHANGES = 5;
-
-    /** The first step only adds what is missing, so it also completes the tables of the releases that have recorded no steps. */
-    static final VersionedSql SQL = new VersionedSql(
-            new VersionedSql.Schema("foreshard_tables", "table_group", 0, "close_group"),
-            List.of(resource("step-1.sql"), resource("step-2.sql"), resource("step-3.sql"), resource("step-4.sql")),
-            REVISION,
-            functions());
-
     private Scripts() {}
 
-    static String stepsScript() {
-        return WITHOUT_DEFAULT_PRIVILEGES.formatted(TABLES_WITH_ROWS, SQL.stepsScript());
-    }
-
-    static String functionsScript() {
-        return WITHOUT_DEFAULT_PRIVILEGES.formatted(FUNCTIONS_WITH_OWNER_RIGHTS, SQL.functionsScript());
-    }
-
-    /** Executors are upgraded before the installation is, so they ask this before they call a function of that revision. */
-    static boolean keepsMeaning(Connection connection) throws SQLException {
-        return SQL.hasRevision(connection, KEEPS_MEANING);
-    }
-
-    /** The check runs before the installation is upgraded. */
-    static boolean knowsLenience(Connection connection) throws SQLException {
-        return SQL.hasRevision(connection, KNOWS_LENIENCE);
-    }
-
-    static boolean knowsErasures(Connection connection) throws SQLException {
-        return SQL.hasRevision(connection, KNOWS_ERASURES);
-    }
-
-    static boolean knowsColumnChanges(Connection connection) throws SQLException {
-        return SQL.hasRevision(connection, KNOWS_COLUMN_CHANGES);
+    /** Whether the database has this function of the fence. A partition may have no fence at all. */
+    static boolean hasFunction(Connection connection, String name) throws SQLException {
+        return Statements.one(
+                connection, "SELECT to_regproc(?) IS NOT NULL", row -> row.getBoolean(1), "foreshard_tables." + name);
     }
 
     /** Creates or replaces all functions of the schema {@code foreshard_tables}. */
-    private static String functions() {
+    static String functions() {
         return Stream.of(
                         "policies",
                         "fence",
                         "holds",
                         "catalog",
                         "meaning",
-                        "lenience",
                         "batches",
                         "aside",
                         "proof",
@@ -139,7 +69,7 @@ final class Scripts {
                         "install",
                         "customers",
                         "remnants",
-                        "previous")
+                        "rolling-upgrade")
                 .map(name -> resource(name + ".sql"))
                 .collect(Collectors.joining("\n", queryFunctions(), "\n"));
     }

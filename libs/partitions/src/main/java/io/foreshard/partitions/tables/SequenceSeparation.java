@@ -71,7 +71,7 @@ public record SequenceSeparation(
                 || (family.mayGiveBlocks() && !hadRemainders(family));
     }
 
-    /** Releases up to 0.4 left no comment on a sequence. They set it above the headroom, and handed out the lowest remainders. */
+    /** A separation shows even without its comment: it sets a sequence above the headroom, and hands out the lowest remainders. */
     private static boolean hadRemainders(SequenceFamily family) {
         Sequence leader = family.leader();
         return family.has(Parting.DOUBTFUL)

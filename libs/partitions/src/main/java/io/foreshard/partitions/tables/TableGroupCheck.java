@@ -19,7 +19,6 @@ public final class TableGroupCheck {
     private final List<Finding> sequenceWarnings;
 
     private final Map<String, Map<PartitionId, String>> locales = new TreeMap<>();
-    private final Map<PartitionId, List<String>> uncompared = new LinkedHashMap<>();
 
     /** Looks at all partitions, which may be closed afterwards. */
     public TableGroupCheck(Map<PartitionId, TableGroupInstallation> partitions) {
@@ -34,7 +33,6 @@ public final class TableGroupCheck {
                 .forEach((name, value) ->
                         locales.computeIfAbsent(name, first -> new TreeMap<>()).put(id, value));
         columns.put(id, survey.columns());
-        survey.uncompared().ifPresent(facts -> uncompared.put(id, facts));
     }
 
     /** Each with the partitions that it concerns; what blocks comes first. */
@@ -45,23 +43,12 @@ public final class TableGroupCheck {
             here.addAll(missingColumns(columns.getOrDefault(id, List.of())));
             here.addAll(sequenceWarnings);
             here.addAll(localeWarnings());
-            here.addAll(uncomparedDifferences(uncompared.getOrDefault(id, List.of())));
             here.stream()
                     .distinct()
                     .forEach(finding -> all.computeIfAbsent(finding, first -> new ArrayList<>())
                             .add(id));
         });
         return all;
-    }
-
-    private List<Finding> uncomparedDifferences(List<String> here) {
-        return here.stream()
-                .filter(fact -> !uncompared.values().stream().allMatch(there -> there.contains(fact)))
-                .map(fact -> new Finding(
-                        Severity.WARNING,
-                        "customers move although the partitions differ: " + fact + ", unlike in another partition",
-                        TableSurvey.BECOME_STRICT))
-                .toList();
     }
 
     private List<Finding> missingColumns(List<Column> here) {

@@ -39,31 +39,17 @@ public final class TableGroupInstallation implements AutoCloseable {
 
     private static final String INSTALLED = "to_regclass('foreshard_tables.table_group') IS NOT NULL";
 
-    /**
-     * The functions generate each group's triggers, so installing one group leaves those of the others as they were. One of the trigger functions
-     * therefore records the revision that has generated it. An installation by any release drops that function.
-     */
-    private static final String RECORD_TRIGGERS = """
-            DO $$ BEGIN EXECUTE format('COMMENT ON FUNCTION foreshard_tables.%%I() IS %%L', %s, 'Foreshard: revision=' || %s); END $$;
-            """;
-
-    private static final String TRIGGERS_REVISION = """
-            SELECT coalesce(substring(obj_description(to_regproc(format('foreshard_tables.%I', ?::text)), 'pg_proc') FROM 'revision=([0-9]+)')::integer, ?)
-            """;
-
+    /** It asks the catalog for the tables, so that a fence can be removed without being installed again first. */
     private static final String REMOVAL = """
             SELECT foreshard_tables.release_tables(:group);
-            DELETE FROM foreshard_tables.owner WHERE table_group = :group;
+            DO $$ DECLARE v_table regclass; BEGIN
+                FOR v_table IN SELECT c.oid FROM pg_class c JOIN pg_attribute a ON a.attrelid = c.oid AND a.attname = 'table_group'
+                    WHERE c.relnamespace = 'foreshard_tables'::regnamespace AND c.relkind = 'r' ORDER BY c.oid
+                LOOP
+                    EXECUTE format('DELETE FROM %s WHERE table_group = %L', v_table, :group);
+                END LOOP;
+            END $$;
             DELETE FROM foreshard_tables.table_group WHERE name = :group;
-            DO $$ BEGIN IF to_regclass('foreshard_tables.unpacked_row') IS NOT NULL THEN
-                DELETE FROM foreshard_tables.old_batch WHERE table_group = :group;
-                DELETE FROM foreshard_tables.unpacked_row WHERE table_group = :group;
-            END IF; END $$;
-            DO $$ BEGIN IF to_regclass('foreshard_tables.group_options') IS NOT NULL THEN
-                DELETE FROM foreshard_tables.group_options WHERE table_group = :group;
-                DELETE FROM foreshard_tables.old_copy WHERE table_group = :group;
-                DELETE FROM foreshard_tables.old_row WHERE table_group = :group;
-            END IF; END $$;
             """;
 
     /** The schema stays if a view, a policy or a function of the application uses it, because those would be dropped with it. */
@@ -91,7 +77,6 @@ public final class TableGroupInstallation implements AutoCloseable {
     private final TableGroupConfiguration group;
     private final String mover;
     private final PostgresPool pool;
-    private volatile GroupOrigin origin = GroupOrigin.RECENT;
 
     /**
      * @param options of the partition, with the user who owns the tables
@@ -104,19 +89,8 @@ public final class TableGroupInstallation implements AutoCloseable {
         this.pool = new PostgresPool(this.options);
     }
 
-    /**
-     * Lets each of these partitions check and install the group by the rules of the oldest among them. Partitions with different rules would exchange no
-     * customers, and one that has joined since an upgrade does not know the group's origin by itself.
-     */
-    public static void shareOrigin(Collection<TableGroupInstallation> partitions) {
-        GroupOrigin oldest = partitions.stream()
-                .map(one -> one.pool.read(connection -> GroupOrigin.of(connection, one.group())))
-                .reduce(GroupOrigin.RECENT, GroupOrigin::older);
-        partitions.forEach(one -> one.origin = oldest);
-    }
-
     private String settings(Connection connection) throws SQLException {
-        return GroupSettings.of(connection, group, mover, origin);
+        return GroupSettings.of(connection, group, mover);
     }
 
     public String group() {
@@ -142,15 +116,10 @@ public final class TableGroupInstallation implements AutoCloseable {
                 home.map(PartitionId::name).map(Scripts::literal).orElse("NULL"),
                 Scripts.literal(pool.read(this::settings)));
         return List.of(
-                ONE_AT_A_TIME + Scripts.stepsScript(),
-                AFTER_COPIES + ONE_AT_A_TIME + Scripts.functionsScript() + "SELECT foreshard_tables.install("
-                        + arguments + ");\n"
-                        + RECORD_TRIGGERS.formatted(
-                                Scripts.literal(truncateGuard()), Scripts.SQL.revisionExpression()));
-    }
-
-    private String truncateGuard() {
-        return "guard_" + group.name() + "_truncate";
+                ONE_AT_A_TIME + InstallationSteps.firstTransaction(),
+                AFTER_COPIES + ONE_AT_A_TIME + InstallationSteps.secondTransaction()
+                        + "SELECT foreshard_tables.install(" + arguments + ");\n"
+                        + GroupRevision.recording(group.name()));
     }
 
     /** Installs or updates it, on all tables or on none. They are locked for a moment. */
@@ -178,13 +147,12 @@ public final class TableGroupInstallation implements AutoCloseable {
     /** Says how an installed fence differs from this release, the tables or the configuration as they are now, which {@link #install} repairs. */
     public Optional<String> fault() {
         return pool.read(connection -> {
-            VersionedSql.State state = Scripts.SQL.state(connection);
-            if (state == VersionedSql.State.EARLIER
-                    || number(connection, TRIGGERS_REVISION, truncateGuard(), VersionedSql.FIRST_REVISION)
-                            < Scripts.SQL.revision()) {
-                return Optional.of("the group " + group.name() + " was installed by an earlier release");
+            Optional<String> outdated = GroupRevision.fault(connection, group.name());
+            if (outdated.isPresent()) {
+                return outdated;
             }
-            if (state == VersionedSql.State.CHANGED) {
+            VersionedSql.State state = InstallationSteps.SQL.state(connection);
+            if (state != VersionedSql.State.CURRENT && state != VersionedSql.State.LATER) {
                 return Optional.of("the functions in foreshard_tables differ from those of this release");
             }
             return Statements.text(
@@ -200,7 +168,7 @@ public final class TableGroupInstallation implements AutoCloseable {
         try (Connection connection = pool.bulkConnection()) {
             Statements.run(
                     connection, "SET enable_seqscan = on; SET lock_timeout = '5s'; SET statement_timeout = '10min'");
-            return TableSurvey.of(connection, group.name(), settings(connection));
+            return TableSurvey.of(connection, settings(connection));
         } catch (SQLException e) {
             throw PostgresFailures.answering(options, true, e);
         }

@@ -9,7 +9,6 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 
 /**
  * What the tables of a group look like in one partition, whether or not the fence is installed there. Immutable.
@@ -17,18 +16,13 @@ import java.util.Optional;
  * @param findings those that need no look at another partition
  * @param columns those that migrations copy
  * @param locale the settings that give equal rows another meaning, by name
- * @param uncompared what the moves of a strict group would compare and those of this group do not, as sentences; empty if that is not known
  */
-record TableSurvey(
-        List<Finding> findings, List<Column> columns, Map<String, String> locale, Optional<List<String>> uncompared) {
-
-    static final String BECOME_STRICT =
-            "this group keeps the rules of an earlier release; to have moves check this, set strict: true and run foreshard tables install";
+record TableSurvey(List<Finding> findings, List<Column> columns, Map<String, String> locale) {
 
     /** The installation repairs GRANT by itself, and SILENCE is no obstacle. */
     private static final String OBSTACLES = """
             WITH o AS (%s)
-            SELECT CASE WHEN effect IN ('UPDATE', 'WAIVED') THEN 'WARNING' ELSE 'BLOCKS' END, problem, remedy
+            SELECT CASE WHEN effect IN ('UPDATE', 'WARNING') THEN 'WARNING' ELSE 'BLOCKS' END, problem, remedy
             FROM o WHERE effect NOT IN ('GRANT', 'SILENCE', 'RECORDED')
             UNION ALL
             SELECT 'NOTE', 'these tables are in no list, and the installation records that their rows stay: '
@@ -86,7 +80,7 @@ record TableSurvey(
     private record Unvalidated(String table, String constraint, String violationQuery) {}
 
     /** @param settings see {@link GroupSettings} */
-    static TableSurvey of(Connection connection, String group, String settings) throws SQLException {
+    static TableSurvey of(Connection connection, String settings) throws SQLException {
         List<Finding> findings = new ArrayList<>();
         for (String query : List.of(
                 OBSTACLES.formatted(Scripts.query("obstacles.sql", settings)),
@@ -105,18 +99,6 @@ record TableSurvey(
             findings.addAll(violations(connection, check));
         }
         findings.addAll(strandedRows(connection, settings));
-        Optional<List<String>> uncompared = Optional.empty();
-        if (findings.stream().noneMatch(Finding::blocks)
-                && GroupSettings.isInstalled(connection, group)
-                && Scripts.knowsLenience(connection)) {
-            findings.addAll(Statements.list(
-                    connection,
-                    "SELECT foreshard_tables.uncompared_references(?)",
-                    row -> new Finding(Severity.WARNING, row.getString(1), BECOME_STRICT),
-                    group));
-            uncompared = Optional.of(Statements.list(
-                    connection, "SELECT foreshard_tables.uncompared_facts(?)", row -> row.getString(1), group));
-        }
         return new TableSurvey(
                 findings,
                 Statements.list(
@@ -130,8 +112,7 @@ record TableSurvey(
                                 .orElseThrow()
                                 .replace("Etc/", ""),
                         "collation",
-                        Statements.text(connection, COLLATION).orElseThrow()),
-                uncompared);
+                        Statements.text(connection, COLLATION).orElseThrow()));
     }
 
     /** Listing a table brings none of its rows to the customers who have moved before. */

@@ -104,6 +104,7 @@ $$;
 
 -- Puts the rows that were set aside back into the tables, for a repair that makes this partition the home again. The result says whether they have missed a
 -- schema migration, which may have changed the rows of the other customers. A new or changed column shows one that no history records.
+-- The setting foreshard.column_changes then names these columns.
 CREATE OR REPLACE FUNCTION foreshard_tables.bring_back(p_group text, p_customer text) RETURNS boolean LANGUAGE plpgsql AS $$
 DECLARE
     v_copy foreshard_tables.old_copy := (SELECT c FROM foreshard_tables.old_copy c WHERE table_group = p_group AND customer = p_customer);
@@ -113,6 +114,7 @@ BEGIN
     IF v_rows > 0 THEN
         PERFORM foreshard_tables.begin_writing(p_group, p_customer, true, NULL);
         v_changes := foreshard_tables.column_changes(p_group, p_customer);
+        PERFORM set_config('foreshard.column_changes', v_changes, true);
         BEGIN
             PERFORM foreshard_tables.run_together(array_remove(ARRAY(
                 SELECT foreshard_tables.return_statement(p_group, p_customer, key, value) FROM jsonb_each(v_copy.layout)), NULL), NULL);

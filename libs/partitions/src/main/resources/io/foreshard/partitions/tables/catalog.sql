@@ -232,19 +232,18 @@ BEGIN
 END
 $$;
 
--- What has to be the same in two partitions, as sentences. Composite types count in every group, since fields in another order would swap their values.
+-- What has to be the same in two partitions, as sentences.
 CREATE OR REPLACE FUNCTION foreshard_tables.definition(p_group text) RETURNS jsonb LANGUAGE plpgsql STABLE AS $$
 DECLARE
     v_shared text[] := foreshard_tables.shared_tables(p_group);
     v_tables regclass[] := foreshard_tables.written_tables(p_group);
-    v_compares_meaning boolean := foreshard_tables.compares_meaning(p_group);
 BEGIN
     RETURN (SELECT jsonb_agg(fact) FROM (
-        SELECT unnest(foreshard_tables.compared_history(p_group))
+        SELECT unnest(foreshard_tables.history(p_group))
         UNION ALL
-        SELECT foreshard_tables.type_facts(v_tables, CASE WHEN v_compares_meaning THEN '{c, e, d, r}' ELSE '{c}' END::text[])
+        SELECT foreshard_tables.type_facts(v_tables)
         UNION ALL
-        SELECT foreshard_tables.time_facts(v_tables) WHERE v_compares_meaning
+        SELECT foreshard_tables.time_facts(v_tables)
         UNION ALL
         SELECT format('table %s is in the group by %s', m.name, coalesce('its column ' || m.key,
             'its reference ' || array_to_string(m.link_columns, ', ') || ' to ' || m.parent))
@@ -299,7 +298,7 @@ $$;
 -- A number that changes with every schema migration and every change of the tables, also if it was undone: a fence that was off for a moment has missed writes.
 CREATE OR REPLACE FUNCTION foreshard_tables.stamp(p_group text) RETURNS numeric LANGUAGE plpgsql STABLE AS $$
 BEGIN
-    RETURN foreshard_tables.checksum(foreshard_tables.compared_history(p_group)::text) + (
+    RETURN foreshard_tables.checksum(foreshard_tables.history(p_group)::text) + (
         SELECT sum(foreshard_tables.checksum(concat_ws(' ', c.oid, c.relname, c.relfilenode, c.relrowsecurity, c.relforcerowsecurity,
             CASE WHEN NOT c.relispartition THEN foreshard_tables.shape(c.oid) END,
             (SELECT sum(a.xmin::text::bigint) FROM pg_attribute a WHERE a.attrelid = c.oid AND a.attnum > 0),
@@ -327,7 +326,7 @@ $$;
 -- An installed group, as the parameter of obstacles() without the fields about the current user.
 CREATE OR REPLACE FUNCTION foreshard_tables.settings(p_group text) RETURNS jsonb LANGUAGE plpgsql STABLE AS $$
 BEGIN
-    RETURN (SELECT coalesce(o.options, '{"is_upgraded": true, "predates_meaning": true}') || jsonb_build_object(
+    RETURN (SELECT coalesce(o.options, '{}') || jsonb_build_object(
             'key', g.key, 'stay', coalesce(g.stay, '{}'), 'shared', coalesce(g.shared, '{}'), 'tables', (
             SELECT coalesce(jsonb_agg(jsonb_build_object('name', m.name, 'key', m.key, 'through', m.parent)), '[]')
             FROM foreshard_tables.member m WHERE m.table_group = g.name))

@@ -80,35 +80,16 @@ CREATE OR REPLACE FUNCTION foreshard_tables.configured_options(p_settings jsonb)
         FROM jsonb_each(p_settings -> 'look_ups')))
 $$;
 
--- The first installation takes the tables that it finds as classified, so that only later ones stop the moves. An upgrade does so with free sequences too.
--- All partitions need the same rules, so one that joins an upgraded group takes the group's origin from the settings.
+-- The first installation takes the tables that it finds as classified, so that only later ones stop the moves.
 CREATE OR REPLACE FUNCTION foreshard_tables.record_options(p_group text, p_settings jsonb) RETURNS void LANGUAGE plpgsql AS $$
-DECLARE
-    v_is_installed boolean := EXISTS (SELECT FROM foreshard_tables.table_group WHERE name = p_group);
-    v_origin jsonb := (SELECT coalesce(jsonb_object_agg(key, value), '{}') FROM jsonb_each(p_settings) WHERE key IN ('is_upgraded', 'predates_meaning') AND value = 'true');
-    v_upgrade jsonb := jsonb_build_object('is_upgraded', v_is_installed, 'predates_meaning', v_is_installed) || v_origin;
 BEGIN
-    -- Only the options of release 0.4 lack is_strict. With each arrival, it has advanced all sequences whose remainders differ. An application that takes
-    -- blocks would have failed then, and the others may rely on growing ids.
-    UPDATE foreshard_tables.group_options SET options = options || jsonb_build_object('advanced', ARRAY(
-        SELECT format('%s.%I', relnamespace::regnamespace, relname) FROM foreshard_tables.counters(p_settings) JOIN pg_class ON oid = sequence))
-    WHERE table_group = p_group AND options -> 'is_strict' IS NULL
-        AND EXISTS (SELECT FROM foreshard_tables.owner WHERE table_group = p_group AND arrived IS NOT NULL AND fence_claim > 0);
-    UPDATE foreshard_tables.group_options SET options = options || foreshard_tables.configured_options(p_settings) || v_origin WHERE table_group = p_group;
+    UPDATE foreshard_tables.group_options SET options = options || foreshard_tables.configured_options(p_settings) WHERE table_group = p_group;
     IF NOT FOUND THEN
-        INSERT INTO foreshard_tables.group_options VALUES (p_group, foreshard_tables.configured_options(p_settings) || v_upgrade || jsonb_build_object('known', ARRAY(
-            SELECT format('%s.%I', relnamespace::regnamespace, relname) FROM pg_class WHERE oid IN (
-                SELECT subject FROM foreshard_tables.obstacles(p_settings - 'known' || v_upgrade) WHERE effect = 'RECORDED'
-                UNION SELECT sequence FROM foreshard_tables.counters(p_settings) WHERE relation IS NULL AND v_upgrade -> 'is_upgraded' = 'true'))));
+        INSERT INTO foreshard_tables.group_options VALUES (p_group, foreshard_tables.configured_options(p_settings) || jsonb_build_object('known', ARRAY(
+            SELECT format('%s.%I', relnamespace::regnamespace, relname) FROM pg_class
+            WHERE oid IN (SELECT subject FROM foreshard_tables.obstacles(p_settings - 'known') WHERE effect = 'RECORDED'))));
     END IF;
 END
-$$;
-
--- The functions of an earlier release neither note a departure, nor forget the rows that were set aside when they delete or replace an old copy.
-CREATE OR REPLACE FUNCTION foreshard_tables.catch_up_on_departures(p_group text) RETURNS void LANGUAGE sql AS $$
-    SELECT foreshard_tables.forget_old_copy(p_group, customer) FROM foreshard_tables.old_copy c JOIN foreshard_tables.owner o USING (table_group, customer)
-    WHERE table_group = p_group AND (o.copied IS NULL OR o.arrived > coalesce(c.arrived, '-infinity'));
-    SELECT foreshard_tables.note_departure(p_group, customer) FROM foreshard_tables.owner WHERE table_group = p_group AND role = 'RELEASED' AND copied IS NOT NULL;
 $$;
 
 -- Puts the fence on the tables of a group, in place of an earlier one. p_settings is the parameter of obstacles(). Its tables are, for example,
@@ -118,12 +99,10 @@ DECLARE
     v_renamed record;
     v_grant text;
 BEGIN
-    PERFORM foreshard_tables.record_options(p_group, p_settings), foreshard_tables.catch_up_on_departures(p_group);
+    PERFORM foreshard_tables.record_options(p_group, p_settings);
+    -- setAside may just have been switched on.
+    PERFORM foreshard_tables.note_departure(p_group, customer) FROM foreshard_tables.owner WHERE table_group = p_group AND role = 'RELEASED' AND copied IS NOT NULL;
     PERFORM foreshard_tables.lock_tables(p_group, ARRAY(SELECT name::regclass FROM jsonb_to_recordset(p_settings -> 'tables') AS t (name text)));
-    -- An earlier release kept no manifests of the copies that it made.
-    UPDATE foreshard_tables.owner SET copied = 'null'
-    WHERE table_group = p_group AND copied IS NULL AND version > 0 AND role NOT IN ('OWNER', 'INHERIT')
-        AND EXISTS (SELECT FROM foreshard_tables.member WHERE table_group = p_group AND guard IS NULL);
     -- Manifests follow a table that was renamed: its trigger function still has the position that it had.
     FOR v_renamed IN
         SELECT m.name AS before, foreshard_tables.qualified(t.tgrelid::regclass::text) AS after
@@ -134,8 +113,6 @@ BEGIN
         WHERE table_group = p_group AND copied ? v_renamed.before;
     END LOOP;
     PERFORM foreshard_tables.release_tables(p_group);
-    -- The triggers of another group that an earlier release has installed cannot log any more.
-    UPDATE foreshard_tables.owner SET log = NULL WHERE log IS NOT NULL AND table_group IN (SELECT table_group FROM foreshard_tables.member WHERE guard IS NULL);
     -- format() is to see the identifiers' own percent signs twice.
     INSERT INTO foreshard_tables.member (table_group, position, name, key, condition, id, parent, link_columns, parent_columns)
     SELECT p_group, row_number() OVER (ORDER BY t.key IS NULL, t.place), foreshard_tables.qualified(t.name), t.key,
@@ -146,10 +123,10 @@ BEGIN
     FROM ROWS FROM (jsonb_to_recordset(p_settings -> 'tables') AS (name text, key text, through text)) WITH ORDINALITY AS t (name, key, through, place)
     LEFT JOIN LATERAL (SELECT * FROM pg_constraint WHERE conrelid = t.name::regclass AND confrelid = t.through::regclass
         ORDER BY cardinality(conkey), conname LIMIT 1) f ON true;
-    INSERT INTO foreshard_tables.table_group (name, partition, key_type, home, key, stay, shared, checks_sequences)
+    INSERT INTO foreshard_tables.table_group (name, partition, key_type, home, key, stay, shared)
     SELECT p_group, p_partition, foreshard_tables.key_type(m.name::regclass, m.key), p_home, p_settings ->> 'key',
         ARRAY(SELECT coalesce(foreshard_tables.qualified(value), value) FROM jsonb_array_elements_text(p_settings -> 'stay')),
-        foreshard_tables.configured_shared(p_settings), true
+        foreshard_tables.configured_shared(p_settings)
     FROM foreshard_tables.member m WHERE m.table_group = p_group AND m.position = 1
     ON CONFLICT (name) DO UPDATE SET partition = excluded.partition, key_type = excluded.key_type, home = excluded.home, key = excluded.key,
         stay = excluded.stay, shared = excluded.shared;

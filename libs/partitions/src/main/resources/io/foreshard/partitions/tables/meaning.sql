@@ -52,13 +52,12 @@ BEGIN
         GROUP BY pid HAVING count(*) >= 8;
     END IF;
     PERFORM foreshard_tables.refuse('a schema migration has run at the target while the customer was copied; try the move again')
-    WHERE v_before <> foreshard_tables.compared_history(p_group);
+    WHERE v_before <> foreshard_tables.history(p_group);
 END
 $$;
 
 -- The user's types in these tables. The text of a composite value does not name its fields, and the order of an enum's labels decides comparisons.
--- p_kinds has values of pg_type.typtype.
-CREATE OR REPLACE FUNCTION foreshard_tables.type_facts(p_tables regclass[], p_kinds text[]) RETURNS SETOF text
+CREATE OR REPLACE FUNCTION foreshard_tables.type_facts(p_tables regclass[]) RETURNS SETOF text
 LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
     RETURN QUERY WITH RECURSIVE contained (type) AS (
@@ -76,7 +75,7 @@ BEGIN
         WHEN 'e' THEN (SELECT 'has the labels (' || string_agg(quote_literal(enumlabel), ', ' ORDER BY enumsortorder) || ')' FROM pg_enum WHERE enumtypid = t.oid)
         WHEN 'd' THEN 'is a domain over ' || format_type(t.typbasetype, t.typtypmod)
         ELSE (SELECT 'is a range of ' || rngsubtype::regtype FROM pg_range WHERE rngtypid = t.oid) END) COLLATE "default"
-    FROM contained c, LATERAL (SELECT * FROM pg_type WHERE oid = c.type AND typtype::text = ANY (p_kinds) OFFSET 0) t;
+    FROM contained c, LATERAL (SELECT * FROM pg_type WHERE oid = c.type AND typtype IN ('c', 'e', 'd', 'r') OFFSET 0) t;
 END
 $$;
 

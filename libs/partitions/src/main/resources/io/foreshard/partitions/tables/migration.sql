@@ -107,10 +107,7 @@ BEGIN
         END;
     ELSIF p_copy = 'TAKE' THEN
         PERFORM foreshard_tables.import_rows(p_group, p_customer, p_rows::jsonb);
-    ELSIF p_copy = 'DELETE' AND (v_before.copied IS NOT NULL
-            -- Until the group is installed again, nothing says whether an earlier release has left a copy.
-            OR EXISTS (SELECT FROM foreshard_tables.member WHERE table_group = p_group AND guard IS NULL)
-                AND (foreshard_tables.state(p_group, p_customer, 1)).held_rows > 0) THEN
+    ELSIF p_copy = 'DELETE' AND v_before.copied IS NOT NULL THEN
         IF p_limit > 0 AND (foreshard_tables.state(p_group, p_customer, p_limit + 1)).held_rows > p_limit THEN
             RAISE EXCEPTION USING ERRCODE = 'FS005', MESSAGE = format('customer %s has more than %s rows to delete', p_customer, p_limit);
         END IF;
@@ -145,6 +142,17 @@ BEGIN
         END;
     END IF;
     SELECT o.xmin::text::bigint INTO seen FROM foreshard_tables.owner o WHERE o.table_group = p_group AND o.customer = p_customer;
+END
+$$;
+
+-- The same, for the steps that touch no rows. Every installation has a function of this name, so a frozen customer can be thawed or released on any.
+CREATE OR REPLACE FUNCTION foreshard_tables.change(
+    p_group text, p_customer text, p_seen bigint, p_role text, p_epoch bigint, p_version bigint, p_fence_epoch bigint, p_fence_claim bigint, p_closed boolean,
+    p_inherited boolean, p_successor text, p_arrives boolean, p_drains boolean, p_copy text, p_rows json, p_limit integer, p_bytes integer,
+    OUT seen bigint, OUT copied json) LANGUAGE plpgsql AS $$
+BEGIN
+    SELECT * INTO seen, copied FROM foreshard_tables.step(p_group, p_customer, p_seen, p_role, p_epoch, p_version, p_fence_epoch, p_fence_claim, p_closed,
+        p_inherited, p_successor, p_arrives, p_drains, p_copy, p_rows, p_limit, p_bytes);
 END
 $$;
 

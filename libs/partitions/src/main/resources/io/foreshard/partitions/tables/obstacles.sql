@@ -2,22 +2,20 @@
 -- anything is installed, and as the function foreshard_tables.obstacles in every move and every deletion.
 -- Its parameter is a JSON object. tables: as for foreshard_tables.install(); key, stay and shared: as in the configuration; mover: the role that migrations use;
 -- may_silence: whether that role may set session_replication_role; patterns: those of stay, for LIKE; known: the unlisted tables that the first
--- installation has found, or null before it; is_upgraded: whether a release that recorded none has installed the group first;
--- predates_meaning: whether release 0.4 has never installed such a group; is_strict: strict in the configuration. lenience.sql says what follows from these.
+-- installation has found, or null before it; is_strict: strict in the configuration.
 -- The effect of a finding is one of these:
 --   ALL      nothing moves, and no old copy is deleted
 --   MOVES    nothing moves
 --   UNLISTED as MOVES, and no customer is erased
 --   RECORDED the first installation adds the subject to known
---   WAIVED   nothing is refused, because an earlier release did not refuse it
+--   WARNING  nothing is refused, and the check warns
 --   GRANT    as ALL, but the current user can run the remedy, and the installation does
 --   UPDATE   a move cannot update rows of the subject, which only the copy of a large customer may need
 --   SILENCE  moves have to switch off the application's triggers and rules, and may
 WITH RECURSIVE parameter AS (
-    SELECT p.*, (SELECT oid FROM pg_roles WHERE rolname = p.mover) AS mover_id,
-        p.is_upgraded AND p.is_strict IS NOT TRUE AS is_lenient, p.predates_meaning AND p.is_strict IS NOT TRUE AS skips_meaning
+    SELECT p.*, (SELECT oid FROM pg_roles WHERE rolname = p.mover) AS mover_id
     FROM jsonb_to_record($1) AS p (tables jsonb, key text, stay text[], shared text[], mover text, may_silence boolean,
-        patterns text[], known text[], is_upgraded boolean, predates_meaning boolean, is_strict boolean)
+        patterns text[], known text[], is_strict boolean)
 ), given AS (
     SELECT t.name AS written, to_regclass(t.name) AS id, t.key, to_regclass(t.through) AS parent
     FROM parameter, ROWS FROM (jsonb_to_recordset(tables) AS (name text, key text, through text)) t
@@ -47,10 +45,9 @@ WITH RECURSIVE parameter AS (
     WHERE conrelid IN (SELECT id FROM receiving) OR confrelid IN (SELECT id FROM part)
 ), unlisted AS (
     -- The application's tables that are in no list and do not reference the group. A column named id says nothing about customers.
-    -- A role named foreshard creates its tables in our schema unless it names another one. Earlier releases have recorded none of these strays.
+    -- A role named foreshard creates its tables in our schema unless it names another one. No installation records these strays as known.
     SELECT c.oid::regclass AS id, c.relname, n.nspname, p.key <> 'id' AND c.relnamespace IN (SELECT relnamespace FROM member)
-        AND EXISTS (SELECT FROM pg_attribute a WHERE a.attrelid = c.oid AND a.attname = p.key::name)
-        AND (p.is_upgraded IS NOT TRUE OR c.oid NOT IN (SELECT parent FROM reference)) AS has_key, is_stray
+        AND EXISTS (SELECT FROM pg_attribute a WHERE a.attrelid = c.oid AND a.attname = p.key::name) AS has_key, is_stray
     FROM parameter p, pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace,
         LATERAL (SELECT n.nspname = 'foreshard' AND c.relnamespace NOT IN (SELECT relnamespace FROM member)) s (is_stray)
     WHERE c.oid >= 16384 AND c.relkind IN ('r', 'p') AND NOT c.relispartition AND n.nspname !~ '^(pg_|(information_schema|foreshard_tables)$)'
@@ -222,8 +219,7 @@ UNION ALL
         format('add %s to tables:, or to stay: if its rows are not to move; then run foreshard tables install', id)
     FROM parameter, unlisted WHERE has_key
     UNION ALL
-    SELECT CASE WHEN is_stray AND (is_strict IS NOT TRUE OR known IS NULL) THEN 'WAIVED'
-            WHEN known IS NULL THEN 'RECORDED' WHEN is_lenient THEN 'WAIVED' ELSE 'UNLISTED' END, id,
+    SELECT CASE WHEN is_stray AND (is_strict IS NOT TRUE OR known IS NULL) THEN 'WARNING' WHEN known IS NULL THEN 'RECORDED' ELSE 'UNLISTED' END, id,
         format('table %s is %s and in no list of the group, so it may hold rows of customers that would stay behind', id,
             CASE WHEN is_stray THEN 'in the schema foreshard' ELSE 'new' END),
         'add it to tables:, shared: or stay:, and run foreshard tables install'
@@ -232,10 +228,9 @@ UNION ALL
         AND NOT EXISTS (SELECT FROM pg_inherits WHERE inhrelid = id)
         AND NOT EXISTS (SELECT FROM pg_depend WHERE classid = 'pg_class'::regclass AND objid = id AND deptype = 'e')
     UNION ALL
-    SELECT CASE WHEN skips_meaning THEN 'WAIVED' ELSE 'MOVES' END, id,
-        format('column %s of %s holds numbers of transactions, which mean nothing on another server', name, id),
+    SELECT 'MOVES', id, format('column %s of %s holds numbers of transactions, which mean nothing on another server', name, id),
         'list the table under stay:, or order its rows by a sequence'
-    FROM parameter, contained WHERE type IN ('xid'::regtype, 'xid8'::regtype, 'pg_snapshot'::regtype, 'txid_snapshot'::regtype)
+    FROM contained WHERE type IN ('xid'::regtype, 'xid8'::regtype, 'pg_snapshot'::regtype, 'txid_snapshot'::regtype)
     UNION ALL
     SELECT 'MOVES', p.root, format('table %s is filled by a subscription, whose rows would keep arriving here after a move', p.root),
         'take it out of the subscription, or list it under stay:'

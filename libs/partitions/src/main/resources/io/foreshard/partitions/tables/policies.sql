@@ -1,4 +1,4 @@
--- The fence's look-up of placement policies. Executors of every release write them into two arrays of table_group, and a trigger derives policy_rule from those.
+-- The fence's look-up of placement policies. Executors write them into two arrays of table_group, and a trigger derives policy_rule from those.
 -- A restore or a subscription can change the arrays past the trigger, so policy_rule names the version of the row that it was derived from. While that is not
 -- the present one, the arrays decide, which is only slower.
 

@@ -52,8 +52,8 @@ CREATE OR REPLACE FUNCTION foreshard_tables.fence_fault(p_group text) RETURNS te
 LANGUAGE plpgsql STABLE SET enable_seqscan = off SET enable_hashjoin = off SET enable_mergejoin = off AS $$
 BEGIN
     IF (SELECT bool_and(guard IS NOT NULL) FROM foreshard_tables.member WHERE table_group = p_group) IS NOT TRUE
-        OR (SELECT relkind <> 'v' FROM pg_class WHERE oid = 'foreshard_tables.old_row'::regclass) THEN -- a former subscriber, as batches.sql explains
-        RETURN format('the group %s is not installed here, or by an earlier release', p_group);
+        OR (SELECT relkind <> 'v' FROM pg_class WHERE oid = 'foreshard_tables.old_row'::regclass) THEN -- a former subscriber has postponed step 5
+        RETURN format('the installation of the group %s is missing or out of date', p_group);
     END IF;
     RETURN (SELECT min(fault) FROM (
         SELECT format('the fence of table %s is missing, disabled or changed', coalesce(r.relation::text, (r.member).name))

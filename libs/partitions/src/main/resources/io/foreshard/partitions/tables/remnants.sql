@@ -45,13 +45,6 @@ BEGIN
 END
 $$;
 
--- Those of them that release 0.4 reports, in its words. Only these can stop the erasure in a lenient group.
-CREATE OR REPLACE FUNCTION foreshard_tables.tables_naming(p_group text, p_customer text) RETURNS SETOF text
-LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
-    SELECT CASE kind WHEN 'UNREADABLE' THEN format('%s (presumably, since %I may not read it)', name, current_user) ELSE name END
-    FROM foreshard_tables.remnant_tables(p_group, p_customer) WHERE kind IN ('ROWS', 'VIEW_ROWS', 'UNREADABLE') AND name !~ '^foreshard[.]'
-$$;
-
 -- The large objects that the customer's rows name in a column of the type oid or oid[], at most 10,000 per column, and whether the database has others.
 -- Those may be the customer's too: Hibernate, for example, keeps such numbers in text columns.
 CREATE OR REPLACE FUNCTION foreshard_tables.remnant_objects(p_group text, p_customer text) RETURNS TABLE (kind text, name text) LANGUAGE plpgsql STABLE AS $$

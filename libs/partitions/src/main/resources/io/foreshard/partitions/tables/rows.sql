@@ -19,7 +19,7 @@ BEGIN
 END
 $$;
 
--- Imports, erasures and repairs call this, also those of earlier releases. Of these, only the deletion of a surplus copy completes a move.
+-- Imports, erasures and repairs call this. Of these, only the deletion of a surplus copy completes a move.
 -- An erasure has closed the customer, who then has no home.
 CREATE OR REPLACE FUNCTION foreshard_tables.begin_writing(p_group text, p_customer text, p_deletes boolean) RETURNS void LANGUAGE sql AS $$
     SELECT foreshard_tables.begin_writing(p_group, p_customer, p_deletes, CASE WHEN p_deletes AND NOT EXISTS (
@@ -112,7 +112,7 @@ BEGIN
 END
 $$;
 
--- Refuses unless the rows that old_copy_query() has found are the ones that were copied. Without a manifest, which earlier releases did not keep,
+-- Refuses unless the rows that old_copy_query() has found are the ones that were copied. If they were copied without a manifest,
 -- only tables with row-level security are suspect: their rows may have been hidden from the copy.
 CREATE OR REPLACE FUNCTION foreshard_tables.require_copied(p_group text, p_customer text, p_found jsonb, p_copied jsonb) RETURNS void
 LANGUAGE plpgsql STABLE AS $$
@@ -240,9 +240,8 @@ $$;
 -- p_is_empty: no row arrives, as at a sign-up, so the tables only have to be safe for that deletion.
 CREATE OR REPLACE FUNCTION foreshard_tables.begin_arrival(p_group text, p_customer text, p_definition jsonb, p_is_empty boolean) RETURNS void LANGUAGE plpgsql AS $$
 BEGIN
-    PERFORM foreshard_tables.refuse('the source has the fence of an earlier release; run foreshard tables install') WHERE p_definition IS NULL;
     PERFORM foreshard_tables.begin_writing(p_group, p_customer, p_is_empty, 'arrive');
-    PERFORM set_config('foreshard.history', foreshard_tables.compared_history(p_group)::text, true);
+    PERFORM set_config('foreshard.history', foreshard_tables.history(p_group)::text, true);
     PERFORM foreshard_tables.require_definition(p_group, p_definition);
     PERFORM foreshard_tables.delete_old_copy(p_group, p_customer);
 END

@@ -1,7 +1,7 @@
 -- The one rule for whether two partitions can give out the same id, and how far a sequence may be advanced. Moves call it as a function, and commands
 -- run it as a query, also before anything is installed. Its parameter holds a result of sequences() under "here", and one under "there".
 --
--- partner     the sequence there that fills one of the same columns. The name decides if one of the two lists no columns, and release 0.5 lists none.
+-- partner     the sequence there that fills one of the same columns. The name decides if one of the two lists no columns.
 -- verdict     RANGES: each counts in numbers of its own. REMAINDERS: they count through the same numbers and never meet.
 --             DOUBTFUL: the remainders differ, which does not help if the application takes a block of ids for each number. OVERLAP: nothing parts them.
 --             UNPROVEN_RANGES: the starts declare ranges, and one stands outside its own but away from the other. It may have been set there on purpose.
@@ -34,7 +34,7 @@ WITH side AS (
         (a.last - b.last) % gcd(a.increment, b.increment) <> 0 AS has_remainders,
         concat(a.comment, b.comment) ILIKE '%one id per number%' OR abs(a.increment) IN (1, 16) AND abs(b.increment) IN (1, 16) AS gives_single_ids,
         50 IN (a.increment, b.increment) AS has_jpa_step, a.is_free, a.was_advanced IS TRUE AS was_advanced,
-        -- Releases up to 0.4 left no comment. They set a sequence above 10,000 and gave out the lowest remainders. Users choose neighbouring starts.
+        -- A separation shows even without its comment: it sets a sequence above 10,000 and gives out the lowest remainders. Users choose neighbouring starts.
         a.increment = b.increment AND (least(a.last, b.last) > 1e4 AND greatest(a.last % a.increment, b.last % b.increment) < 16
             OR abs(a.start - b.start) BETWEEN 1 AND abs(a.increment) - 1) AS looks_separated,
         abs(a.start - b.start) >= 1e8 AS declares_ranges, abs(b.next - a.next) < 1e6 AS is_near,

@@ -1,8 +1,7 @@
 -- A row keeps its id when it moves. If two partitions give out the same ids, inserts fail after the move, or the customer cannot return. Such a move is refused.
 
 -- The sequences of counters(), each with its definition and position, as a JSON object. is_free: it fills no column; is_unique: two partitions must not
--- give out the same number. An upgrade has listed the free sequences that it found, since their users may keep the numbers apart in another way.
--- In a lenient group, that holds for later ones too. was_advanced: the moves of release 0.4 have let it follow other partitions.
+-- give out the same number. was_advanced: step 6 has listed it as one that has followed other partitions, so the application may rely on that.
 -- It runs with the rights of the tables' owner, since the partition's role has none on sequences.
 CREATE OR REPLACE FUNCTION foreshard_tables.sequences(p_group text) RETURNS jsonb
 LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
@@ -15,8 +14,7 @@ BEGIN
     FOR v_sequence IN SELECT * FROM foreshard_tables.sequence_definitions(v_settings) LOOP
         EXECUTE v_sequence.position_query INTO v_position;
         IF v_sequence.definition @> '{"is_free": true, "is_readable": true}' THEN
-            v_sequence.definition := v_sequence.definition
-                || jsonb_build_object('is_unique', (v_settings -> 'known' ? v_sequence.name) IS FALSE AND NOT foreshard_tables.is_lenient(p_group));
+            v_sequence.definition := v_sequence.definition || '{"is_unique": true}';
         END IF;
         IF v_settings -> 'advanced' ? v_sequence.name AND v_settings -> 'is_strict' = 'false' THEN
             v_sequence.definition := v_sequence.definition || '{"was_advanced": true}';
@@ -45,12 +43,12 @@ END
 $$;
 
 -- Refuses if a sequence here can give the same numbers as it does at the source, and one of them is in use. p_source is the result of sequences() there.
--- Only a strict group is refused for a doubt, because such sequences may be safe, and earlier releases have moved their customers.
+-- Only a strict group is refused for a doubt, because such sequences may be safe.
 CREATE OR REPLACE FUNCTION foreshard_tables.require_separate_sequences(p_group text, p_source jsonb) RETURNS void LANGUAGE plpgsql AS $$
 DECLARE
     v_here jsonb;
 BEGIN
-    IF coalesce(p_source, '{}') = '{}' OR (SELECT checks_sequences FROM foreshard_tables.table_group WHERE name = p_group) IS NOT TRUE THEN
+    IF coalesce(p_source, '{}') = '{}' THEN
         RETURN;
     END IF;
     v_here := foreshard_tables.sequences(p_group);

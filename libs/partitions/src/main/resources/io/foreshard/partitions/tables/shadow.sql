@@ -240,7 +240,6 @@ DECLARE
     v_updated oid[];
     v_arrived jsonb := nullif(current_setting('foreshard.arrived', true), '');
 BEGIN
-    PERFORM foreshard_tables.refuse('the source has the fence of an earlier release; run foreshard tables install') WHERE NOT p_round ? 'keys';
     v_selection := foreshard_tables.touched_rows(p_group, p_customer, p_round -> 'keys', false);
     v_replaced := foreshard_tables.manifest(v_selection);
     PERFORM foreshard_tables.advance_sequences(p_group, p_round -> 'sequences', false);

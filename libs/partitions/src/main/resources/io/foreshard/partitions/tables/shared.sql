@@ -23,7 +23,7 @@ BEGIN
         format(') c, LATERAL (SELECT p.tableoid, p.ctid FROM %s p WHERE %s OFFSET 0) p', parent, matches) FROM keys
     UNION ALL
     SELECT parent, child, true, format('SELECT c.tableoid, c.ctid FROM (SELECT * FROM %s t WHERE ', parent), format(') p JOIN %s c ON %s', child, matches)
-    FROM keys WHERE NOT from_member AND parent IN (TABLE wholes) AND child NOT IN (TABLE above) AND foreshard_tables.compares_meaning(p_group);
+    FROM keys WHERE NOT from_member AND parent IN (TABLE wholes) AND child NOT IN (TABLE above);
 END
 $$;
 
@@ -73,22 +73,12 @@ CREATE OR REPLACE FUNCTION foreshard_tables.names_write_time(p_column text) RETU
     SELECT p_column ~* '^(date|last)?_?(created|inserted|updated|modified)_?(at|on|date|time)?$'
 $$;
 
-CREATE OR REPLACE FUNCTION foreshard_tables.defaults_to_now(p_table text, p_column text) RETURNS boolean LANGUAGE plpgsql STABLE AS $$
-BEGIN
-    RETURN EXISTS (SELECT FROM pg_attribute a JOIN pg_attrdef d ON d.adrelid = a.attrelid AND d.adnum = a.attnum
-        WHERE a.attrelid = to_regclass(p_table) AND a.attname = p_column::name
-            AND pg_get_expr(d.adbin, d.adrelid) ~* '(now|_timestamp)\(\)|(current_|local)timestamp' AND pg_get_expr(d.adbin, d.adrelid) !~ ' [-+] ');
-END
-$$;
-
 -- An expression for the checksum of a referenced row t. Each region fills its tables at another moment, so of a time stamp that only records when the row was
--- written, just its presence counts. Its name shows that, and in a lenient group also a default of the present time. The time of the last login, and the
--- columns under ignore:, do not count at all.
-CREATE OR REPLACE FUNCTION foreshard_tables.reference_checksum(p_group text, p_table text) RETURNS text LANGUAGE plpgsql STABLE AS $$
+-- written, just its presence counts. Its name shows that. The time of the last login, and the columns under ignore:, do not count at all.
+CREATE OR REPLACE FUNCTION foreshard_tables.reference_checksum(p_table text) RETURNS text LANGUAGE plpgsql STABLE AS $$
 BEGIN
     RETURN (SELECT format('foreshard_tables.checksum(ROW(%s)::text)', string_agg(format(
-            CASE WHEN c.is_time AND (foreshard_tables.names_write_time(c.name)
-                OR foreshard_tables.is_lenient(p_group) AND foreshard_tables.defaults_to_now(p_table, c.name)) THEN 't.%I IS NULL' ELSE 't.%I' END,
+            CASE WHEN c.is_time AND foreshard_tables.names_write_time(c.name) THEN 't.%I IS NULL' ELSE 't.%I' END,
             c.name), ', ' ORDER BY c.name COLLATE "C"))
         FROM foreshard_tables.table_columns(p_table) c
         WHERE NOT (c.is_time AND c.name ~* '^(last|current)_?(login|sign_?in|seen)_?(at|on)?$') AND NOT foreshard_tables.is_ignored(to_regclass(p_table), c.name));
@@ -108,7 +98,7 @@ BEGIN
             FROM (SELECT ROW(c.*)::text, %2$s, row_number() OVER () FROM (SELECT DISTINCT %3$s FROM %4$s t WHERE %5$s) c,
                 LATERAL (SELECT * FROM %6$s p WHERE %7$s AND %8$s IS DISTINCT FROM %9$L %10$s OFFSET 0 %11$s) t) r (value, checksum, place)$q$,
             format('%s that %s (%s) references', f.parent, f.child, f.child_columns),
-            foreshard_tables.reference_checksum(p_group, f.parent),
+            foreshard_tables.reference_checksum(f.parent),
             f.child_columns, f.child, p_selection ->> f.child, f.parent, f.matches, owner, p_customer,
             CASE WHEN p_at_target AND f.to_member THEN format('AND NOT EXISTS (SELECT FROM foreshard_tables.owner o WHERE o.table_group = %L '
                 'AND o.customer = %s COLLATE "default" AND o.role NOT IN (''OWNER'', ''INHERIT''))', p_group, owner) END,
@@ -136,7 +126,7 @@ DECLARE
     v_all jsonb := '{}';
 BEGIN
     FOR v_table IN SELECT DISTINCT goal FROM foreshard_tables.shared_ways(p_group) WHERE is_part AND p_needed ? goal LOOP
-        EXECUTE format('SELECT count(*), sum(%s) FROM %s t WHERE %s', foreshard_tables.reference_checksum(p_group, v_table), v_table, p_needed ->> v_table) INTO v_found;
+        EXECUTE format('SELECT count(*), sum(%s) FROM %s t WHERE %s', foreshard_tables.reference_checksum(v_table), v_table, p_needed ->> v_table) INTO v_found;
         IF v_found.count > 0 THEN
             v_all := v_all || jsonb_build_object(v_table || ' that belong to referenced rows', to_jsonb(v_found));
         END IF;

@@ -39,8 +39,8 @@ class InstallationIT {
             "WITH o AS (INSERT INTO orders (customer_id, amount) VALUES (1, 1) RETURNING id)"
                     + " INSERT INTO order_lines (order_id, article) SELECT id, 'pen' FROM o";
     private static final String OTHER_FUNCTION =
-            "CREATE OR REPLACE FUNCTION foreshard_tables.log_obstacle(p_group text) RETURNS text LANGUAGE sql STABLE AS $$ SELECT 'other' $$;";
-    private static final String CALL = "SELECT foreshard_tables.log_obstacle('shop')";
+            "CREATE OR REPLACE FUNCTION foreshard_tables.column_changes(p_group text, p_customer text) RETURNS text LANGUAGE sql STABLE AS $$ SELECT 'other' $$;";
+    private static final String CALL = "SELECT foreshard_tables.column_changes('shop', '1')";
     private static final String TRIGGERS = "SELECT FROM pg_trigger WHERE tgname LIKE 'zz_foreshard%'";
 
     private final TwoShops shops = new TwoShops();
@@ -110,13 +110,12 @@ class InstallationIT {
             assertEquals(List.of("()"), shops.rows(EU, CALL));
 
             shops.execute(EU, "COMMENT ON FUNCTION foreshard_tables.guard_shop_truncate IS 'Foreshard: revision=0'");
-            assertTrue(installation.fault().orElseThrow().contains("earlier release"), "the triggers are outdated");
+            assertTrue(installation.fault().orElseThrow().contains("out of date"), "the triggers are outdated");
 
             shops.execute(
                     EU,
                     "COMMENT ON FUNCTION foreshard_tables.guard_shop_truncate IS NULL; COMMENT ON TABLE foreshard_tables.table_group IS NULL");
-            assertTrue(
-                    installation.fault().orElseThrow().contains("earlier release"), "release 0.3 has left no record");
+            assertTrue(installation.fault().orElseThrow().contains("out of date"), "the record is lost");
         }
     }
 
@@ -129,13 +128,13 @@ class InstallationIT {
 
             installation.install(Optional.of(EU));
 
-            assertEquals(VersionedSql.State.CURRENT, Scripts.SQL.state(application));
+            assertEquals(VersionedSql.State.CURRENT, InstallationSteps.SQL.state(application));
         }
     }
 
     @Test
     void anInstallationKeepsTheFunctionsOfALaterRelease() throws SQLException {
-        VersionedSql present = Scripts.SQL;
+        VersionedSql present = InstallationSteps.SQL;
         VersionedSql later = new VersionedSql(
                 present.schema(), present.steps(), present.revision() + 1, present.functions() + OTHER_FUNCTION);
         shops.execute(EU, later.functionsScript());

@@ -46,7 +46,6 @@ class SchemaCasesIT {
                         "cooldown",
                         "aside",
                         "meaning",
-                        "upgraded",
                         "database")
                 .map(topic -> dynamicContainer(topic, cases(topic)));
     }

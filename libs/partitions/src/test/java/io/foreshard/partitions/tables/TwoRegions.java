@@ -121,7 +121,6 @@ final class TwoRegions implements AutoCloseable {
     <T> T withInstallations(TableGroupConfiguration group, Function<Map<PartitionId, TableGroupInstallation>, T> work) {
         try (TableGroupInstallation a = installation(A, group);
                 TableGroupInstallation b = installation(B, group)) {
-            TableGroupInstallation.shareOrigin(List.of(a, b));
             return work.apply(new TreeMap<>(Map.of(A, a, B, b)));
         }
     }

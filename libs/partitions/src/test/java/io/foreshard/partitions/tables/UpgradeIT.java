@@ -1,6 +1,7 @@
 package io.foreshard.partitions.tables;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -11,6 +12,8 @@ import io.foreshard.core.PartitionId;
 import io.foreshard.core.store.Fence;
 import io.foreshard.core.store.PartitionStore;
 import io.foreshard.core.store.StoreCommand.DeleteReleased;
+import io.foreshard.core.store.StoreCommand.Freeze;
+import io.foreshard.core.store.StoreCommand.Thaw;
 import io.foreshard.core.store.StoreException;
 import io.foreshard.core.store.StoreFixture;
 import io.foreshard.partitions.AsyncPartitionStore;
@@ -25,22 +28,21 @@ import io.foreshard.servers.PostgresServer;
 import io.foreshard.servers.Programs;
 import io.foreshard.servers.TemporaryFolder;
 import java.io.ByteArrayOutputStream;
-import java.net.URISyntaxException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Two databases as release 0.2 or 0.4 has left them. The shop was adopted in us-east-1, and customer 42 has moved to eu-west-1, with its old copy still
- * in place or set aside.
+ * Databases as a release has left them. The shop was adopted in us-east-1, and customer 42 has moved to eu-west-1, with its old copy still in place or set
+ * aside.
  */
 class UpgradeIT {
 
@@ -51,8 +53,6 @@ class UpgradeIT {
             "customer_id",
             SchemaCase.group("customer_id customers(id) orders order_lines>orders")
                     .tables());
-    private static final Path DUMP_0_4 =
-            Path.of("../../dev/system-tests/src/test/resources/released/0.4/postgres/us-east-1.dump");
     private static final TableGroupConfiguration SHOP_0_4 = new TableGroupConfiguration(
             "shop",
             "customer_id",
@@ -60,6 +60,14 @@ class UpgradeIT {
                     .tables(),
             List.of("audit_log"),
             List.of("products"));
+    private static final TableGroupConfiguration SHOP_0_5 = new TableGroupConfiguration(
+            "shop",
+            "customer_id",
+            SchemaCase.group("customer_id customers(id) orders order_lines>orders remarks>order_lines notes")
+                    .tables(),
+            List.of("audit_log"),
+            List.of("products"));
+    private static final ItemId STAYED = new ItemId("41", "shop");
     private static final ItemId MOVED = new ItemId("42", "shop");
     private static final String BRING_BACK = "SELECT foreshard_tables.bring_back('shop', '42')";
     private static final String SET_ASIDE_AGAIN =
@@ -75,41 +83,28 @@ class UpgradeIT {
     void nothingMovesOrIsDeletedUntilTheFenceIsInstalledAgain() throws Exception {
         try (TemporaryFolder folder = TemporaryFolder.create("foreshard-upgrade");
                 PostgresServer server = PostgresServer.start(folder.resolve("server"));
-                Released us = new Released(server, US);
-                Released eu = new Released(server, EU)) {
-            ItemId stayed = new ItemId("41", "shop");
+                Released us = new Released(server, US, "0.2");
+                Released eu = new Released(server, EU, "0.2")) {
             String rows = us.run(ROWS.formatted(41));
             String oldCopy = us.run(ROWS.formatted(42));
             assertTrue(rows.contains("41") && oldCopy.contains("42"));
             DeleteReleased cleanUp =
                     new DeleteReleased(us.store.inspect(MOVED).own().fence());
 
-            assertRefused(new Move(us.store, eu.store, stayed).commit());
+            assertRefused(new Move(us.store, eu.store, STAYED).commit());
             StoreException kept = assertThrows(StoreException.class, () -> us.store.execute(MOVED, cleanUp));
             assertRefused(Optional.ofNullable(kept.getMessage()));
             assertEquals(oldCopy, us.run(ROWS.formatted(42)));
 
             eu.install();
-            assertRefused(new Move(us.store, eu.store, stayed).commit());
-            us.run("UPDATE customers SET balance = balance WHERE id = '41'");
+            assertRefused(new Move(us.store, eu.store, STAYED).commit());
+            freezeAndThaw(us, new Move(us.store, eu.store, STAYED).fence());
 
             us.install();
             StoreFixture.done(us.store, MOVED, cleanUp);
             assertEquals("", us.run(ROWS.formatted(42)));
             assertEquals(oldCopy, eu.run(ROWS.formatted(42)));
-            // The users of that release may have kept their ids apart in a way that the catalog does not show.
-            for (Released partition : List.of(us, eu)) {
-                partition.run("CREATE SEQUENCE numbers; ALTER TABLE customers ADD number int UNIQUE;"
-                        + " ALTER TABLE customers ALTER number SET DEFAULT nextval('numbers')");
-            }
-            us.run("SELECT setval('numbers', 500)");
-            eu.run("SELECT setval('numbers', 1000000)");
-            // That release knew no list of tables.
-            for (Released partition : List.of(us, eu)) {
-                partition.run("CREATE TABLE public.feature_flags (name text PRIMARY KEY)");
-            }
-            rows = us.run(ROWS.formatted(41));
-            Move move = new Move(us.store, eu.store, stayed);
+            Move move = new Move(us.store, eu.store, STAYED);
             assertEquals(Optional.empty(), move.commit().or(move::cleanUp));
             assertEquals(rows, eu.run(ROWS.formatted(41)));
             SQLException refused =
@@ -118,6 +113,105 @@ class UpgradeIT {
 
             prepareAsThePreviousExecutor(eu, us, new Fence(move.fence().epoch() + 1, 1));
             assertEquals(rows, us.run(ROWS.formatted(41)));
+
+            for (Released partition : List.of(us, eu)) {
+                partition.run(
+                        "CREATE SEQUENCE numbers; ALTER TABLE customers ADD number int UNIQUE;"
+                                + " ALTER TABLE customers ALTER number SET DEFAULT nextval('numbers'); SELECT nextval('numbers')");
+            }
+            String why = new Move(eu.store, us.store, MOVED).commit().orElseThrow();
+            assertTrue(why.contains("sequence public.numbers gives the same numbers"), why);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0.3, false", "0.4, true", "0.5, false", "0.6, false", "0.6, true"})
+    void movesAndErasuresWaitForTheInstallationButAFrozenCustomerDoesNot(String release, boolean losesRecord)
+            throws Exception {
+        try (TemporaryFolder folder = TemporaryFolder.create("foreshard-upgrade");
+                PostgresServer server = PostgresServer.start(folder.resolve("server"));
+                Released us = new Released(server, US, release);
+                Released eu = new Released(server, EU, release)) {
+            if (losesRecord) {
+                us.run("COMMENT ON TABLE foreshard_tables.table_group IS NULL");
+            }
+            String rows = us.run(ROWS.formatted(41));
+            assertRefused(Move.refusal(() -> us.erasure().requireErasable(STAYED)));
+            assertRefused(Move.refusal(() -> us.erasure().remnants(STAYED)));
+            assertRefused(new Move(us.store, eu.store, STAYED).commit());
+            freezeAndThaw(us, new Move(us.store, eu.store, STAYED).fence());
+
+            us.install();
+            assertRefused(new Move(us.store, eu.store, STAYED).commit());
+            assertRefused(asLargeCustomer(new Move(us.store, eu.store, STAYED)));
+            assertRefused(new Move(eu.store, us.store, MOVED).commit());
+
+            eu.install();
+            us.erasure().requireErasable(STAYED);
+            Move move = new Move(us.store, eu.store, STAYED);
+            assertEquals(Optional.empty(), move.commit().or(move::cleanUp));
+            assertEquals(rows, eu.run(ROWS.formatted(41)));
+            assertEquals("", us.run(ROWS.formatted(41)));
+            assertEquals("f", us.run("SELECT to_regproc('foreshard_tables.rows_of') IS NOT NULL"));
+        }
+    }
+
+    @Test
+    void aLenientGroupGetsAllChecksAndRelease06CanStillAskWhatItOverlooks() throws Exception {
+        try (TemporaryFolder folder = TemporaryFolder.create("foreshard-upgrade");
+                PostgresServer server = PostgresServer.start(folder.resolve("server"));
+                Released us = new Released(server, US, "0.6");
+                Released eu = new Released(server, EU, "0.6")) {
+            for (Released partition : List.of(us, eu)) {
+                partition.run("""
+                        UPDATE foreshard_tables.group_options
+                        SET options = options || '{"is_strict": false, "is_upgraded": true, "predates_meaning": true}';
+                        CREATE TABLE public.flags (name text)""");
+                partition.run("SELECT foreshard_tables.require_safe('shop', false)");
+                partition.install();
+            }
+            String why = new Move(us.store, eu.store, STAYED).commit().orElseThrow();
+            assertTrue(why.contains("flags is new"), why);
+            why = Move.refusal(() -> us.erasure().requireErasable(STAYED)).orElseThrow();
+            assertTrue(why.contains("flags is new"), why);
+
+            // Release 0.6 reads these options itself, and calls these functions.
+            assertEquals("f", us.run("SELECT foreshard_tables.installed('shop') ?| '{is_upgraded, predates_meaning}'"));
+            assertEquals("0", us.run("""
+                    SELECT count(*) FROM (SELECT foreshard_tables.uncompared_facts('shop'), foreshard_tables.uncompared_references('shop'),
+                        foreshard_tables.tables_naming('shop', '41')) overlooked"""));
+        }
+    }
+
+    @Test
+    void aGroupIsRemovedWithoutBeingInstalledAgain() throws Exception {
+        try (TemporaryFolder folder = TemporaryFolder.create("foreshard-upgrade");
+                PostgresServer server = PostgresServer.start(folder.resolve("server"));
+                Released us = new Released(server, US, "0.4");
+                var installation = new TableGroupInstallation(us.options, us.group, us.name)) {
+            us.run("CREATE VIEW departed AS SELECT customer FROM foreshard_tables.old_row");
+            us.run(installation.removalScript());
+            assertEquals("0", us.run("SELECT count(*) FROM departed"));
+            assertFalse(installation.isInstalled());
+        }
+    }
+
+    private static void freezeAndThaw(Released home, Fence fence) throws SQLException {
+        String write = "UPDATE customers SET balance = balance WHERE id = '41'";
+        StoreFixture.done(home.store, STAYED, new Freeze(fence));
+        assertEquals(
+                "FS002", assertThrows(SQLException.class, () -> home.run(write)).getSQLState());
+        StoreFixture.done(home.store, STAYED, new Thaw(fence));
+        home.run(write);
+    }
+
+    private static Optional<String> asLargeCustomer(Move move) {
+        int fewRows = TableGroupStore.fewRows;
+        TableGroupStore.fewRows = 0;
+        try {
+            return move.commit();
+        } finally {
+            TableGroupStore.fewRows = fewRows;
         }
     }
 
@@ -125,12 +219,11 @@ class UpgradeIT {
     void rowsThatRelease04HasSetAsideAreExportedBroughtBackAndErased() throws Exception {
         try (TemporaryFolder folder = TemporaryFolder.create("foreshard-upgrade");
                 PostgresServer server = PostgresServer.start(folder.resolve("server"));
-                Released us = new Released(server, US, DUMP_0_4, SHOP_0_4)) {
+                Released us = new Released(server, US, "0.4")) {
             List<String> exported = us.export();
             assertTrue(exported.toString().contains("gift for 42"), exported::toString);
-            RowErasure erasure = ((AsyncPartitionStore) us.store).rowErasure().orElseThrow();
+            RowErasure erasure = us.erasure();
             Remnant log = new Remnant(Remnant.Kind.ROWS, "public.audit_log");
-            assertEquals(List.of(new Remnant(Remnant.Kind.EARLIER_INSTALLATION, "shop"), log), erasure.remnants(MOVED));
 
             us.run("CREATE VIEW departed WITH (security_barrier) AS SELECT customer FROM foreshard_tables.old_row");
             us.run("CREATE VIEW needs_a_table AS SELECT ctid AS place FROM foreshard_tables.old_row");
@@ -160,8 +253,8 @@ class UpgradeIT {
         try (TemporaryFolder folder = TemporaryFolder.create("foreshard-upgrade");
                 PostgresServer server = PostgresServer.start(
                         folder.resolve("server"), PostgresOptions.relaxed().with("wal_level", "logical"));
-                Released publisher = new Released(server, US, DUMP_0_4, SHOP_0_4);
-                Released subscriber = new Released(server, EU, DUMP_0_4, SHOP_0_4)) {
+                Released publisher = new Released(server, US, "0.4");
+                Released subscriber = new Released(server, EU, US, "0.4")) {
             subscribe(server, publisher, subscriber);
             subscriber.run("ALTER DEFAULT PRIVILEGES GRANT SELECT ON TABLES TO PUBLIC");
             try (var installation = new TableGroupInstallation(subscriber.options, SHOP_0_4, subscriber.name)) {
@@ -226,17 +319,16 @@ class UpgradeIT {
         private final String name;
         private final TableGroupConfiguration group;
 
-        Released(PostgresServer server, PartitionId id) throws SQLException, URISyntaxException {
-            this(
-                    server,
-                    id,
-                    Path.of(Objects.requireNonNull(UpgradeIT.class.getResource("c5d631fc/" + id + ".dump"))
-                            .toURI()),
-                    SHOP);
+        Released(PostgresServer server, PartitionId id, String release) throws SQLException {
+            this(server, id, id, release);
         }
 
-        Released(PostgresServer server, PartitionId id, Path dump, TableGroupConfiguration group) throws SQLException {
-            this.group = group;
+        Released(PostgresServer server, PartitionId id, PartitionId dumped, String release) throws SQLException {
+            group = switch (release) {
+                case "0.2" -> SHOP;
+                case "0.3", "0.4" -> SHOP_0_4;
+                default -> SHOP_0_5;
+            };
             name = id.name().replace('-', '_');
             server.execute("CREATE ROLE %1$s LOGIN;\nCREATE DATABASE %1$s OWNER %1$s;".formatted(name));
             String address = "postgresql://" + server.endpoint() + "/" + name + "?user=" + name;
@@ -246,7 +338,7 @@ class UpgradeIT {
                     "--no-acl",
                     "--exclude-schema=foreshard",
                     "--dbname=" + address,
-                    dump.toString()));
+                    "../../dev/system-tests/src/test/resources/released/" + release + "/postgres/" + dumped + ".dump"));
             assertEquals(0, restored.exitCode(), restored.output());
             options = PartitionOptions.of(id, PartitionOptions.Kind.POSTGRES, "127.0.0.1", server.port(), name)
                     .withCredentials(Optional.of(name), Optional.empty());
@@ -257,6 +349,10 @@ class UpgradeIT {
 
         String run(String sql) throws SQLException {
             return TwoRegions.lastValue(connection, sql);
+        }
+
+        RowErasure erasure() {
+            return ((AsyncPartitionStore) store).rowErasure().orElseThrow();
         }
 
         /** Returns the sorted lines of the moved customer's export. */
@@ -270,7 +366,7 @@ class UpgradeIT {
 
         void install() {
             try (TableGroupInstallation installation = new TableGroupInstallation(options, group, name)) {
-                assertTrue(installation.fault().orElseThrow().contains("earlier release"));
+                assertTrue(installation.fault().orElseThrow().contains("out of date"));
                 installation.install(Optional.of(US));
                 assertEquals(Optional.empty(), installation.fault());
             }

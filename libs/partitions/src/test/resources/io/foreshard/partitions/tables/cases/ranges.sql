@@ -235,7 +235,7 @@ SELECT setval('tickets', 525);
 --! install
 --! move b
 --! both
-UPDATE foreshard_tables.group_options SET options = options - 'is_strict';
+UPDATE foreshard_tables.group_options SET options = options - 'is_strict'; COMMENT ON TABLE foreshard_tables.table_group IS 'Foreshard: step=2 revision=3';
 --! install
 --! a
 SELECT setval('tickets', 9000);

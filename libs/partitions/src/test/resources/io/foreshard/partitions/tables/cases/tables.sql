@@ -167,3 +167,31 @@ CREATE TABLE notes (owner_id int PRIMARY KEY);
 INSERT INTO notes VALUES (1);
 --! install
 --! move b: nothing to move
+
+--! case a table in the schema foreshard gets a warning, and stops the moves of a strict group, but no sign-up
+--! group owner_id notes
+--! both
+CREATE TABLE notes (owner_id int PRIMARY KEY);
+--! a
+INSERT INTO notes VALUES (1);
+--! install
+--! warnings
+--! both postgres
+CREATE TABLE foreshard.reviews (owner_id int); ALTER TABLE foreshard.reviews OWNER TO app;
+--! check
+--! warnings: table foreshard.reviews is in the schema foreshard
+--! move b
+--! group owner_id notes =strict
+--! install: table foreshard.reviews is in the schema foreshard
+--! move a: reviews is in the schema foreshard
+--! a
+SELECT foreshard_tables.sign_up('g', '2', 'b');
+--! customer 2
+--! commit b
+--! settle
+--! customer 1
+--! both postgres
+GRANT USAGE ON SCHEMA foreshard TO app;
+--! group owner_id notes -foreshard.reviews =strict
+--! install
+--! move a
