@@ -23,8 +23,8 @@ public @interface Setting {
     String range() default "";
 
     /**
-     * The part of the range that has an effect, in the same form; empty if all of it has. A value outside it still loads, because an earlier
-     * release accepted it: it is replaced by the nearer limit, with a warning.
+     * The part of the range that has an effect, in the same form; empty if all of it has. A value outside it is replaced by the nearer limit,
+     * with a warning.
      */
     String effectiveRange() default "";
 
