@@ -19,7 +19,7 @@ final class DeploymentChecks {
 
     private DeploymentChecks() {}
 
-    /** Everything stays paused until the last name has ended. The stand-ins for earlier releases end with it, and the pause of one item remains. */
+    /** Everything stays paused until the last name has ended. Then only the pause of one item remains, and none of the stand-ins that were stored. */
     static void endNamedPauses(ReleasedDeployment deployment, List<String> names) throws Exception {
         for (String name : names) {
             assertTrue(pauses(deployment).contains("PAUSE_ALL"), name);

@@ -10,6 +10,10 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.foreshard.configuration.ConfigurationLoader;
 import io.foreshard.configuration.ForeshardConfiguration;
+import io.foreshard.controlplane.client.ConfiguredEtcd;
+import io.foreshard.controlplane.client.EtcdClient;
+import io.foreshard.controlplane.shardmap.EpochFloor;
+import io.foreshard.core.Region;
 import io.foreshard.schemas.codec.Topic;
 import io.foreshard.servers.Await;
 import io.foreshard.servers.ChildProcess;
@@ -48,14 +52,15 @@ import redis.clients.jedis.Jedis;
 import redis.clients.jedis.exceptions.JedisConnectionException;
 import redis.clients.jedis.util.SafeEncoder;
 
-/** An etcd with the keys of an earlier release, one sidecar and one executor, all used as an operator would. For one thread. */
+/** An etcd with the keys of a release, sidecars and an executor, all used as an operator would. For one thread. */
 final class ReleasedDeployment implements AutoCloseable {
 
-    /** The sidecar's port for Redis clients, and the HTTP ports of both processes. */
-    enum Port {
+    /** The ports for Redis clients and for HTTP. */
+    private enum Port {
         REDIS,
         SIDECAR,
-        FORWARDING,
+        DISTANT_REDIS,
+        DISTANT_SIDECAR,
         EXECUTOR,
         CONSOLE
     }
@@ -64,10 +69,9 @@ final class ReleasedDeployment implements AutoCloseable {
     private static final Duration SOON = Duration.ofMinutes(4);
 
     /** Every epoch of the release's etcd was lower. */
-    private static final String RELEASED_EPOCHS = "1000000";
+    private static final long RELEASED_EPOCHS = 1_000_000;
 
-    /** The memory of a script is a share of the heap. This is the heap on the 512 MB that the manual of release 0.3 recommends. */
-    private static final String SIDECAR_HEAP = "256m";
+    private static final String SIDECAR = "io.foreshard.sidecar.CacheSidecar";
 
     private final Path folder;
     private final Path configuration;
@@ -108,7 +112,7 @@ final class ReleasedDeployment implements AutoCloseable {
                   topicPrefix: %s.
                   topics: {migration-requests: {partitions: 2}, access-logs: {partitions: 1}, item-changes: {partitions: 1}}
                 etcd: {endpoints: ["127.0.0.1:%d"], prefix: %s}
-                sidecars: {us-east: {port: %d, metricsPort: %d, forwardingPort: %d}}
+                sidecars: {us-east: {port: %d, metricsPort: %d}, eu-west: {port: %d, metricsPort: %d}}
                 executor: {port: %d, cooldown: 1s}
                 console: {port: %d}
                 """.formatted(
@@ -118,7 +122,8 @@ final class ReleasedDeployment implements AutoCloseable {
                                         prefix,
                                         deployment.port(Port.REDIS),
                                         deployment.port(Port.SIDECAR),
-                                        deployment.port(Port.FORWARDING),
+                                        deployment.port(Port.DISTANT_REDIS),
+                                        deployment.port(Port.DISTANT_SIDECAR),
                                         deployment.port(Port.EXECUTOR),
                                         deployment.port(Port.CONSOLE)));
         return deployment;
@@ -160,7 +165,10 @@ final class ReleasedDeployment implements AutoCloseable {
             String value = entry.getValue().replaceAll("\"deadline\":[0-9]+", deadline);
             put(Map.of(entry.getKey(), value.replace("\"base\":0", "\"base\":" + RELEASED_EPOCHS)));
         }
-        run("epochs", "--raise-above", RELEASED_EPOCHS);
+        var options = ConfiguredEtcd.options(configuration().etcd(), new Region("us-east"));
+        try (EtcdClient client = EtcdClient.connect(options)) {
+            var unused = new EpochFloor(client).raise(RELEASED_EPOCHS);
+        }
     }
 
     /** Writes the saved records of a release, one file per topic, to the topics that {@link #load} has created. */
@@ -226,8 +234,8 @@ final class ReleasedDeployment implements AutoCloseable {
     }
 
     void startServices() throws Exception {
-        startSidecar();
-        startExecutor();
+        service("us-east", SIDECAR, "--region", "us-east");
+        service("executor", "io.foreshard.executor.MigrationExecutor", "--id", "executor-1");
         await("the sidecar", () -> {
             try (Jedis sidecar = connect()) {
                 return sidecar.ping().equals("PONG");
@@ -237,25 +245,21 @@ final class ReleasedDeployment implements AutoCloseable {
         });
     }
 
-    void startSidecar() {
-        service(SIDECAR_HEAP, "io.foreshard.sidecar.CacheSidecar", "--region", "us-east");
+    /** Only a sidecar of eu-west publishes the changes of the partitions there. */
+    void startDistantSidecar() {
+        service("eu-west", SIDECAR, "--region", "eu-west");
     }
 
-    void startExecutor() {
-        service("192m", "io.foreshard.executor.MigrationExecutor", "--id", "executor-1");
-    }
-
-    private void service(String heap, String mainClass, String... arguments) {
-        List<String> command = JavaProgram.service(heap, mainClass, configuration, arguments);
-        Path log = folder.resolve(mainClass + ".log");
-        services.add(ChildProcess.start(ChildProcess.Spec.of(mainClass, command, folder, log)));
+    private void service(String name, String mainClass, String... arguments) {
+        List<String> command = JavaProgram.service("192m", mainClass, configuration, arguments);
+        services.add(ChildProcess.start(ChildProcess.Spec.of(name, command, folder, folder.resolve(name + ".log"))));
     }
 
     ForeshardConfiguration configuration() {
         return ConfigurationLoader.load(configuration);
     }
 
-    int port(Port port) {
+    private int port(Port port) {
         return requireNonNull(ports.get(port)).port();
     }
 

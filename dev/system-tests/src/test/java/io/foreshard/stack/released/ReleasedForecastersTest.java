@@ -19,7 +19,7 @@ class ReleasedForecastersTest {
 
     /** Each line has a family, the bytes of a forecaster, and its forecast. */
     @ParameterizedTest(name = "release {0}")
-    @ValueSource(strings = {"0.1", "0.2", "0.3", "0.4", "0.5"})
+    @ValueSource(strings = {"0.1", "0.2", "0.3", "0.4", "0.5", "0.6"})
     void aStoredForecasterOfEachFamilyIsRead(String release) throws IOException {
         List<String> lines = Files.readAllLines(Path.of("src/test/resources/released", release, "forecasters.txt"));
         assertFalse(lines.isEmpty());

@@ -13,6 +13,7 @@ import static io.foreshard.stack.released.DeploymentChecks.requireStampsAndOneHo
 import static io.foreshard.stack.released.DeploymentChecks.writeAndMove;
 import static io.foreshard.stack.released.StampedRelease.V0_4;
 import static io.foreshard.stack.released.StampedRelease.V0_5;
+import static io.foreshard.stack.released.StampedRelease.V0_6;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -29,10 +30,12 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.ThrowingConsumer;
 
 /**
  * Opens partitions, etcd and topics as each release left them, in the middle of migrations. A sidecar reads everything, an executor
- * completes the migrations, and what the release has stored can be written and moved.
+ * completes the migrations, and what the release has stored can be written and moved. The oldest and the latest release are
+ * opened in every build, and the others before a release.
  */
 @Tag("stack")
 class ReleasedStoresIT {
@@ -167,87 +170,72 @@ class ReleasedStoresIT {
     }
 
     @Test
-    void stampsCacheAndExportOfRelease04() throws Exception {
-        Fixture fixture = new Fixture("0.4", "postgres");
-        List<String> partitions = List.of("us-east-1", "eu-west-1");
-        String settings = TWO_REGIONS + fixture.restore(postgres, folder.path(), partitions);
-        StoredShop shop = new StoredShop(fixture, postgres, partitions);
-        StoredAnswers answers = new StoredAnswers(fixture, "answers.jsonl");
-        List<StoredItem.Line> manifest = StoredItem.manifest(fixture.text("manifest.jsonl"));
-        assertEquals(6, shop.homes().size());
-        assertEquals(27, answers.size());
-        assertEquals(44, manifest.size());
-        try (RedisServer redis = fixture.restoreRedis(folder.path());
-                StoredCache cache = new StoredCache(fixture, folder.path());
-                var deployment = deploy(fixture, "/foreshard", settings + V0_4.settings(redis, cache))) {
-            deployment.load(V0_4.keys(fixture, postgres, redis), StampedRelease.RULE_EPOCH);
-            deployment.loadTopics(fixture.topics());
-            deployment.startServices();
-            V0_4.requireStampsPoliciesAndErasures(deployment);
-            StoredCache.requireFound(deployment, manifest, V0_4.standingCopies());
-            requireAll(deployment, manifest);
-            requireItemsAndHomes(
-                    deployment,
-                    manifest.stream().filter(line -> !line.home().isEmpty()).toList());
-            requireShop(deployment, shop);
-            StampedRelease.requireLookUps(deployment);
-            answers.requireAll(deployment, shop);
-
-            deployment.run("tables", "install", "shop");
-            V0_4.damageAndImport(deployment, fixture, shop, manifest);
-            answers.requireAll(deployment, shop);
-            StampedRelease.requireHeldMoveAborted(deployment);
-            awaitNoOldCopy(deployment, shop);
-            move(deployment, shop, Map.of("41", "eu-west-1", "42", "us-east-1"));
-            requireShop(deployment, shop);
-            requireAll(deployment, manifest);
-            requireStampsAndOneHome(deployment);
-        }
+    @Tag("release")
+    void stampsCacheAndExportOfRelease04() throws Throwable {
+        restore(V0_4, restored -> {
+            restored.deployment().startServices();
+            restored.requireAsStored();
+            restored.installAndImport();
+            restored.move(Map.of("41", "eu-west-1", "42", "us-east-1"));
+            requireStampsAndOneHome(restored.deployment());
+        });
     }
 
     @Test
-    void batchesNamedPausesAndShadowsOfRelease05() throws Exception {
-        Fixture fixture = new Fixture("0.5", "postgres");
+    @Tag("release")
+    void batchesNamedPausesAndShadowsOfRelease05() throws Throwable {
+        restore(V0_5, restored -> {
+            assertEquals(4, shadowsOnProbation(restored.deployment()));
+            restored.deployment().startServices();
+            restored.requireAsStored();
+            restored.installAndImport();
+            resumeAndMove(restored);
+        });
+    }
+
+    @Test
+    void forgottenKeysRetirementsAndPinsOfRelease06() throws Throwable {
+        restore(V0_6, restored -> {
+            StoredForgetting forgetting = new StoredForgetting(restored.deployment(), restored.fixture());
+            forgetting.requireAsStored();
+            assertEquals(4, shadowsOnProbation(restored.deployment()));
+            restored.deployment().startServices();
+            forgetting.requireRetirementEnded();
+            restored.requireAsStored();
+            forgetting.requireVersionsPublished();
+            restored.installAndImport();
+            resumeAndMove(restored);
+        });
+    }
+
+    private static void restore(StampedRelease release, ThrowingConsumer<RestoredRelease> steps) throws Throwable {
+        Fixture fixture = new Fixture(release.number(), "postgres");
         List<String> partitions = List.of("us-east-1", "eu-west-1");
         String settings = TWO_REGIONS + fixture.restore(postgres, folder.path(), partitions);
-        StoredShop shop = new StoredShop(fixture, postgres, partitions);
-        StoredAnswers answers = new StoredAnswers(fixture, "answers.jsonl");
-        List<StoredItem.Line> manifest = StoredItem.manifest(fixture.text("manifest.jsonl"));
-        assertEquals(8, shop.homes().size());
-        assertEquals(33, answers.size());
-        assertEquals(76, manifest.size());
         try (RedisServer redis = fixture.restoreRedis(folder.path());
                 StoredCache cache = new StoredCache(fixture, folder.path());
-                var deployment = deploy(fixture, "/foreshard", settings + V0_5.settings(redis, cache))) {
-            deployment.load(V0_5.keys(fixture, postgres, redis), StampedRelease.RULE_EPOCH);
+                var deployment = deploy(fixture, "/foreshard", settings + release.settings(redis, cache))) {
+            deployment.load(
+                    release.keys(fixture, postgres, redis), release.epochs().rule());
             deployment.loadTopics(fixture.topics());
-            assertEquals(4, shadowsOnProbation(deployment));
-            deployment.startServices();
-            V0_5.requireStampsPoliciesAndErasures(deployment);
-            StoredCache.requireFound(deployment, manifest, V0_5.standingCopies());
-            requireAll(deployment, manifest);
-            requireItemsAndHomes(
+            steps.accept(new RestoredRelease(
+                    release,
+                    fixture,
                     deployment,
-                    manifest.stream().filter(line -> !line.home().isEmpty()).toList());
-            requireShop(deployment, shop);
-            StampedRelease.requireLookUps(deployment);
-            answers.requireAll(deployment, shop);
-
-            deployment.run("tables", "install", "shop");
-            V0_5.damageAndImport(deployment, fixture, shop, manifest);
-            answers.requireAll(deployment, shop);
-            endNamedPauses(deployment, List.of("backup", "incident"));
-            StampedRelease.requireHeldMoveAborted(deployment);
-            awaitNoOldCopy(deployment, shop);
-            move(deployment, shop, Map.of("41", "eu-west-1", "bulk", "us-east-1"));
-            requireShop(deployment, shop);
-            requireAll(deployment, manifest);
-            deployment.await(
-                    "the audit of the restarted stores to abort the shadows",
-                    () -> shadowsOnProbation(deployment) == 0);
-            requireAll(deployment, manifest);
-            requireStampsAndOneHome(deployment);
+                    new StoredShop(fixture, postgres, partitions),
+                    new StoredAnswers(fixture, "answers.jsonl"),
+                    StoredItem.manifest(fixture.text("manifest.jsonl"))));
         }
+    }
+
+    private static void resumeAndMove(RestoredRelease restored) throws Exception {
+        ReleasedDeployment deployment = restored.deployment();
+        endNamedPauses(deployment, List.of("backup", "incident"));
+        restored.move(Map.of("41", "eu-west-1", "bulk", "us-east-1"));
+        deployment.await(
+                "the audit of the restarted stores to abort the shadows", () -> shadowsOnProbation(deployment) == 0);
+        requireAll(deployment, restored.manifest());
+        requireStampsAndOneHome(deployment);
     }
 
     private static long shadowsOnProbation(ReleasedDeployment deployment) {
@@ -257,17 +245,25 @@ class ReleasedStoresIT {
     }
 
     @Test
+    @Tag("release")
     void rowsThatRelease04HasSetAsideReturnWhenTheirHomeIsLost() throws Exception {
-        loseTheHome(new Fixture("0.4", "postgres", "0.4-lost"), V0_4, 2);
+        loseTheHome(V0_4, 2);
     }
 
     @Test
+    @Tag("release")
     void batchesThatRelease05HasSetAsideReturnWhenTheirHomeIsLost() throws Exception {
-        loseTheHome(new Fixture("0.5", "postgres", "0.5-lost"), V0_5, 4);
+        loseTheHome(V0_5, 4);
+    }
+
+    @Test
+    void batchesThatRelease06HasSetAsideReturnWhenTheirHomeIsLost() throws Exception {
+        loseTheHome(V0_6, 4);
     }
 
     /** No executor runs, since it would delete the old copies. */
-    private static void loseTheHome(Fixture fixture, StampedRelease release, int customers) throws Exception {
+    private static void loseTheHome(StampedRelease release, int customers) throws Exception {
+        Fixture fixture = new Fixture(release.number(), "postgres", release.number() + "-lost");
         List<String> surviving = List.of("us-east-1");
         String settings = TWO_REGIONS + fixture.restore(postgres, folder.path(), surviving);
         StoredShop shop = new StoredShop(fixture, postgres, surviving);
@@ -277,7 +273,8 @@ class ReleasedStoresIT {
         try (RedisServer redis = fixture.restoreRedis(folder.path());
                 StoredCache cache = new StoredCache(fixture, folder.path());
                 var deployment = deploy(fixture, "/foreshard", settings + release.settings(redis, cache))) {
-            deployment.loadKeys(release.keys(fixture, postgres, redis), StampedRelease.RULE_EPOCH);
+            deployment.loadKeys(
+                    release.keys(fixture, postgres, redis), release.epochs().rule());
             deployment.run("reconcile", "--repair", "--yes", "--lost", "eu-west-1");
             answers.requireAll(deployment, shop);
         }

@@ -27,22 +27,23 @@ import redis.clients.jedis.util.SafeEncoder;
  * Describes the saved deployment of a release whose stores have stamps, and checks the kinds of data that the releases up to 0.3 have not stored.
  *
  * @param sections the table group and the key rules, as lines of foreshard.yaml
- * @param exportedKeys how many keys the export holds
  */
 record StampedRelease(
+        String number,
         String sections,
         String deploymentId,
         Epochs epochs,
         Map<String, Long> policyVersions,
-        int standingCopies,
-        int exportedKeys) {
+        Counts counts) {
 
-    /** The revisions of etcd at the last stamp, at the registration of the held move, and at the erasures of two customers. */
-    record Epochs(long stamp, long heldMove, long goneErased, long againErased) {}
+    /** The revisions of etcd at the default rule, at the last stamp, at the registration of the held move, and at the erasures of two customers. */
+    record Epochs(int rule, long stamp, long heldMove, long goneErased, long againErased) {}
 
-    static final int RULE_EPOCH = 4;
+    /** How much must be found, so that a file that is read wrongly cannot pass for an empty one. */
+    record Counts(int keys, int exportedKeys, int standingCopies, int customers, int answers) {}
 
     static final StampedRelease V0_4 = new StampedRelease(
+            "0.4",
             """
             tables:
               shop:
@@ -55,17 +56,17 @@ record StampedRelease(
             sidecar: {keyRules: ["sess:{customer}", "user:{customer}:* bounded", "*{{customer}}*"]}
             """,
             "eec660f3-a9d9-4493-ba31-1c938f3d2a4f",
-            new Epochs(397, 317, 288, 303),
+            new Epochs(4, 397, 317, 288, 303),
             Map.of(
                     "germany", 1798627312054L,
                     "slow", 1798627323981L,
                     "free", 1798627334028L,
                     "pin", 1798627340847L,
                     "removed", 1798627352758L),
-            /* standingCopies= */ 16,
-            /* exportedKeys= */ 40);
+            new Counts(44, 40, 16, 6, 27));
 
     static final StampedRelease V0_5 = new StampedRelease(
+            "0.5",
             """
             tables:
               shop:
@@ -80,7 +81,7 @@ record StampedRelease(
               keyRules: ["sess:{customer}", {rule: "user:{customer}:* bounded", staleIfError: 365d}, "*{{customer}}*", {keys: "*:kept*", staleIfError: 1h}]
             """,
             "10bcfcb1-21f2-4526-83f8-fe2e5f10e039",
-            new Epochs(505, 490, 456, 463),
+            new Epochs(4, 505, 490, 456, 463),
             Map.of(
                     "free", 1798848317742L,
                     "germany", 1798848283620L,
@@ -89,8 +90,24 @@ record StampedRelease(
                     "readers", 1798848333621L,
                     "removed", 1798848354667L,
                     "slow", 1798848306341L),
-            /* standingCopies= */ 4,
-            /* exportedKeys= */ 72);
+            new Counts(76, 72, 4, 8, 33));
+
+    /** Its keys are forgotten so soon that the present code forgets some while it is checked. */
+    static final StampedRelease V0_6 = new StampedRelease(
+            "0.6",
+            V0_5.sections() + "shardMap: {forgetAfter: 40s, operationRetryWindow: 40s}\n",
+            "2a7a6440-6e1a-44bc-a973-2f943cdc26a0",
+            new Epochs(5, 498, 474, 451, 458),
+            Map.of(
+                    "free", 1799151557482L,
+                    "germany", 1799151554073L,
+                    "one", 1799151563141L,
+                    "pin", 1799151559287L,
+                    "readers", 1799151561160L,
+                    "removed", 1799151568375L,
+                    "slow", 1799151555917L,
+                    "still", 1799151566829L),
+            new Counts(99, 79, 21, 8, 33));
 
     /** Returns the lines of foreshard.yaml that follow the PostgreSQL partitions. */
     String settings(RedisServer redis, StoredCache cache) {
@@ -144,7 +161,7 @@ record StampedRelease(
                 deleted += sidecar.del(line.key());
             }
         }
-        assertEquals(exportedKeys, deleted);
+        assertEquals(counts.exportedKeys(), deleted);
         shop.damageRows();
         deployment.run(
                 "import", fixture.file("export").toString(), "--sidecar", deployment.sidecarUri(), "--overwrite");
