@@ -1,9 +1,11 @@
 package io.foreshard.executor;
 
+import static io.foreshard.executor.Outcome.assertFields;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.foreshard.cli.Foreshard;
 import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.configuration.Secret;
@@ -24,6 +26,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.Config;
@@ -182,6 +185,14 @@ class ForeshardCommandIT {
             assertTrue(list.out().startsWith("alice:profile\t" + target + "\tepoch "), list.out());
             String others = "alice:*\t" + home.partition() + "\tepoch " + home.epoch() + "\tby RULE";
             assertTrue(list.out().contains(others), list.out());
+            JsonNode entry = run("map", "get", "alice:profile", "--json").json();
+            assertFields("item partition epoch by migration", entry);
+            assertEquals(target, entry.path("partition").asText());
+            assertEquals(entry, run("map", "list", "alice", "--json").json().get(0));
+            assertEquals(
+                    1, run("migrate", "alice:profile", "--to", target, "--wait").code(), "it is there already");
+            assertEquals(
+                    1, run("migrate", "nobody:cart", "--to", target, "--wait").code(), "there is no such item");
             assertEquals(0, executor.frozen());
         }
     }
@@ -203,7 +214,9 @@ class ForeshardCommandIT {
                 String out = run("migrations").out();
                 return out.contains(id) && out.contains("SHADOWING") && out.contains("claim 1");
             });
-            assertTrue(run("migrations", "bob", "--json").out().contains("\"migration\" : \"" + id + "\""));
+            JsonNode listed = run("migrations", "bob", "--json").json().path(0);
+            assertFields("item source target state since epoch claim executor obstacle reason", listed);
+            assertEquals(id, listed.path("migration").asText());
             assertTrue(run("migrations", "bob", "--why").out().endsWith(", 24 accesses are expected\n"));
             assertFalse(run("migrations", "bob", "--state", "cooldown").out().contains(id));
             assertEquals(0, executor.frozen());
@@ -294,6 +307,9 @@ class ForeshardCommandIT {
             TestClient.await(
                     "the way back", SOON, () -> client.home(item).partition().equals(home.partition()));
             assertEquals("one", client.get(item).orElseThrow());
+            JsonNode history = run("history", "--customer", "carol", "--json").json();
+            assertEquals(Set.of("ABORTED", "MOVED"), Set.copyOf(history.findValuesAsText("outcome")));
+            assertTrue(history.findValuesAsText("trigger").contains("OPERATOR"), history::toString);
             watching.stop();
             assertEquals(0, executor.frozen());
         }
@@ -319,6 +335,16 @@ class ForeshardCommandIT {
         assertEquals(0, raised.code());
         assertTrue(Long.parseLong(raised.out().strip().replaceAll(".* ", "")) > 5_000_000, raised.out());
         assertEquals(2, run("epochs", "--raise-above", "-3").code());
+    }
+
+    @Test
+    @Order(4)
+    void the_ledger_has_the_fields_that_the_manual_names() throws IOException {
+        JsonNode ledger = run("ledger", "--json").json();
+        assertFields("treated control imposed advisedMoves advisedSavingMillis", ledger);
+        assertFields("moves savingMillis", ledger.path("assumedAdvice"));
+        assertFields("moves savingMillis", ledger.path("uncheckedAdvice"));
+        assertFields("moves", run("ledger", "--advice", "--json").json());
     }
 
     @Test
@@ -386,9 +412,9 @@ class ForeshardCommandIT {
         assertEquals(
                 "this pause has ended: incident\n",
                 run("resume", "--name", "incident").out());
-        assertEquals(
-                "there is no pause named incident\n",
-                run("resume", "--name", "incident").out());
+        Outcome again = run("resume", "--name", "incident");
+        assertEquals("there is no pause named incident\n", again.out());
+        assertEquals(0, again.code());
     }
 
     @Test
@@ -400,6 +426,10 @@ class ForeshardCommandIT {
         assertEquals(
                 "region mars is not in the configuration, which has [eu-west, us-east, ap-south]\n",
                 run("pause", "--region", "mars").err());
+        assertEquals(1, run("migrate", "alice:profile", "--to", "mars-1").code());
+        assertEquals(1, run("pause", "--region", "mars").code());
+        assertEquals(2, run("migrate").code());
+        assertEquals(2, run("no-such-command").code());
         assertEquals(1, run("map", "get", "no-item:").code());
         assertTrue(run("map", "get", "nobody").out().matches("nobody:\\*\t\\S+\tepoch \\d+\tby RULE\n"));
         assertTrue(run("map", "list", "nobody", "--json").out().contains("\"by\" : \"RULE\""));

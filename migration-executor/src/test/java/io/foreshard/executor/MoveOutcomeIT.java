@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.foreshard.cli.Foreshard;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.configuration.document.ConfigurationDocument;
 import io.foreshard.core.ItemId;
@@ -17,8 +17,6 @@ import io.foreshard.schemas.Verdict;
 import io.foreshard.servers.PostgresServer;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.io.UncheckedIOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -28,7 +26,6 @@ import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -52,8 +49,6 @@ class MoveOutcomeIT {
     private Path file;
     private TestClient client;
     private ExecutorProcess executor;
-
-    private record Outcome(int code, String out, String err) {}
 
     @BeforeAll
     void start() throws Exception {
@@ -171,7 +166,7 @@ class MoveOutcomeIT {
     }
 
     @Test
-    void anOldCopyThatCannotBeDeletedStaysAndEverythingSaysWhy() throws SQLException {
+    void anOldCopyThatCannotBeDeletedStaysAndEverythingSaysWhy() throws SQLException, IOException {
         ItemId item = itemInEurope("kept");
         refuse(servers.eu, "keep", item, DELETION, "the auditors need this value");
         succeed("migrate", item.key(), "--to", "us-1", "--wait");
@@ -182,7 +177,15 @@ class MoveOutcomeIT {
                 () -> succeed("migrations", item.key(), "--why").contains("blocked: "));
         String reason = "(?s).*the old copy in eu-1 cannot be deleted: .*the auditors need this value.*";
         assertMatches(reason, succeed("migrations", item.key(), "--why"));
-        assertMatches(reason, page("/migrations"));
+        assertMatches(
+                reason,
+                new ObjectMapper()
+                        .readTree(page("/migrations"))
+                        .findValuesAsText("obstacle")
+                        .toString());
+        assertMatches(
+                reason,
+                run("migrations", item.key(), "--json").json().at("/0/obstacle").asText());
         assertTrue(metrics().contains(ONE_BLOCKED));
         TestClient.await("the event", SOON, () -> !blockedEvents(item).isEmpty());
         assertMatches(reason, blockedEvents(item).get(0));
@@ -321,14 +324,6 @@ class MoveOutcomeIT {
     }
 
     private Outcome run(String... words) {
-        List<String> arguments = new ArrayList<>(List.of(words));
-        arguments.addAll(List.of("--config", file.toString()));
-        StringWriter out = new StringWriter();
-        StringWriter err = new StringWriter();
-        int code = Foreshard.commandLine()
-                .setOut(new PrintWriter(out))
-                .setErr(new PrintWriter(err))
-                .execute(arguments.toArray(String[]::new));
-        return new Outcome(code, out.toString(), err.toString());
+        return Outcome.of(file, words);
     }
 }

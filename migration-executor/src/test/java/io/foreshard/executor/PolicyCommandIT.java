@@ -1,5 +1,6 @@
 package io.foreshard.executor;
 
+import static io.foreshard.executor.Outcome.assertFields;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -106,10 +107,13 @@ class PolicyCommandIT {
         JsonNode listed = new ObjectMapper().readTree(succeed("policy", "list", "--json"));
         assertEquals("de", listed.get(0).get("id").asText());
         assertEquals(2, listed.size());
+        assertFields("customerPattern itemPattern allowedRegions pinnedPartition cooldownMillis", listed.get(0));
 
         JsonNode cart = new ObjectMapper().readTree(succeed("policy", "test", "de-vip:cart", "--json"));
         assertEquals("vip", cart.at("/policy/id").asText(), "the narrowest counts");
         assertTrue(cart.at("/regions/us-east/home").asBoolean());
+        assertFields("subject controlGroup residencyOf", cart);
+        assertFields("partition epoch allowed", cart.path("home"));
         JsonNode other = new ObjectMapper().readTree(succeed("policy", "test", "de-vip", "--json"));
         assertEquals("de", other.at("/policy/id").asText());
         assertEquals(false, other.at("/regions/us-east/copies").asBoolean(true));
@@ -122,6 +126,7 @@ class PolicyCommandIT {
         Outcome gone = run("policy", "show", "de");
         assertEquals(1, gone.code());
         assertEquals("no policy 'de'; there are [vip]\n", gone.err());
+        assertEquals(1, run("policy", "remove", "de").code());
         succeed("policy", "remove", "vip");
         assertEquals("no policy is in force\n", succeed("policy", "list"));
     }
@@ -158,7 +163,7 @@ class PolicyCommandIT {
     }
 
     @Test
-    void a_copy_that_no_sidecar_has_removed_from_a_cache_is_a_violation() {
+    void a_copy_that_no_sidecar_has_removed_from_a_cache_is_a_violation() throws IOException {
         succeed("policy", "set", "ch", "--customers", "ch-*", "--regions", "eu-west");
         try (Jedis cache = new Jedis("127.0.0.1", servers.ap.port())) {
             cache.mset("fsc:ch-1:cart", "1C and a copy", "fsc:ch-2:cart", "1L, a fill", "fsc:fr-1:cart", "1C, allowed");
@@ -169,7 +174,8 @@ class PolicyCommandIT {
             assertTrue(found.out().contains("forbidden: 1\n"), found.out());
 
             cache.del("fsc:ch-1:cart");
-            succeed("policy", "violations", "ch");
+            assertEquals(
+                    "[]", run("policy", "violations", "ch", "--json").json().toString());
         } finally {
             succeed("policy", "remove", "ch");
         }

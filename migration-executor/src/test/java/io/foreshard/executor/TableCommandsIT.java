@@ -139,6 +139,10 @@ class TableCommandsIT {
                     assertThrows(SQLException.class, () -> sql(servers.eu, "INSERT INTO orders VALUES (42, 9)"));
             assertEquals("FS001", elsewhere.getSQLState());
             TestClient.await("the clean-up", SOON, () -> count(servers.eu) == 0);
+            Outcome verified = run("tables", "verify", "43");
+            assertEquals(0, verified.code(), verified::toString);
+            assertEquals(1, run("tables", "verify", "nobody").code());
+            assertEquals(1, run("tables", "check", "no-such-group").code());
             sql(servers.us, "ALTER TABLE customers ADD CONSTRAINT no_bo CHECK (name <> 'Bo')");
             assertEquals(0, run("migrate", "43:shop", "--to", "us-1").code());
             TestClient.await(

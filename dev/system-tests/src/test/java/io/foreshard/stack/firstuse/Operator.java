@@ -15,6 +15,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -48,6 +49,17 @@ final class Operator {
         System.out.println("$ foreshard " + String.join(" ", words) + "\n" + result.output());
         assertEquals(expectedExitCode, result.exitCode(), result.output());
         return result.output();
+    }
+
+    /** Takes an action through the API, and returns the status of the answer. */
+    int act(String action, String customer, String item) throws IOException, InterruptedException {
+        Map<String, String> body = Map.of("customer", customer, "item", item, "by", "ana", "reason", "a test");
+        HttpRequest request = HttpRequest.newBuilder(api.resolve(action))
+                .header("Content-Type", "application/json")
+                .timeout(SOON)
+                .POST(HttpRequest.BodyPublishers.ofString(JSON.writeValueAsString(body)))
+                .build();
+        return http.send(request, HttpResponse.BodyHandlers.discarding()).statusCode();
     }
 
     JsonNode explain(String customer, Predicate<JsonNode> expected) throws Exception {

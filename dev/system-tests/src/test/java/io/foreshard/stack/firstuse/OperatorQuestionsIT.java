@@ -238,6 +238,9 @@ class OperatorQuestionsIT {
     @Order(7)
     void aHeldMoveSaysWhoHoldsItAndACancelledOneStaysOnRecord() throws Exception {
         create("jonas");
+        assertEquals(409, operator.act("cancel", "jonas", "cart"), "no migration runs");
+        assertEquals(200, operator.act("hold", "jonas", "cart"));
+        assertEquals(200, operator.act("release", "jonas", "cart"));
         operator.run(0, "hold", "jonas:cart", "--by", "ana", "--reason", "audit");
         operator.run(0, "migrate", "jonas:cart", "--to", "eu-west", "--by", "ana");
         operator.explain("jonas", answer -> answer.at("/items/0/move/held").asBoolean());

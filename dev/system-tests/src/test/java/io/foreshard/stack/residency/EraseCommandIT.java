@@ -135,6 +135,9 @@ final class EraseCommandIT {
         assertEquals(List.of("policy vip, which names the customer"), texts(record, "stays", "policies"));
         assertEquals(List.of("its state of the customer"), texts(record, "expires", "planner"));
         assertEquals("[\"analyzer\",\"planner\"]", record.path("unconfirmed").toString());
+        assertEquals("[]", record.path("tablesWithRows").toString());
+        assertEquals("[]", record.path("notSearched").toString());
+        assertEquals(0, record.path("largeObjects").asInt(-1));
         assertEquals(4, count(record, "eu-1", "values"));
         assertEquals(1, count(record, "eu-1", "rows of shop"));
         assertEquals(1, count(record, "us-1", "rows of shop"));
