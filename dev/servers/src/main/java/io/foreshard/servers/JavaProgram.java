@@ -65,17 +65,11 @@ public final class JavaProgram {
 
     /** Returns the command that runs an executor or a sidecar for a test, with the class path of this JVM and a heap such as {@code 192m}. */
     public static List<String> service(String heap, String mainClass, Path configuration, String... arguments) {
-        return service(classPath(), heap, mainClass, configuration, List.of(arguments));
-    }
-
-    /** The same with another class path, such as that of another release. */
-    public static List<String> service(
-            String classPath, String heap, String mainClass, Path configuration, List<String> arguments) {
         List<String> options = new ArrayList<>(SHORT_LIVED);
         options.addAll(List.of("-Xmx" + heap, "-Dlog4j2.configurationFile=classpath:log4j2-executor.xml"));
-        List<String> all = new ArrayList<>(arguments);
+        List<String> all = new ArrayList<>(List.of(arguments));
         all.addAll(List.of("--config", configuration.toString()));
-        return command(options, classPath, mainClass, all);
+        return command(options, classPath(), mainClass, all);
     }
 
     private static List<String> archivedJars(Path tuning) {

@@ -97,8 +97,6 @@ record ChaosRun(ChaosPlan plan, LocalStack stack, Path historyFile, ProgressLog 
                 Residency residency = new Residency(stack, load, regions.staying(), progress::log);
                 Operator operator = new Operator(stack, progress::log);
                 Interventions interventions = new Interventions(stack, operator, regions, load, shops)) {
-            load.useScripts();
-            load.useRegisters();
             load.start(plan.clients(), plan.seed());
             interventions.start(plan.length().dividedBy(2));
             Map<FaultKind, Integer> done = play(faults, residency, load);

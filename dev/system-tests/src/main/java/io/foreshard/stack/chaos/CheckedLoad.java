@@ -50,8 +50,6 @@ public final class CheckedLoad implements AutoCloseable {
     private final Tasks clients = new Tasks("chaos-client", MAX_CLIENTS);
     private final MigrationPressure migrations;
     private volatile boolean stopped;
-    private volatile boolean scripts;
-    private volatile boolean registers;
 
     /**
      * @param historyFile gets every operation
@@ -71,16 +69,6 @@ public final class CheckedLoad implements AutoCloseable {
                 seed);
     }
 
-    /** Makes the clients that start later count with scripts and transactions too. */
-    void useScripts() {
-        scripts = true;
-    }
-
-    /** Makes the clients write under conditions and delete too. */
-    void useRegisters() {
-        registers = true;
-    }
-
     /** @param number of connections, each with one operation after the other; in each region half of them read strictly */
     public void start(int number, long seed) {
         IntStream.range(0, number).forEach(i -> clients.start(() -> work(i, new Random(seed * 31 + i))));
@@ -91,9 +79,7 @@ public final class CheckedLoad implements AutoCloseable {
         int port = ports.get(index % ports.size());
         boolean strict = index / ports.size() % 2 == 0;
         try (SidecarConnection connection = new SidecarConnection("client-" + index, port, strict, history)) {
-            if (scripts) {
-                connection.useScripts();
-            }
+            connection.useScripts();
             while (!stopped) {
                 boolean answered = operate(connection, random, strict);
                 TimeUnit.MILLISECONDS.sleep(answered ? random.nextInt(2 * THINK_MILLIS) : FAILED_MILLIS);
@@ -102,7 +88,7 @@ public final class CheckedLoad implements AutoCloseable {
     }
 
     private boolean operate(SidecarConnection connection, Random random, boolean strict) {
-        if (registers && random.nextDouble() < REGISTERS) {
+        if (random.nextDouble() < REGISTERS) {
             return useRegister(connection, random, strict).isPresent();
         }
         return random.nextDouble() < EXPIRING
@@ -167,6 +153,11 @@ public final class CheckedLoad implements AutoCloseable {
             }
         }
         return violations;
+    }
+
+    /** Returns whether the clients delete this item, or the items of this customer. */
+    public static boolean isDeletedAtTimes(ItemId item) {
+        return Items.isRegister(item.key());
     }
 
     /** What has happened so far, in words. */

@@ -47,7 +47,7 @@ public final class ShopClients implements AutoCloseable {
         }
     }
 
-    /** Without signing up, since the stack may run an earlier release. */
+    /** Without signing up, so these customers start in the partition that has adopted the group. */
     private static void open(ShopCustomer customer) {
         try {
             Newcomers.open(customer, false);
@@ -74,9 +74,8 @@ public final class ShopClients implements AutoCloseable {
                 .toList();
     }
 
-    /** Starts the purchases, or resumes them after {@link #stop}. */
+    /** Starts the purchases. */
     public void start() {
-        stopped = false;
         shoppers.forEach(shopper -> threads.start(() -> work(shopper)));
     }
 

@@ -49,7 +49,7 @@ final class SidecarConnection implements AutoCloseable {
         this.history = history;
     }
 
-    /** From now on it also counts with scripts and transactions, which the sidecars of earlier releases refuse. */
+    /** From now on it also counts with scripts and transactions. */
     void useScripts() {
         scripts = true;
     }

@@ -14,7 +14,7 @@ import java.util.Set;
 /** Sees by the scores whether the analyzer works, and whether it still knows the items that it knew. Thread-safe. */
 final class ScoreWatch {
 
-    /** With windows of a few seconds, the planners of releases 0.3 to 0.5 can miss their savepoint; see {@code upgrade-notes.md}. */
+    /** Each phase of the run waits for a window to end. */
     static final Duration WINDOW = Duration.ofMinutes(1);
 
     static final Duration LATENESS = Duration.ofSeconds(1);

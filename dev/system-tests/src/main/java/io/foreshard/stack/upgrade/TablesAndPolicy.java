@@ -7,7 +7,6 @@ import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
 import io.foreshard.servers.Programs;
 import io.foreshard.stack.LocalStack;
-import io.foreshard.stack.Release;
 import io.foreshard.stack.StackException;
 import io.foreshard.stack.chaos.CheckedLoad;
 import io.foreshard.stack.chaos.Residency;
@@ -28,11 +27,7 @@ final class TablesAndPolicy implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
-    /** Release 0.2 waits only 3 s for a connection, which a cold JVM on a busy machine can miss. */
-    private static final int INSTALL_ATTEMPTS = 3;
-
     private final LocalStack stack;
-    private final Release earlier;
     private final ProgressLog progress;
     private final ShopClients shop;
     private final Residency residency;
@@ -41,17 +36,16 @@ final class TablesAndPolicy implements AutoCloseable {
     /** Creates and adopts the shop's tables. */
     TablesAndPolicy(LocalStack stack, CheckedLoad load, long seed, ProgressLog progress) {
         this.stack = stack;
-        this.earlier = stack.installed();
         this.progress = progress;
         this.shop = new ShopClients(stack, seed);
         this.residency = new Residency(stack, load, seed, progress::log);
     }
 
-    /** Returns when the policy is in force. It must be the earlier release that stores it, so the run cannot continue without it. */
+    /** Returns when the policy is in force. It must be release 0.6 that stores it, so the run cannot continue without it. */
     void setPolicy() throws InterruptedException {
         residency.begin();
         if (!residency.awaitEnforced()) {
-            throw new StackException("the earlier release did not set and confirm the placement policy in time");
+            throw new StackException("release 0.6 did not set and confirm the placement policy in time");
         }
     }
 
@@ -61,44 +55,17 @@ final class TablesAndPolicy implements AutoCloseable {
         awaitMove();
     }
 
-    /** Takes the manual's step for the table group, which the way back leaves out, and returns when a customer has moved. */
-    void reinstall() throws InterruptedException {
-        if (stack.installed().equals(Release.CURRENT)) {
-            requireInstallation();
-        }
-        awaitMove();
-    }
-
-    /**
-     * Installs the group with the earlier release and with this one, while this one's executors run. The installation of an earlier release deadlocks with
-     * purchases and with its own executors, so the manual asks for a moment without either.
-     */
-    void installBothReleases() throws InterruptedException {
-        stopShop();
-        for (Release release : List.of(earlier, Release.CURRENT)) {
-            stack.install(release);
-            requireInstallation();
-        }
-        startShop();
-    }
-
-    private void requireInstallation() {
+    /** Installs the group with the release that is installed, while the customers buy. */
+    void install() {
         progress.log("foreshard tables install");
-        Programs.Result result = install();
-        for (int attempt = 1; result.exitCode() != 0 && attempt < INSTALL_ATTEMPTS; attempt++) {
-            progress.log("once more, after: " + result.output().strip());
-            result = install();
-        }
+        Programs.Result result = stack.installed().foreshard(stack.configurationFile(), "tables", "install", Shop.ITEM);
         if (result.exitCode() != 0) {
             throw new StackException("foreshard tables install failed: " + result.output());
         }
     }
 
-    private Programs.Result install() {
-        return stack.installed().foreshard(stack.configurationFile(), "tables", "install", Shop.ITEM);
-    }
-
-    private void awaitMove() throws InterruptedException {
+    /** Returns when a customer has moved, or notes that none does. */
+    void awaitMove() throws InterruptedException {
         var configuration = stack.configuration();
         var options = ConfiguredEtcd.options(
                 configuration.etcd(), configuration.controlPlaneRegions().get(0));

@@ -30,9 +30,8 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true,
         sortOptions = false,
         description = {
-            "Starts a deployment of an earlier release in two regions, with clients that write and read while items migrate; upgrades it to",
-            "this build, goes back, and upgrades it again with sidecars before executors, as docs/operations/upgrade.md says.",
-            "At the end, and still under load, it lets the stores forget ended keys.",
+            "Starts a deployment of release 0.6 in two regions, with a table group, a policy, and clients that write and read while items migrate.",
+            "Upgrades it to this build, goes back, and upgrades it again with sidecars before executors, as docs/operations/upgrade.md says.",
             "Exit code 0 if nothing was lost, doubled or stuck, 3 if something was, 1 if the run itself failed."
         })
 public final class Upgrade implements Callable<Integer> {
@@ -43,18 +42,10 @@ public final class Upgrade implements Callable<Integer> {
     private static final Region FAR = new Region("eu-west");
 
     @Option(
-            names = "--from",
-            paramLabel = "RELEASE",
-            converter = EarlierRelease.Converter.class,
-            description =
-                    "The number or the commit of the earlier release: ${COMPLETION-CANDIDATES}; from 0.2 on with a table group and a policy (default: ${DEFAULT-VALUE})")
-    private EarlierRelease from = EarlierRelease.latest();
-
-    @Option(
             names = "--released",
             required = true,
             paramLabel = "FOLDER",
-            description = "A built checkout of that release; without this option, scripts/upgrade-test builds one")
+            description = "A built checkout of release 0.6; without this option, scripts/upgrade-test builds one")
     private Path released = Path.of("target", "released");
 
     @Option(names = "--json", description = "Print the result as JSON")
@@ -79,31 +70,31 @@ public final class Upgrade implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, InterruptedException {
         long start = System.nanoTime();
-        Release earlier = Release.builtIn(released);
+        Release previous = Release.builtIn(released);
         LoadResult result;
         TerminalProgress starting = new TerminalProgress(System.err);
-        try (LocalStack stack = LocalStack.start(options(earlier), starting)) {
+        try (LocalStack stack = LocalStack.start(options(previous), starting)) {
             ProgressLog progress = new ProgressLog(spec.commandLine().getErr());
-            result = new UpgradeRun(stack, from, earlier, progress).run(seed);
+            result = new UpgradeRun(stack, previous, progress).run(seed);
         }
         Map<String, Object> run = new LinkedHashMap<>();
-        run.put("from", from.toString());
         run.put("seconds", Duration.ofNanos(System.nanoTime() - start).toSeconds());
         Map<String, Object> report = result.report(run);
         System.out.println(json ? Report.toJson(report) : LoadResult.inWords(report));
         return result.isClean() ? 0 : VIOLATED;
     }
 
-    /** Two partitions, a Flink cluster, and windows that end during the run. One partition is a Redis unless a table group needs both. */
-    private StackOptions options(Release earlier) {
+    /** Two partitions, a Flink cluster, and windows that end during the run. */
+    private StackOptions options(Release previous) {
         return StackOptions.defaults(runFolder).with(stack -> {
             stack.regions = List.of(NEAR, FAR);
             stack.roundTrips = Map.of(NEAR, Map.of(FAR, Duration.ofMillis(12)));
-            stack.store = from.hasTablesAndPolicies() ? StoreKind.POSTGRES : StoreKind.MIXED;
-            stack.settings.putAll(from.hasTablesAndPolicies() ? Shop.SETTINGS : Map.of());
+            stack.store = StoreKind.POSTGRES;
+            stack.settings.putAll(Shop.SETTINGS);
             stack.flink = FlinkMode.CLUSTER;
-            stack.release = earlier;
+            stack.release = previous;
             stack.settings.put("controlGroup.share", "0");
+            stack.settings.put("shardMap.forgetAfter", "1m");
             stack.settings.put("executor.cooldown", "1s");
             stack.settings.put("executor.migrationDeadline", "30s");
             // With this deadline, most moves on probation end by themselves before the final audit would cancel them.

@@ -6,7 +6,6 @@ import io.foreshard.core.ItemId;
 import io.foreshard.core.recovery.KnownStores;
 import io.foreshard.schemas.MobilityScore;
 import io.foreshard.schemas.codec.Topic;
-import io.foreshard.servers.Programs;
 import io.foreshard.stack.DirectStores;
 import io.foreshard.stack.LocalStack;
 import io.foreshard.stack.Release;
@@ -24,9 +23,10 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
- * What {@code docs/operations/upgrade.md} says of an upgrade and of the way back, on a stack of the earlier release with clients. For one
+ * What {@code docs/operations/upgrade.md} says of an upgrade and of the way back, on a stack of release 0.6 with clients. For one
  * thread.
  */
 final class UpgradeRun {
@@ -39,24 +39,20 @@ final class UpgradeRun {
     private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
     /** With all processes of one release. */
-    private static final Duration PAUSE = Duration.ofSeconds(15);
+    private static final Duration OBSERVATION = Duration.ofSeconds(15);
 
     private final LocalStack stack;
-    private final EarlierRelease from;
-    private final Release earlier;
+    private final Release previous;
     private final ProgressLog progress;
+    private final NamedPause namedPause;
     private final ScoreWatch scores = new ScoreWatch();
     private final List<Violation> violations = new ArrayList<>();
 
-    UpgradeRun(LocalStack stack, EarlierRelease from, Release earlier, ProgressLog progress) {
+    UpgradeRun(LocalStack stack, Release previous, ProgressLog progress) {
         this.stack = stack;
-        this.from = from;
-        this.earlier = earlier;
+        this.previous = previous;
         this.progress = progress;
-    }
-
-    private interface Step {
-        void run() throws InterruptedException;
+        this.namedPause = new NamedPause(stack, previous);
     }
 
     /** Jobs that are stopped. */
@@ -65,68 +61,54 @@ final class UpgradeRun {
     @SuppressWarnings("try") // the scores arrive in a thread of their own
     LoadResult run(long seed) throws IOException, InterruptedException {
         Path history = stack.runFolder().resolve("history.jsonl");
-        List<ItemId> customers = from.hasTablesAndPolicies() ? ShopClients.items() : List.of();
-        try (CheckedLoad load = new CheckedLoad(stack, history, seed, progress, customers);
+        try (CheckedLoad load = new CheckedLoad(stack, history, seed, progress, ShopClients.items());
                 TopicTail<MobilityScore> tail = new TopicTail<>(
-                        stack.configuration(), Topic.MOBILITY_SCORES, MobilityScore.class, scores::onScore)) {
-            if (!from.hasTablesAndPolicies()) {
-                load.start(CLIENTS, seed);
-                upgradeAndReturn(load, () -> {});
-                forgetAndStopJobs(load);
-                return load.end(STALENESS_BOUND).with(violations);
-            }
-            try (TablesAndPolicy tables = new TablesAndPolicy(stack, load, seed, progress)) {
-                tables.setPolicy();
-                load.start(CLIENTS, seed);
-                tables.startShop();
-                upgradeAndReturn(load, tables::reinstall);
-                tables.installBothReleases();
-                forgetAndStopJobs(load);
-                tables.stopShop();
-                return load.end(STALENESS_BOUND).with(violations).with(tables.end());
-            }
+                        stack.configuration(), Topic.MOBILITY_SCORES, MobilityScore.class, scores::onScore);
+                TablesAndPolicy tables = new TablesAndPolicy(stack, load, seed, progress)) {
+            tables.setPolicy();
+            load.start(CLIENTS, seed);
+            tables.startShop();
+            upgradeAndReturn(load, tables);
+
+            requireStamps();
+            violations.addAll(scores.violations());
+            violations.addAll(namedPause.violations());
+            // The final audit waits for all moves to end, and a planner would go on requesting new ones.
+            stopJobs();
+            tables.stopShop();
+            return load.end(STALENESS_BOUND).with(violations).with(tables.end());
         }
     }
 
-    /** @param afterChange runs each time when all processes are of one release again */
-    private void upgradeAndReturn(CheckedLoad load, Step afterChange) throws InterruptedException {
+    private void upgradeAndReturn(CheckedLoad load, TablesAndPolicy tables) throws InterruptedException {
         List<String> services = stack.services();
         List<String> sidecarsFirst = new ArrayList<>(services);
         Collections.reverse(sidecarsFirst);
         scores.awaitScores(TIMEOUT);
-        pause(load, "release " + from);
+        observe(load, "release 0.6");
 
         Savepoint first = stopJobs();
-        change(Release.CURRENT, services, first, load);
-        afterChange.run();
-        pause(load, "this build");
+        initialize(Release.CURRENT);
+        tables.install();
+        restart(services, first, load);
+        tables.awaitMove();
+        observe(load, "this build");
 
         stopJobs();
-        change(earlier, services, first, load);
-        afterChange.run();
-        pause(load, "release " + from + " again");
+        initialize(previous);
+        restart(services, first, load);
+        tables.awaitMove();
+        // The way back needs no installation, but the next schema migration may bring one.
+        tables.install();
+        tables.awaitMove();
+        observe(load, "release 0.6 again");
 
-        change(Release.CURRENT, sidecarsFirst, stopJobs(), load);
-        afterChange.run();
-        pause(load, "this build again");
-    }
-
-    private void forgetAndStopJobs(CheckedLoad load) throws InterruptedException {
-        startForgetting();
-        pause(load, "this build, which forgets");
-
-        requireStamps();
-        violations.addAll(scores.violations());
-        // The final audit waits for all moves to end, and a planner would go on requesting new ones.
-        stopJobs();
-    }
-
-    private void startForgetting() {
-        progress.log("foreshard start-forgetting");
-        Programs.Result result = Release.CURRENT.foreshard(stack.configurationFile(), "start-forgetting", "--yes");
-        if (result.exitCode() != 0) {
-            violations.add(new Violation(Violation.Kind.STUCK, "start-forgetting", result.output()));
-        }
+        Savepoint second = stopJobs();
+        initialize(Release.CURRENT);
+        tables.install();
+        restart(sidecarsFirst, second, load);
+        tables.awaitMove();
+        observe(load, "this build again");
     }
 
     private void requireStamps() {
@@ -141,20 +123,28 @@ final class UpgradeRun {
     }
 
     private Savepoint stopJobs() {
-        Set<ItemId> items = scores.scored();
+        // The analyzer rightly forgets a key that was deleted.
+        Set<ItemId> items = scores.scored().stream()
+                .filter(item -> !CheckedLoad.isDeletedAtTimes(item))
+                .collect(Collectors.toSet());
         progress.log("flink stop");
         return new Savepoint(stack.stopJobs(), items);
     }
 
-    private void change(Release to, List<String> order, Savepoint savepoint, CheckedLoad load)
-            throws InterruptedException {
-        stack.install(to);
+    /** The named pause ends before the restarts, so that items move while the processes of both releases run. */
+    private void initialize(Release next) {
+        namedPause.begin();
+        stack.install(next);
         progress.log("foreshard init");
         stack.initialize();
+        namedPause.end();
+    }
+
+    private void restart(List<String> order, Savepoint savepoint, CheckedLoad load) throws InterruptedException {
         for (String service : order) {
             progress.log("restarting " + service + "; " + load.summary());
             stack.restartUntilReady(service);
-            if (to.equals(Release.CURRENT) && service.startsWith("sidecar ")) {
+            if (service.startsWith("sidecar ")) {
                 violations.addAll(load.probe(service));
             }
         }
@@ -164,8 +154,8 @@ final class UpgradeRun {
         scores.awaitScores(TIMEOUT);
     }
 
-    private void pause(CheckedLoad load, String release) throws InterruptedException {
-        Thread.sleep(PAUSE.toMillis());
+    private void observe(CheckedLoad load, String release) throws InterruptedException {
+        Thread.sleep(OBSERVATION.toMillis());
         progress.log("all of " + release + "; " + load.summary());
     }
 }

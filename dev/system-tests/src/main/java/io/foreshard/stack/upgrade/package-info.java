@@ -1,5 +1,5 @@
 /**
- * An earlier release and this one side by side.
+ * Release 0.6 and this build side by side.
  *
  * <p>This package is internal and may change in any release.
  */
