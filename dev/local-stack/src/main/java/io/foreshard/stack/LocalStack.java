@@ -261,6 +261,7 @@ public final class LocalStack implements AutoCloseable {
             if (plan.options.startsWithoutDelays) {
                 proxy().removeDelays();
             }
+            plan.options.beforeInit.accept(this);
             initialize();
             plan.options.setUp.accept(this);
             stages.start(services);

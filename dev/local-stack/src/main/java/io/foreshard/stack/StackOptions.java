@@ -28,6 +28,9 @@ public final class StackOptions {
      */
     public boolean startsWithoutDelays;
 
+    /** Runs when the servers have started, before {@code foreshard init}. */
+    public Consumer<LocalStack> beforeInit = stack -> {};
+
     /** Runs after {@code foreshard init}, before the services start and compete for the CPUs. */
     public Consumer<LocalStack> setUp = stack -> {};
 

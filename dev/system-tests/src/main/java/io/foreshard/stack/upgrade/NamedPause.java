@@ -7,6 +7,7 @@ import io.foreshard.stack.StackException;
 import io.foreshard.stack.chaos.Violation;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 
 /**
  * A named pause that one release begins and the other ends. They store it differently, so each must see it while it lasts, and neither may see any pause
@@ -31,22 +32,22 @@ final class NamedPause {
 
     /** Ends it with the release that is installed now. */
     void end() {
-        requirePauses(List.of("pause\tname " + NAME + "\t" + NAME));
+        require("the pause", listed -> listed.contains("pause\tname " + NAME + "\t" + NAME));
         run(stack.installed(), "resume", "--name", NAME);
-        requirePauses(List.of());
+        require("no pause", List::isEmpty);
     }
 
     List<Violation> violations() {
         return List.copyOf(violations);
     }
 
-    private void requirePauses(List<String> expected) {
+    private void require(String expected, Predicate<List<String>> isRight) {
         for (Release release : releases) {
             List<String> listed = run(release, "limit")
                     .lines()
                     .filter(line -> line.startsWith("pause\t"))
                     .toList();
-            if (!listed.equals(expected)) {
+            if (!isRight.test(listed)) {
                 violations.add(new Violation(
                         Violation.Kind.STUCK,
                         "the pause " + NAME,

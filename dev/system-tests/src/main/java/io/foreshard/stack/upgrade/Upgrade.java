@@ -32,6 +32,7 @@ import picocli.CommandLine.Spec;
         description = {
             "Starts a deployment of release 0.6 in two regions, with a table group, a policy, and clients that write and read while items migrate.",
             "Upgrades it to this build, goes back, and upgrades it again with sidecars before executors, as docs/operations/upgrade.md says.",
+            "The stores forget ended keys from the first upgrade on.",
             "Exit code 0 if nothing was lost, doubled or stuck, 3 if something was, 1 if the run itself failed."
         })
 public final class Upgrade implements Callable<Integer> {
@@ -93,6 +94,7 @@ public final class Upgrade implements Callable<Integer> {
             stack.settings.putAll(Shop.SETTINGS);
             stack.flink = FlinkMode.CLUSTER;
             stack.release = previous;
+            stack.beforeInit = Forgetting::leaveOff;
             stack.settings.put("controlGroup.share", "0");
             stack.settings.put("shardMap.forgetAfter", "1m");
             stack.settings.put("executor.cooldown", "1s");

@@ -9,6 +9,7 @@ import io.foreshard.schemas.codec.Topic;
 import io.foreshard.stack.DirectStores;
 import io.foreshard.stack.LocalStack;
 import io.foreshard.stack.Release;
+import io.foreshard.stack.StackException;
 import io.foreshard.stack.TopicTail;
 import io.foreshard.stack.chaos.CheckedLoad;
 import io.foreshard.stack.chaos.LoadResult;
@@ -88,7 +89,9 @@ final class UpgradeRun {
         observe(load, "release 0.6");
 
         Savepoint first = stopJobs();
+        requireForgetting(false);
         initialize(Release.CURRENT);
+        requireForgetting(true);
         tables.install();
         restart(services, first, load);
         tables.awaitMove();
@@ -109,6 +112,12 @@ final class UpgradeRun {
         restart(sidecarsFirst, second, load);
         tables.awaitMove();
         observe(load, "this build again");
+    }
+
+    private void requireForgetting(boolean expected) {
+        if (Forgetting.isOn(stack) != expected) {
+            throw new StackException("the stores must forget keys from this build's init on, and not before");
+        }
     }
 
     private void requireStamps() {
