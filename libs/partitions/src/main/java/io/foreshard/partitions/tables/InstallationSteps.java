@@ -27,6 +27,18 @@ final class InstallationSteps {
 
     static final VersionedSql SQL = withSteps(CREATIONS, CONVERSIONS);
 
+    /**
+     * Release 0.3 recorded no steps, but a function that came with it proves the first one. Repeating that step would lock tables that the application's
+     * writes use.
+     */
+    private static final String UNLESS_TAKEN = """
+            DO $unless$ BEGIN IF to_regproc('foreshard_tables.close_group') IS NULL THEN
+            EXECUTE $first$
+            %s
+            $first$;
+            END IF; END $unless$;
+            """;
+
     /** psql continues after an error, so the second transaction cannot count on the first. */
     private static final String NOT_CREATED =
             "DO $$ BEGIN RAISE 'the first transaction of the installation has failed; run both again'; END $$;";
@@ -94,6 +106,7 @@ final class InstallationSteps {
     }
 
     private static String step(int number) {
-        return Scripts.resource("step-" + number + ".sql");
+        String script = Scripts.resource("step-" + number + ".sql");
+        return number == 1 ? UNLESS_TAKEN.formatted(script) : script;
     }
 }

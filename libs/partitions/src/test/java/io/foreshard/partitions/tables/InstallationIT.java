@@ -133,6 +133,14 @@ class InstallationIT {
     }
 
     @Test
+    void theSecondTransactionRefusesToRunWithoutTheFirst() throws SQLException {
+        shops.execute(EU, "COMMENT ON TABLE foreshard_tables.table_group IS 'Foreshard: step=3 revision=3'");
+        SQLException refusal =
+                assertThrows(SQLException.class, () -> shops.execute(EU, InstallationSteps.secondTransaction()));
+        assertTrue(String.valueOf(refusal.getMessage()).contains("run both again"), refusal::toString);
+    }
+
+    @Test
     void anInstallationKeepsTheFunctionsOfALaterRelease() throws SQLException {
         VersionedSql present = InstallationSteps.SQL;
         VersionedSql later = new VersionedSql(

@@ -17,11 +17,11 @@ class InstallationStepsTest {
 
     @Test
     void aStepThatDatabasesHaveTakenStaysAsItIs() {
-        assertEquals(-733960642, InstallationSteps.SQL.steps().get(0).hashCode(), "put the change into a new step");
-        assertEquals(166701035, InstallationSteps.SQL.steps().get(1).hashCode(), "put the change into a new step");
-        assertEquals(-419926482, InstallationSteps.SQL.steps().get(2).hashCode(), "put the change into a new step");
-        assertEquals(-1407419365, InstallationSteps.SQL.steps().get(3).hashCode(), "put the change into a new step");
-        assertEquals(-1241460559, InstallationSteps.SQL.steps().get(4).hashCode(), "put the change into a new step");
-        assertEquals(953199972, InstallationSteps.SQL.steps().get(5).hashCode(), "put the change into a new step");
+        assertEquals(-733960642, Scripts.resource("step-1.sql").hashCode(), "put the change into a new step");
+        assertEquals(166701035, Scripts.resource("step-2.sql").hashCode(), "put the change into a new step");
+        assertEquals(-419926482, Scripts.resource("step-3.sql").hashCode(), "put the change into a new step");
+        assertEquals(-1407419365, Scripts.resource("step-4.sql").hashCode(), "put the change into a new step");
+        assertEquals(-1241460559, Scripts.resource("step-5.sql").hashCode(), "put the change into a new step");
+        assertEquals(953199972, Scripts.resource("step-6.sql").hashCode(), "put the change into a new step");
     }
 }

@@ -189,6 +189,8 @@ BEGIN; ALTER TABLE bills ALTER due TYPE timestamptz USING due AT TIME ZONE 'Amer
 BEGIN; ALTER TABLE bills DROP cents, ADD cents int; SELECT foreshard_tables.bring_back('g', '1'); ROLLBACK;
 --! expect a amount of public.bills has changed from integer to bigint
 ALTER TABLE bills ALTER cents TYPE bigint; ALTER TABLE bills RENAME cents TO amount; SELECT foreshard_tables.column_changes('g', '1');
+--! expect a amount of public.bills has changed from integer to bigint
+BEGIN; SELECT foreshard_tables.bring_back('g', '1'); SELECT current_setting('foreshard.column_changes'); ROLLBACK;
 --! back a
 --! expect a 1999
 SELECT amount FROM bills;
