@@ -35,6 +35,7 @@
               <sourceDirectory>${project.basedir}/src/main/avro</sourceDirectory>
               <imports>
                 <import>${project.basedir}/src/main/avro/AccessAnomaly.avsc</import>
+                <import>${project.basedir}/src/main/avro/AnomalyUpdate.avsc</import>
                 <import>${project.basedir}/src/main/avro/MobilityScore.avsc</import>
                 <import>${project.basedir}/src/main/avro/MigrationEvent.avsc</import>
               </imports>

@@ -13,7 +13,7 @@ public final class AccessPatternAnalyzer {
             "AccessPatternAnalyzer",
             "access-pattern-analyzer",
             "Reads access-logs, forecasts each item's demand by region, and writes mobility-scores, access-runs,"
-                    + " access-anomalies and region-alarms.",
+                    + " access-anomalies, anomaly-updates and region-alarms.",
             configuration -> configuration.analyzer().parallelism(),
             configuration -> configuration.analyzer().checkpointInterval(),
             AnalyzerGraph::connect,

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.foreshard.schemas.CustomerReport;
+import io.foreshard.schemas.AnomalyUpdate;
 import io.foreshard.schemas.MobilityScore;
 import io.foreshard.schemas.codec.Topic;
 import java.nio.file.Path;
@@ -67,11 +67,11 @@ class JsonTopicsIT {
                 update.required("observed").asDouble()
                         > anomaly.required("observed").asDouble(),
                 update::toString);
-        try (var reports = deployment.topics.tail(Topic.CUSTOMER_REPORTS, CustomerReport.class)) {
+        try (var updates = deployment.topics.tail(Topic.ANOMALY_UPDATES, AnomalyUpdate.class)) {
             Eventually.holds(
                     JsonDeployment.SOON,
-                    () -> reports.read().stream()
-                            .anyMatch(report -> report.getQueryId().equals("anomaly|" + id)),
+                    () -> updates.read().stream()
+                            .anyMatch(inAvro -> inAvro.getId().equals(id)),
                     () -> "the update in Avro");
         }
         assertEquals(

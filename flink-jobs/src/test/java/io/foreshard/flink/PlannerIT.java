@@ -16,7 +16,6 @@ import io.foreshard.schemas.MobilityScore;
 import io.foreshard.schemas.PlacementPolicy;
 import io.foreshard.schemas.PrefetchHint;
 import io.foreshard.schemas.RegionForecast;
-import io.foreshard.schemas.codec.AlignedMeansHeader;
 import io.foreshard.schemas.codec.RecordCodec;
 import io.foreshard.schemas.codec.Topic;
 import io.foreshard.servers.KafkaServer;
@@ -164,18 +163,17 @@ class PlannerIT {
             return; // an item would follow Europe's last run
         }
         for (ItemId item : items) {
-            writeWithMeansInHeader(topics, Turns.score(item, "us-east-1", 7, end));
+            writeWithAlignedMeans(topics, Turns.score(item, "us-east-1", 7, end));
         }
         Thread.sleep(400);
     }
 
-    /** The record's own windows are left empty, so there is no hint unless the header reaches the decision. */
-    private static void writeWithMeansInHeader(TestTopics topics, MobilityScore score) throws Exception {
-        List<Float> means = score.getForecasts().stream()
-                .flatMap(forecast -> forecast.getWindowMeans().stream())
-                .toList();
+    /** The record's own windows are left empty, so there is no hint unless the aligned means reach the decision. */
+    private static void writeWithAlignedMeans(TestTopics topics, MobilityScore score) throws Exception {
+
         List<RegionForecast> empty = score.getForecasts().stream()
                 .map(forecast -> RegionForecast.newBuilder(forecast)
+                        .setAlignedMeans(forecast.getWindowMeans())
                         .setWindowMeans(
                                 Collections.nCopies(forecast.getWindowMeans().size(), 0f))
                         .build())
@@ -186,8 +184,7 @@ class PlannerIT {
                 RecordCodec.of(MobilityScore.class)
                         .encode(MobilityScore.newBuilder(score)
                                 .setForecasts(empty)
-                                .build()),
-                Map.of(AlignedMeansHeader.NAME, AlignedMeansHeader.format(means).orElseThrow()));
+                                .build()));
     }
 
     private static MigrationRequest awaitRequest(TestTopics.Tail<MigrationRequest> requests, ItemId item, String target)

@@ -73,13 +73,6 @@ public final class TestTopics implements AutoCloseable {
         flush();
     }
 
-    public void write(Topic topic, String key, byte[] value, Map<String, String> headers) throws Exception {
-        var record = new ProducerRecord<>(prefix + topic.topicName(), key.getBytes(UTF_8), value);
-        headers.forEach((name, text) -> record.headers().add(name, text.getBytes(UTF_8)));
-        send(record);
-        flush();
-    }
-
     /** Writes without waiting. */
     public void send(Topic topic, String key, byte[] value) {
         send(new ProducerRecord<>(prefix + topic.topicName(), key == null ? null : key.getBytes(UTF_8), value));

@@ -61,7 +61,7 @@ public final class Turns {
                             .map(turn -> turn.equals(region) ? (float) perHour : 0)
                             .toList();
                     double mean = perHour / REGIONS.size();
-                    return new RegionForecast(region, mean, 0.8 * mean, 1.2 * mean, "profile", means, 1.0);
+                    return new RegionForecast(region, mean, 0.8 * mean, 1.2 * mean, "profile", means, 1.0, List.of());
                 })
                 .toList();
         return MobilityScore.newBuilder()

@@ -33,6 +33,8 @@ import org.junit.jupiter.api.io.TempDir;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ScoresCommandIT {
 
+    private static final String REASON = "raised from 0.25 by a visit: the last access came from us";
+
     private Path file;
 
     @BeforeAll
@@ -54,7 +56,9 @@ class ScoresCommandIT {
                     score("ann:cart", 0.9),
                     score("ann:cart", 0.25),
                     score("ann:notes", 0),
-                    score("anna:cart", 1 / 3.0))) {
+                    MobilityScore.newBuilder(score("anna:cart", 1 / 3.0))
+                            .setReason(REASON)
+                            .build())) {
                 servers.publish(
                         Topic.MOBILITY_SCORES,
                         RecordKeys.ofCustomer(score.getCustomerId()),
@@ -80,17 +84,16 @@ class ScoresCommandIT {
     }
 
     @Test
-    void theFormsOfEarlierReleasesPrintAllRecords() {
+    void withoutACustomerAllRecordsArePrinted() {
         assertEquals(4, run("scores").out().lines().count());
         assertEquals(4, run("scores", "mobility-scores").out().lines().count());
     }
 
     @Test
     void onlyAScoreThatAVisitHasRaisedHasAReason() {
-        String reason = "raised from 0.25 by a visit: the last access came from us";
 
-        assertTrue(run("scores", "anna").out().strip().endsWith(reason));
-        assertTrue(run("scores", "anna", "--json").out().strip().endsWith("\"reason\": \"" + reason + "\"}"));
+        assertTrue(run("scores", "anna").out().strip().endsWith(REASON));
+        assertTrue(run("scores", "anna", "--json").out().strip().endsWith("\"reason\": \"" + REASON + "\"}"));
         assertFalse(run("scores", "ann").out().contains("raised"));
     }
 

@@ -39,7 +39,7 @@ record AccessDecoding(
         AccessRecords records = new AccessRecords(
                 mapping, settings.topology().regions(), own, note -> LOG.warn("accessLogs: {}", VisibleText.of(note)));
         AccessValidation validation = new AccessValidation(settings, InstantSource.system());
-        return (topic, value, out) -> records.read(topic, value, new Validated(validation, out));
+        return (topic, value, headers, out) -> records.read(topic, value, new Validated(validation, out));
     }
 
     /** An access that fails the validation still counts for its region. */

@@ -1,7 +1,5 @@
 package io.foreshard.flink.analyzer;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.foreshard.analysis.AnalyzerSettings;
 import io.foreshard.configuration.AccessLogConfiguration;
 import io.foreshard.configuration.DurationText;
@@ -16,8 +14,6 @@ import io.foreshard.flink.topics.RecordSink;
 import io.foreshard.flink.topics.RecordSource;
 import io.foreshard.flink.wire.LogCounts;
 import io.foreshard.flink.wire.MapChanges;
-import io.foreshard.flink.wire.Outgoing;
-import io.foreshard.flink.wire.OutgoingCodec;
 import io.foreshard.flink.wire.Received;
 import io.foreshard.flink.wire.RecordType;
 import io.foreshard.logs.AccessRecords;
@@ -25,6 +21,7 @@ import io.foreshard.schemas.AccessAnomaly;
 import io.foreshard.schemas.AccessEvent;
 import io.foreshard.schemas.AccessRun;
 import io.foreshard.schemas.AnalyzerParameters;
+import io.foreshard.schemas.AnomalyUpdate;
 import io.foreshard.schemas.CustomerQuery;
 import io.foreshard.schemas.CustomerReport;
 import io.foreshard.schemas.MapScope;
@@ -77,17 +74,17 @@ public final class AnalyzerGraph {
                 .uid("accesses");
         wiring.unbuffered(accesses);
         DataStream<Directive> ticks = accesses.getSideOutput(AccessCounting.TICKS);
-        SingleOutputStreamOperator<Outgoing<MobilityScore>> scores = accesses.union(
+        SingleOutputStreamOperator<MobilityScore> scores = accesses.union(
                         wiring.unbuffered(entries(map)), wiring.unbuffered(signals(queries)))
                 .keyBy(CustomerInput::customerId, Types.STRING)
                 .connect(ticks.union(wiring.unbuffered(rules(map)), wiring.unbuffered(published(parameters)))
                         .broadcast(DirectiveState.states()))
                 .process(
                         new ItemAnalysis(settings, HomeSource.of(wiring.configuration())),
-                        OutgoingCodec.typeOf(MobilityScore.class))
+                        RecordType.ofRecord(MobilityScore.class))
                 .name("item analysis")
                 .uid("item-analysis");
-        SingleOutputStreamOperator<Outgoing<AccessAnomaly>> anomalies = scores.getSideOutput(ItemAnalysis.ANOMALIES)
+        SingleOutputStreamOperator<AccessAnomaly> anomalies = scores.getSideOutput(ItemAnalysis.ANOMALIES)
                 .connect(ticks)
                 .process(new RegionWatch(settings))
                 .name("region watch")
@@ -123,14 +120,10 @@ public final class AnalyzerGraph {
                 results.anomalies(),
                 RecordSink.byCustomer(AccessAnomaly.class, Topic.ACCESS_ANOMALIES, AccessAnomaly::getCustomerId),
                 JsonTopic.ANOMALIES);
-        // An open transaction in this topic would hold up the answers to queries.
-        RecordSink.Keying<CustomerReport> byAnomaly =
-                carrier -> carrier.getQueryId().getBytes(UTF_8);
-        wiring.writeResultsAtOnce(
+        wiring.writeResults(
                 results.anomalyUpdates(),
-                new RecordSink<>(CustomerReport.class, Topic.CUSTOMER_REPORTS, byAnomaly),
-                JsonTopic.ANOMALY_UPDATES,
-                "anomaly-updates");
+                RecordSink.byCustomer(AnomalyUpdate.class, Topic.ANOMALY_UPDATES, AnomalyUpdate::getCustomerId),
+                JsonTopic.ANOMALY_UPDATES);
     }
 
     /** Describes how the job reads the topic of accesses. */

@@ -1,8 +1,8 @@
 package io.foreshard.flink.analyzer;
 
-import io.foreshard.flink.wire.Outgoing;
 import io.foreshard.schemas.AccessAnomaly;
 import io.foreshard.schemas.AccessRun;
+import io.foreshard.schemas.AnomalyUpdate;
 import io.foreshard.schemas.CustomerReport;
 import io.foreshard.schemas.MobilityScore;
 import io.foreshard.schemas.RegionAlarm;
@@ -10,9 +10,9 @@ import org.apache.flink.streaming.api.datastream.DataStream;
 
 /** What the analysis publishes, before the sinks. Immutable. */
 record AnalyzerStreams(
-        DataStream<Outgoing<MobilityScore>> scores,
+        DataStream<MobilityScore> scores,
         DataStream<AccessRun> runs,
-        DataStream<Outgoing<AccessAnomaly>> anomalies,
-        DataStream<Outgoing<CustomerReport>> anomalyUpdates,
+        DataStream<AccessAnomaly> anomalies,
+        DataStream<AnomalyUpdate> anomalyUpdates,
         DataStream<RegionAlarm> alarms,
         DataStream<CustomerReport> reports) {}

@@ -9,11 +9,10 @@ import io.foreshard.flink.queries.ErasureMemory;
 import io.foreshard.flink.queries.Queries;
 import io.foreshard.flink.savepoint.UpgradePass;
 import io.foreshard.flink.state.BoundedVisits;
-import io.foreshard.flink.wire.Outgoing;
-import io.foreshard.flink.wire.OutgoingCodec;
 import io.foreshard.flink.wire.RecordType;
 import io.foreshard.schemas.AccessAnomaly;
 import io.foreshard.schemas.AccessRun;
+import io.foreshard.schemas.AnomalyUpdate;
 import io.foreshard.schemas.CustomerQuery;
 import io.foreshard.schemas.CustomerReport;
 import io.foreshard.schemas.MobilityScore;
@@ -44,15 +43,14 @@ import org.apache.flink.util.OutputTag;
  * was still reading the rule. Every other customer {@linkplain CustomerVisit#catchUp catches up} at its next record or timer.
  */
 @SuppressWarnings("NullAway.Init") // transient fields are set when Flink starts the function
-final class ItemAnalysis
-        extends KeyedBroadcastProcessFunction<String, CustomerInput, Directive, Outgoing<MobilityScore>>
+final class ItemAnalysis extends KeyedBroadcastProcessFunction<String, CustomerInput, Directive, MobilityScore>
         implements CheckpointedFunction {
 
     static final OutputTag<AccessRun> RUNS = new OutputTag<>("runs", RecordType.ofRecord(AccessRun.class));
-    static final OutputTag<Outgoing<AccessAnomaly>> ANOMALIES =
-            new OutputTag<>("anomalies", OutgoingCodec.typeOf(AccessAnomaly.class));
-    static final OutputTag<Outgoing<CustomerReport>> ANOMALY_UPDATES =
-            new OutputTag<>("anomaly-updates", OutgoingCodec.typeOf(CustomerReport.class));
+    static final OutputTag<AccessAnomaly> ANOMALIES =
+            new OutputTag<>("anomalies", RecordType.ofRecord(AccessAnomaly.class));
+    static final OutputTag<AnomalyUpdate> ANOMALY_UPDATES =
+            new OutputTag<>("anomaly-updates", RecordType.ofRecord(AnomalyUpdate.class));
 
     private final AnalyzerSettings settings;
     private final HomeSource homes;
@@ -113,7 +111,7 @@ final class ItemAnalysis
     }
 
     @Override
-    public void processElement(CustomerInput input, ReadOnlyContext context, Collector<Outgoing<MobilityScore>> out)
+    public void processElement(CustomerInput input, ReadOnlyContext context, Collector<MobilityScore> out)
             throws Exception {
         CustomerVisit visit = visit(input.customerId(), context, out);
         visit.catchUp(directives.revision());
@@ -168,8 +166,7 @@ final class ItemAnalysis
     }
 
     @Override
-    public void onTimer(long timestamp, OnTimerContext context, Collector<Outgoing<MobilityScore>> out)
-            throws Exception {
+    public void onTimer(long timestamp, OnTimerContext context, Collector<MobilityScore> out) throws Exception {
         CustomerVisit visit = visit(context.getCurrentKey(), context, out);
         visit.customer().timerFired();
         if (visit.operatorTime().endOfTime()) {
@@ -184,7 +181,7 @@ final class ItemAnalysis
     }
 
     @Override
-    public void processBroadcastElement(Directive directive, Context context, Collector<Outgoing<MobilityScore>> out)
+    public void processBroadcastElement(Directive directive, Context context, Collector<MobilityScore> out)
             throws Exception {
         DefaultRule before = directives.rule();
         if (directive instanceof Directive.Rule rule && directives.take(rule.change())) {
@@ -201,7 +198,7 @@ final class ItemAnalysis
         }
     }
 
-    private void closeWindowsWithoutTimer(Context context, Collector<Outgoing<MobilityScore>> out) throws Exception {
+    private void closeWindowsWithoutTimer(Context context, Collector<MobilityScore> out) throws Exception {
         upgrade.runIfDue(context, Customer.AGENDA, customerId -> untimed.addIfUntimed(customers.get(customerId)));
         OperatorTime operatorTime = operatorTime(context.currentWatermark(), context.currentProcessingTime());
         if (operatorTime.watermarkKnown() && !operatorTime.endOfTime()) {
@@ -219,10 +216,8 @@ final class ItemAnalysis
         void on(CustomerVisit visit) throws Exception;
     }
 
-    private BoundedVisits.CustomerWork withoutTimer(
-            Context context, Collector<Outgoing<MobilityScore>> out, Work work) {
-        ResultEmitter results = new ResultEmitter(
-                out, context::output, metrics, context.currentProcessingTime(), directives.settings());
+    private BoundedVisits.CustomerWork withoutTimer(Context context, Collector<MobilityScore> out, Work work) {
+        ResultEmitter results = new ResultEmitter(out, context::output, metrics);
         OperatorTime operatorTime = operatorTime(context.currentWatermark(), context.currentProcessingTime());
         return customerId -> {
             CustomerVisit visit = visit(customerId, operatorTime, results);
@@ -234,14 +229,10 @@ final class ItemAnalysis
         };
     }
 
-    private CustomerVisit visit(String customerId, ReadOnlyContext context, Collector<Outgoing<MobilityScore>> out)
+    private CustomerVisit visit(String customerId, ReadOnlyContext context, Collector<MobilityScore> out)
             throws Exception {
         OperatorTime operatorTime = operatorTime(context.currentWatermark(), context.currentProcessingTime());
-        return visit(
-                customerId,
-                operatorTime,
-                new ResultEmitter(
-                        out, context::output, metrics, context.currentProcessingTime(), directives.settings()));
+        return visit(customerId, operatorTime, new ResultEmitter(out, context::output, metrics));
     }
 
     private CustomerVisit visit(String customerId, OperatorTime operatorTime, ResultEmitter results) throws Exception {

@@ -1,7 +1,6 @@
 package io.foreshard.flink.analyzer;
 
 import io.foreshard.core.Region;
-import io.foreshard.flink.wire.ExcludedRecords;
 import io.foreshard.flink.wire.LogCounts;
 import io.foreshard.flink.wire.RecordType;
 import io.foreshard.schemas.AccessLogReport;
@@ -91,7 +90,7 @@ final class LogWatch extends CoProcessFunction<CustomerReport, LogCounts, Custom
         for (RejectionReason reason : RejectionReason.values()) {
             rejected.put(reason.name(), group.addGroup("reason", reason.name()).counter("rejected"));
         }
-        rejected.put(ExcludedRecords.REASON, group.counter("excluded"));
+        rejected.put(LogCounts.EXCLUDED, group.counter("excluded"));
         if (region != null) {
             Map<String, ToDoubleFunction<RegionLog>> gauges = Map.of(
                     "silenceSeconds",

@@ -60,10 +60,12 @@ final class RegionArrivals {
                 minutes.tailMap(minuteOf(nowMillis) - MINUTES).values();
         Map<String, Long> rejected = new TreeMap<>();
         hour.forEach(counts -> counts.rejected().forEach((reason, count) -> rejected.merge(reason, count, Long::sum)));
+        Long excluded = rejected.remove(LogCounts.EXCLUDED);
         RegionLog.Builder log = RegionLog.newBuilder()
                 .setRegion(region)
                 .setAccepted(count(hour))
                 .setRejected(rejected)
+                .setExcluded(excluded == null ? 0 : excluded)
                 .setAcceptedInLastActiveHour(0);
         withLatestAccess().ifPresent(accepted -> log.setLatestAccess(accepted.latestAccess()));
         lastActive()

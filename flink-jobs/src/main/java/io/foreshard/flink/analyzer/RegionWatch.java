@@ -4,8 +4,6 @@ import io.foreshard.analysis.AnalyzerSettings;
 import io.foreshard.analysis.AnomalyGrouping;
 import io.foreshard.analysis.OperatorTime;
 import io.foreshard.core.Region;
-import io.foreshard.flink.wire.Outgoing;
-import io.foreshard.flink.wire.OutgoingCodec;
 import io.foreshard.flink.wire.RecordType;
 import io.foreshard.schemas.AccessAnomaly;
 import io.foreshard.schemas.RegionAlarm;
@@ -29,8 +27,8 @@ import org.apache.flink.util.OutputTag;
  * id; alarms go out beside them. One instance sees all: anomalies are few. Ticks let time pass, whether there are anomalies or not.
  */
 @SuppressWarnings("NullAway.Init") // transient fields are set when Flink starts the function
-final class RegionWatch extends CoProcessFunction<Outgoing<AccessAnomaly>, Directive, Outgoing<AccessAnomaly>>
-        implements CheckpointedFunction, ResultTypeQueryable<Outgoing<AccessAnomaly>> {
+final class RegionWatch extends CoProcessFunction<AccessAnomaly, Directive, AccessAnomaly>
+        implements CheckpointedFunction, ResultTypeQueryable<AccessAnomaly> {
 
     static final OutputTag<RegionAlarm> ALARMS =
             new OutputTag<>("region-alarms", RecordType.ofRecord(RegionAlarm.class));
@@ -47,8 +45,8 @@ final class RegionWatch extends CoProcessFunction<Outgoing<AccessAnomaly>, Direc
 
     /** The overload of {@code process} that takes the type is internal to Flink. */
     @Override
-    public TypeInformation<Outgoing<AccessAnomaly>> getProducedType() {
-        return OutgoingCodec.typeOf(AccessAnomaly.class);
+    public TypeInformation<AccessAnomaly> getProducedType() {
+        return RecordType.ofRecord(AccessAnomaly.class);
     }
 
     @Override
@@ -76,14 +74,12 @@ final class RegionWatch extends CoProcessFunction<Outgoing<AccessAnomaly>, Direc
     }
 
     @Override
-    public void processElement1(
-            Outgoing<AccessAnomaly> anomaly, Context context, Collector<Outgoing<AccessAnomaly>> out) {
-        AccessAnomaly marked = grouping.add(anomaly.value(), alarm -> publish(alarm, context));
-        out.collect(new Outgoing<>(marked, anomaly.headers()));
+    public void processElement1(AccessAnomaly anomaly, Context context, Collector<AccessAnomaly> out) {
+        out.collect(grouping.add(anomaly, alarm -> publish(alarm, context)));
     }
 
     @Override
-    public void processElement2(Directive tick, Context context, Collector<Outgoing<AccessAnomaly>> out) {
+    public void processElement2(Directive tick, Context context, Collector<AccessAnomaly> out) {
         long now = settings.timeScale().toEventMillis(context.timerService().currentProcessingTime());
         grouping.advance(
                 new OperatorTime(context.timerService().currentWatermark(), now), alarm -> publish(alarm, context));

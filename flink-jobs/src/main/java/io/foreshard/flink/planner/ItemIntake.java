@@ -60,7 +60,7 @@ record ItemIntake(Topology topology, PlacementDecider decider) {
     List<PlacementDecision> take(PlannedItem item, PlannerRecord record, Instant now) {
         record.home().ifPresent(home -> decider.onHomeChanged(item.placement(), home, now));
         if (record.value() instanceof MobilityScore score) {
-            return decider.onScore(item.placement(), Observations.of(score, record.headers()), now);
+            return decider.onScore(item.placement(), Observations.of(score), now);
         }
         if (record.value() instanceof AccessRun run) {
             item.accessed();

@@ -17,12 +17,12 @@ import io.foreshard.schemas.PartitionStatus;
 import io.foreshard.schemas.PreviousRun;
 import io.foreshard.schemas.RegionAnswers;
 import io.foreshard.schemas.ScoreTrigger;
-import io.foreshard.schemas.codec.AlignedMeansHeader;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The records of the topics, in core's terms. Pure functions. */
@@ -31,12 +31,11 @@ final class Observations {
     private Observations() {}
 
     /** @throws IllegalArgumentException if it cannot be planned with */
-    static ScoreObservation of(MobilityScore score, Map<String, String> headers) {
+    static ScoreObservation of(MobilityScore score) {
         if (score.getWindowMillis() <= 0) {
             throw new IllegalArgumentException("windowMillis " + score.getWindowMillis() + ": expected above 0");
         }
-        List<Float> alignedMeans = AlignedMeansHeader.parse(headers.getOrDefault(AlignedMeansHeader.NAME, ""));
-        List<RegionForecast> forecasts = AnalyzerRecords.forecastsOf(score, alignedMeans);
+        List<RegionForecast> forecasts = AnalyzerRecords.forecastsOf(score);
         forecasts.forEach(Observations::requireUsable);
         return new ScoreObservation(
                 Instant.ofEpochMilli(score.getWindowEnd()),
@@ -49,10 +48,16 @@ final class Observations {
     private static void requireUsable(RegionForecast forecast) {
         boolean usable = Double.isFinite(forecast.mean() + forecast.lower() + forecast.upper())
                 && forecast.accessWeight() >= 0
-                && forecast.windowMeans().stream().allMatch(mean -> mean >= 0 && Float.isFinite(mean));
+                && Stream.concat(forecast.windowMeans().stream(), forecast.alignedMeans().stream())
+                        .allMatch(mean -> mean >= 0 && Float.isFinite(mean));
         if (!usable) {
             throw new IllegalArgumentException("forecast of " + forecast.region()
-                    + ": expected finite numbers, and no negative windowMeans or accessWeight");
+                    + ": expected finite numbers, and no negative windowMeans, alignedMeans or accessWeight");
+        }
+        int aligned = forecast.alignedMeans().size();
+        if (aligned > 0 && aligned != forecast.windowMeans().size()) {
+            throw new IllegalArgumentException("forecast of " + forecast.region() + ": " + aligned
+                    + " alignedMeans; expected none, or as many as windowMeans");
         }
     }
 

@@ -5,15 +5,12 @@ import io.foreshard.flink.state.StateCache;
 import io.foreshard.flink.topics.JobWiring;
 import io.foreshard.flink.topics.RecordSource;
 import io.foreshard.flink.wire.MapChanges;
-import io.foreshard.flink.wire.Outgoing;
-import io.foreshard.flink.wire.OutgoingCodec;
 import io.foreshard.flink.wire.Received;
 import io.foreshard.flink.wire.RecordType;
 import io.foreshard.schemas.LedgerEntry;
 import io.foreshard.schemas.MapScope;
 import io.foreshard.schemas.MigrationEvent;
 import io.foreshard.schemas.MigrationRequest;
-import io.foreshard.schemas.MobilityScore;
 import io.foreshard.schemas.PrefetchHint;
 import io.foreshard.schemas.ShardMapChange;
 import io.foreshard.schemas.codec.Topic;
@@ -81,7 +78,7 @@ public final class PlannerGraph {
                 policies.union(wiring.unbuffered(wrapped(values(PlannerSources.statuses()), "statuses")));
         DataStream<PlannerRecord> records = wiring.unbuffered(timed(values(PlannerSources.runs()), "runs"))
                 .union(
-                        wiring.unbuffered(scores()),
+                        wiring.unbuffered(timed(values(PlannerSources.scores()), "scores")),
                         wiring.unbuffered(timed(values(PlannerSources.anomalies()), "anomalies")),
                         wiring.unbuffered(timed(itemChanges(), "shard map")),
                         wiring.unbuffered(timed(migrations, "migrations")),
@@ -127,25 +124,14 @@ public final class PlannerGraph {
                 .uid("shard-map-items");
     }
 
-    private SingleOutputStreamOperator<PlannerRecord> scores() {
-        DataStream<Outgoing<MobilityScore>> scores =
-                values(PlannerSources.scores(), Received::forwarded, OutgoingCodec.typeOf(MobilityScore.class));
-        return withEventTime(wrapped(scores, PlannerRecord::withHeaders, "scores"), "scores");
-    }
-
-    private <T extends SpecificRecord> SingleOutputStreamOperator<T> values(RecordSource<T> source) {
-        return values(source, Received::value, RecordType.ofRecord(source.type()));
-    }
-
     /** The records of a topic; tombstones add nothing to the records before them. */
-    private <T extends SpecificRecord, V> SingleOutputStreamOperator<V> values(
-            RecordSource<T> source, MapFunction<Received<T>, V> unpacking, TypeInformation<V> type) {
-        FlatMapFunction<Received<T>, V> value = (record, out) -> {
+    private <T extends SpecificRecord> SingleOutputStreamOperator<T> values(RecordSource<T> source) {
+        FlatMapFunction<Received<T>, T> value = (record, out) -> {
             if (!record.tombstone()) {
-                out.collect(unpacking.map(record));
+                out.collect(record.value());
             }
         };
-        return unpacked(source, value, type);
+        return unpacked(source, value, RecordType.ofRecord(source.type()));
     }
 
     private <T extends SpecificRecord, V> SingleOutputStreamOperator<V> unpacked(
@@ -157,14 +143,10 @@ public final class PlannerGraph {
                 .uid("values-" + source.topic().topicName());
     }
 
+    /** Parallelism stays the source's everywhere before the key, so that a customer's records stay in order. */
     private static <T extends SpecificRecord> SingleOutputStreamOperator<PlannerRecord> wrapped(
             DataStream<T> records, String name) {
-        return wrapped(records, PlannerRecord::of, name);
-    }
-
-    /** Parallelism stays the source's everywhere before the key, so that a customer's records stay in order. */
-    private static <T> SingleOutputStreamOperator<PlannerRecord> wrapped(
-            DataStream<T> records, MapFunction<T, PlannerRecord> wrapping, String name) {
+        MapFunction<T, PlannerRecord> wrapping = PlannerRecord::of;
         return records.map(wrapping, PlannerRecordCodec.TYPE)
                 .name(name)
                 .setParallelism(records.getParallelism())
@@ -172,11 +154,8 @@ public final class PlannerGraph {
     }
 
     private SingleOutputStreamOperator<PlannerRecord> timed(DataStream<? extends SpecificRecord> records, String name) {
-        return withEventTime(wrapped(records, name), name);
-    }
-
-    private SingleOutputStreamOperator<PlannerRecord> withEventTime(DataStream<PlannerRecord> records, String name) {
-        return records.assignTimestampsAndWatermarks(PlannerTime.strategy(time))
+        return wrapped(records, name)
+                .assignTimestampsAndWatermarks(PlannerTime.strategy(time))
                 .name(name + ": event time")
                 .setParallelism(records.getParallelism())
                 .uid("time-" + name.replace(' ', '-'));

@@ -2,7 +2,6 @@ package io.foreshard.flink.planner;
 
 import io.foreshard.core.Home;
 import io.foreshard.core.migration.Trigger;
-import io.foreshard.flink.wire.Outgoing;
 import io.foreshard.schemas.AccessAnomaly;
 import io.foreshard.schemas.AccessRun;
 import io.foreshard.schemas.CustomerQuery;
@@ -10,7 +9,6 @@ import io.foreshard.schemas.MigrationEvent;
 import io.foreshard.schemas.MigrationState;
 import io.foreshard.schemas.MobilityScore;
 import io.foreshard.schemas.ShardMapChange;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.apache.avro.specific.SpecificRecord;
@@ -21,26 +19,8 @@ import org.apache.avro.specific.SpecificRecord;
  *
  * @param id what repeats share
  * @param eventTimeMillis changes of the map, queries, policies and statuses have none
- * @param headers those of its Kafka headers that the planner reads
  */
-record PlannerRecord(
-        SpecificRecord value,
-        String id,
-        String customerId,
-        String itemId,
-        OptionalLong eventTimeMillis,
-        Map<String, String> headers) {
-
-    private PlannerRecord(
-            SpecificRecord value, String id, String customerId, String itemId, OptionalLong eventTimeMillis) {
-        this(value, id, customerId, itemId, eventTimeMillis, Map.of());
-    }
-
-    static PlannerRecord withHeaders(Outgoing<? extends SpecificRecord> record) {
-        PlannerRecord bare = of(record.value());
-        return new PlannerRecord(
-                bare.value, bare.id, bare.customerId, bare.itemId, bare.eventTimeMillis, record.headers());
-    }
+record PlannerRecord(SpecificRecord value, String id, String customerId, String itemId, OptionalLong eventTimeMillis) {
 
     static PlannerRecord of(SpecificRecord value) {
         if (value instanceof MobilityScore score) {

@@ -1,7 +1,6 @@
 package io.foreshard.flink.planner;
 
-import io.foreshard.flink.wire.Outgoing;
-import io.foreshard.flink.wire.OutgoingCodec;
+import io.foreshard.flink.wire.RecordTypeSerializer;
 import io.foreshard.flink.wire.ValueCodec;
 import io.foreshard.flink.wire.ValueType;
 import io.foreshard.schemas.AccessAnomaly;
@@ -18,7 +17,7 @@ import org.apache.avro.specific.SpecificRecord;
 import org.apache.flink.core.memory.DataInputView;
 import org.apache.flink.core.memory.DataOutputView;
 
-/** {@link PlannerRecord} between operators: its kind, then its headers and the record as {@link OutgoingCodec} writes them. */
+/** {@link PlannerRecord} between operators: its kind, then the record. */
 record PlannerRecordCodec() implements ValueCodec<PlannerRecord> {
 
     static final ValueType<PlannerRecord> TYPE = ValueType.of(PlannerRecord.class, new PlannerRecordCodec());
@@ -35,19 +34,19 @@ record PlannerRecordCodec() implements ValueCodec<PlannerRecord> {
             CustomerQuery.class);
 
     @SuppressWarnings("unchecked") // each is used for its own kind only
-    private static final List<OutgoingCodec<SpecificRecord>> CODECS = KINDS.stream()
-            .map(kind -> new OutgoingCodec<>((Class<SpecificRecord>) kind))
+    private static final List<RecordTypeSerializer<SpecificRecord>> SERIALIZERS = KINDS.stream()
+            .map(kind -> new RecordTypeSerializer<>((Class<SpecificRecord>) kind))
             .toList();
 
     @Override
     public void write(PlannerRecord record, DataOutputView out) throws IOException {
         int kind = KINDS.indexOf(record.value().getClass());
         out.writeByte(kind);
-        CODECS.get(kind).write(new Outgoing<>(record.value(), record.headers()), out);
+        SERIALIZERS.get(kind).serialize(record.value(), out);
     }
 
     @Override
     public PlannerRecord read(DataInputView in) throws IOException {
-        return PlannerRecord.withHeaders(CODECS.get(in.readUnsignedByte()).read(in));
+        return PlannerRecord.of(SERIALIZERS.get(in.readUnsignedByte()).deserialize(in));
     }
 }

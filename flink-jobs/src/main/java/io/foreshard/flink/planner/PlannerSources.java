@@ -13,7 +13,6 @@ import io.foreshard.schemas.PartitionStatus;
 import io.foreshard.schemas.PlacementPolicy;
 import io.foreshard.schemas.ShardMapChange;
 import io.foreshard.schemas.codec.Topic;
-import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -27,9 +26,7 @@ final class PlannerSources {
 
     static RecordSource<MobilityScore> scores() {
         return RecordSource.of(MobilityScore.class, Topic.MOBILITY_SCORES).checkedBy(score -> {
-            readable(
-                    Observations.of(score, Map.of()),
-                    Observations.home(score.getHomePartition(), score.getHomeEpoch()));
+            readable(Observations.of(score), Observations.home(score.getHomePartition(), score.getHomeEpoch()));
             return identity(score.getCustomerId(), score.getItemId());
         });
     }

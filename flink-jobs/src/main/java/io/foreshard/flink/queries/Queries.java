@@ -6,20 +6,19 @@ import io.foreshard.core.TimeScale;
 import io.foreshard.flink.topics.JobWiring;
 import io.foreshard.flink.topics.RecordSink;
 import io.foreshard.flink.topics.RecordSource;
-import io.foreshard.flink.wire.ExcludedRecords;
 import io.foreshard.flink.wire.Received;
 import io.foreshard.flink.wire.RecordType;
 import io.foreshard.schemas.CustomerQuery;
 import io.foreshard.schemas.CustomerReport;
 import io.foreshard.schemas.QueryKind;
 import io.foreshard.schemas.ReportingJob;
-import io.foreshard.schemas.codec.SubmissionHeader;
 import io.foreshard.schemas.codec.Topic;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.time.Instant;
+import java.util.Map;
 import java.util.Objects;
 import org.apache.flink.api.common.functions.FlatMapFunction;
+import org.apache.flink.api.common.functions.MapFunction;
 import org.apache.flink.streaming.api.TimerService;
 import org.apache.flink.streaming.api.datastream.DataStream;
 import org.apache.flink.streaming.api.datastream.SingleOutputStreamOperator;
@@ -64,16 +63,23 @@ public final class Queries {
     public static void writeReports(DataStream<CustomerReport> reports, JobWiring wiring) {
         RecordSink.Keying<CustomerReport> byQuery =
                 report -> report.getQueryId().getBytes(StandardCharsets.UTF_8);
-        String ofAnalyzer =
-                StartOptions.of(ReportingJob.ANALYZER, wiring.configuration()).encode();
-        String ofPlanner =
-                StartOptions.of(ReportingJob.PLANNER, wiring.configuration()).encode();
-        String submitted = Instant.now().toString();
-        RecordSink.Packing<CustomerReport, CustomerReport> withOptions = report -> ExcludedRecords.moveToHeader(report)
-                .withHeader(SubmissionHeader.NAME, submitted)
-                .withHeader(StartOptions.HEADER, report.getJob() == ReportingJob.ANALYZER ? ofAnalyzer : ofPlanner);
+        Map<ReportingJob, Map<String, String>> options = Map.of(
+                ReportingJob.ANALYZER,
+                        StartOptions.of(ReportingJob.ANALYZER, wiring.configuration())
+                                .texts(),
+                ReportingJob.PLANNER,
+                        StartOptions.of(ReportingJob.PLANNER, wiring.configuration())
+                                .texts());
+        long submittedAt = System.currentTimeMillis();
+        MapFunction<CustomerReport, CustomerReport> withOptions = report -> CustomerReport.newBuilder(report)
+                .setOptions(options.get(report.getJob()))
+                .setSubmittedAt(submittedAt)
+                .build();
         wiring.writeAtOnce(
-                reports, new RecordSink<>(CustomerReport.class, Topic.CUSTOMER_REPORTS, byQuery), withOptions);
+                reports.map(withOptions, RecordType.ofRecord(CustomerReport.class))
+                        .name("report options")
+                        .uid("report-options"),
+                new RecordSink<>(CustomerReport.class, Topic.CUSTOMER_REPORTS, byQuery));
     }
 
     /** Returns whether the query asks for an explanation and is recent. A job that starts without a savepoint reads all old ones. */

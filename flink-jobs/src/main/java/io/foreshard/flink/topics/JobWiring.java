@@ -4,7 +4,6 @@ import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.configuration.JsonTopic;
 import io.foreshard.core.Region;
 import io.foreshard.flink.wire.Incoming;
-import io.foreshard.flink.wire.Outgoing;
 import io.foreshard.flink.wire.Received;
 import io.foreshard.flink.wire.ReceivedCodec;
 import io.foreshard.schemas.DeadLetter;
@@ -174,53 +173,35 @@ public final class JobWiring {
 
     /** Sends records to a topic. */
     public <T extends SpecificRecord> void write(DataStream<T> records, RecordSink<T> sink) {
-        write(records, sink, Outgoing::of, delivery);
+        write(records, sink, delivery);
     }
 
-    /** Sends the analyzer's results with their Kafka headers to a topic, and on request to another one in JSON. */
-    public <T extends SpecificRecord> void writeResults(
-            DataStream<Outgoing<T>> records, RecordSink<T> sink, JsonTopic copies) {
-        writeResults(records, sink, copies, sink.topic().topicName(), delivery);
-    }
-
-    /** Does the same without a transaction, under a name that sets this sink apart from the topic's other one. */
-    public <T extends SpecificRecord> void writeResultsAtOnce(
-            DataStream<Outgoing<T>> records, RecordSink<T> sink, JsonTopic copies, String name) {
-        writeResults(records, sink, copies, name, DeliveryGuarantee.AT_LEAST_ONCE);
-    }
-
-    private <T extends SpecificRecord> void writeResults(
-            DataStream<Outgoing<T>> records,
-            RecordSink<T> sink,
-            JsonTopic copies,
-            String name,
-            DeliveryGuarantee guarantee) {
-        RecordSerialization<Outgoing<T>, T> avro = serialization(sink, record -> record);
+    /** Sends records to a topic, and on request to another one in JSON. */
+    public <T extends SpecificRecord> void writeResults(DataStream<T> records, RecordSink<T> sink, JsonTopic copies) {
         if (configuration.analyzer().jsonTopics()) {
-            JsonCopies<T> both = new JsonCopies<>(avro, copies, configuration.kafka());
-            attach(JsonCopies.doubled(records, name), kafkaSink(sink.topic(), both, guarantee), name);
+            String name = sink.topic().topicName();
+            JsonCopies<T> both = new JsonCopies<>(serialization(sink), copies, configuration.kafka());
+            attach(JsonCopies.doubled(records, name), kafkaSink(sink.topic(), both, delivery), name);
         } else {
-            attach(records, kafkaSink(sink.topic(), avro, guarantee), name);
+            write(records, sink);
         }
     }
 
     /** Sends records to a topic without a transaction, whatever the job's delivery is. They may be repeated after a failure. */
-    public <T extends SpecificRecord> void writeAtOnce(
-            DataStream<T> records, RecordSink<T> sink, RecordSink.Packing<T, T> packing) {
-        write(records, sink, packing, DeliveryGuarantee.AT_LEAST_ONCE);
+    public <T extends SpecificRecord> void writeAtOnce(DataStream<T> records, RecordSink<T> sink) {
+        write(records, sink, DeliveryGuarantee.AT_LEAST_ONCE);
     }
 
-    private <E, T extends SpecificRecord> void write(
-            DataStream<E> elements, RecordSink<T> sink, RecordSink.Packing<E, T> packing, DeliveryGuarantee guarantee) {
+    private <T extends SpecificRecord> void write(
+            DataStream<T> records, RecordSink<T> sink, DeliveryGuarantee guarantee) {
         attach(
-                elements,
-                kafkaSink(sink.topic(), serialization(sink, packing), guarantee),
+                records,
+                kafkaSink(sink.topic(), serialization(sink), guarantee),
                 sink.topic().topicName());
     }
 
-    private <E, T extends SpecificRecord> RecordSerialization<E, T> serialization(
-            RecordSink<T> sink, RecordSink.Packing<E, T> packing) {
-        return new RecordSerialization<>(configuration.kafka().name(sink.topic()), sink, packing);
+    private <T extends SpecificRecord> RecordSerialization<T> serialization(RecordSink<T> sink) {
+        return new RecordSerialization<>(configuration.kafka().name(sink.topic()), sink);
     }
 
     private static <E> void attach(DataStream<E> elements, KafkaSink<E> sink, String name) {

@@ -1,13 +1,9 @@
 package io.foreshard.flink.topics;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
-import static java.util.Objects.requireNonNull;
 
 import io.foreshard.configuration.JsonTopic;
 import io.foreshard.configuration.KafkaConfiguration;
-import io.foreshard.flink.wire.Outgoing;
-import io.foreshard.schemas.codec.AnomalyUpdate;
-import io.foreshard.schemas.codec.EvidenceHeader;
 import org.apache.avro.specific.SpecificRecord;
 import org.apache.flink.api.common.functions.FlatMapFunction;
 import org.apache.flink.api.common.typeinfo.Types;
@@ -20,22 +16,21 @@ import org.apache.kafka.clients.producer.ProducerRecord;
  * Lets one sink write each record twice: in Avro to its topic, and as {@code foreshard tail} prints it to a {@link JsonTopic}. Both then share a transaction. A
  * second sink would also have state of its own, for which Flink would refuse the savepoint once the copies are turned off.
  */
-final class JsonCopies<T extends SpecificRecord>
-        implements KafkaRecordSerializationSchema<Tuple2<Outgoing<T>, Boolean>> {
+final class JsonCopies<T extends SpecificRecord> implements KafkaRecordSerializationSchema<Tuple2<T, Boolean>> {
 
-    private final RecordSerialization<Outgoing<T>, T> originals;
-    private final JsonTopic topic;
+    private final RecordSerialization<T> originals;
+
     private final String topicName;
 
-    JsonCopies(RecordSerialization<Outgoing<T>, T> originals, JsonTopic topic, KafkaConfiguration kafka) {
+    JsonCopies(RecordSerialization<T> originals, JsonTopic topic, KafkaConfiguration kafka) {
         this.originals = originals;
-        this.topic = topic;
+
         this.topicName = topic.nameIn(kafka);
     }
 
     /** Returns each record twice, with a flag that is true for the copy. */
-    static <T> DataStream<Tuple2<Outgoing<T>, Boolean>> doubled(DataStream<Outgoing<T>> records, String name) {
-        FlatMapFunction<Outgoing<T>, Tuple2<Outgoing<T>, Boolean>> twice = (record, out) -> {
+    static <T> DataStream<Tuple2<T, Boolean>> doubled(DataStream<T> records, String name) {
+        FlatMapFunction<T, Tuple2<T, Boolean>> twice = (record, out) -> {
             out.collect(Tuple2.of(record, false));
             out.collect(Tuple2.of(record, true));
         };
@@ -46,18 +41,13 @@ final class JsonCopies<T extends SpecificRecord>
 
     @Override
     public ProducerRecord<byte[], byte[]> serialize(
-            Tuple2<Outgoing<T>, Boolean> element, KafkaSinkContext context, Long timestamp) {
-        Outgoing<T> record = element.f0;
+            Tuple2<T, Boolean> element, KafkaSinkContext context, Long timestamp) {
+        T record = element.f0;
         boolean isCopy = element.f1;
         ProducerRecord<byte[], byte[]> original = originals.serialize(record, context, timestamp);
         if (!isCopy) {
             return original;
         }
-        String json = switch (topic) {
-            case SCORES -> ReasonHeader.appendTo(record.value().toString(), record.headers());
-            case ANOMALIES -> EvidenceHeader.appendTo(record.value().toString(), original.headers());
-            case ANOMALY_UPDATES -> requireNonNull(record.headers().get(AnomalyUpdate.HEADER));
-        };
-        return new ProducerRecord<>(topicName, original.key(), json.getBytes(UTF_8));
+        return new ProducerRecord<>(topicName, original.key(), record.toString().getBytes(UTF_8));
     }
 }

@@ -1,7 +1,6 @@
 package io.foreshard.flink.topics;
 
 import io.foreshard.core.TimeScale;
-import io.foreshard.flink.wire.ExcludedRecords;
 import io.foreshard.flink.wire.LogCounts;
 import io.foreshard.schemas.codec.RejectionReason;
 import java.time.Instant;
@@ -45,7 +44,7 @@ final class LogTally {
     }
 
     void exclude(@Nullable String region) {
-        of(region).rejected.merge(ExcludedRecords.REASON, 1L, Long::sum);
+        of(region).rejected.merge(LogCounts.EXCLUDED, 1L, Long::sum);
     }
 
     private Tally of(@Nullable String region) {

@@ -3,6 +3,7 @@ package io.foreshard.flink.topics;
 import io.foreshard.schemas.codec.Decoded;
 import io.foreshard.schemas.codec.SchemaSource;
 import java.io.Serializable;
+import org.apache.kafka.common.header.Headers;
 import org.jspecify.annotations.Nullable;
 
 /** How the values of a topic are read; opened once for each parallel source. */
@@ -14,7 +15,7 @@ public interface RecordDecoding<T> extends Serializable {
     interface Decoder<T> {
 
         /** Passes on each record in a value. That is usually one, but a log's header has none, and a batch has many. */
-        void decode(String topic, byte[] value, Output<T> out);
+        void decode(String topic, byte[] value, Headers headers, Output<T> out);
     }
 
     /** Takes what a decoder has found. */

@@ -8,7 +8,6 @@ import io.foreshard.flink.wire.Received;
 import io.foreshard.flink.wire.ReceivedCodec;
 import io.foreshard.flink.wire.RecordPosition;
 import io.foreshard.flink.wire.ValueType;
-import io.foreshard.schemas.codec.AlignedMeansHeader;
 import io.foreshard.schemas.codec.CopyHeader;
 import io.foreshard.schemas.codec.Decoded;
 import io.foreshard.schemas.codec.SchemaDirectory;
@@ -58,7 +57,11 @@ public final class RecordDeserialization<T extends SpecificRecord>
             return;
         }
         requireNonNull(decoder, "open was not called")
-                .decode(kafka.topic(), bytes == null ? new byte[0] : bytes, new Results<>(position, kafka, out));
+                .decode(
+                        kafka.topic(),
+                        bytes == null ? new byte[0] : bytes,
+                        kafka.headers(),
+                        new Results<>(position, kafka, out));
     }
 
     /**
@@ -100,8 +103,7 @@ public final class RecordDeserialization<T extends SpecificRecord>
                                 kafka.key(),
                                 decoded.orElseThrow(),
                                 TimeToLiveHeader.read(kafka.headers()),
-                                CopyHeader.read(kafka.headers()),
-                                AlignedMeansHeader.read(kafka.headers()).orElse(null)),
+                                CopyHeader.read(kafka.headers())),
                         accepted ? null : kafka.value(),
                         null,
                         regionOrNull));

@@ -1,6 +1,5 @@
 package io.foreshard.flink.topics;
 
-import io.foreshard.flink.wire.Outgoing;
 import io.foreshard.schemas.codec.RecordKeys;
 import io.foreshard.schemas.codec.Topic;
 import java.io.Serializable;
@@ -19,12 +18,6 @@ public record RecordSink<T extends SpecificRecord>(Class<T> type, Topic topic, K
     public interface Keying<T> extends Serializable {
 
         byte @Nullable [] of(T record);
-    }
-
-    /** Turns an element of a stream into the record and the headers that are sent for it. */
-    @FunctionalInterface
-    public interface Packing<E, T> extends Serializable {
-        Outgoing<T> pack(E element);
     }
 
     /** Returns a sink whose keys are the records' customers. */

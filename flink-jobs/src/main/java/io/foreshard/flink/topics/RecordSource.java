@@ -38,7 +38,7 @@ public record RecordSource<T extends SpecificRecord>(
     public static <T extends SpecificRecord> RecordSource<T> of(Class<T> type, Topic topic) {
         RecordDecoding<T> avro = schemas -> {
             RecordCodec<T> codec = RecordCodec.of(type, schemas);
-            return (name, value, out) -> out.accept(codec.tryDecode(value), null);
+            return (name, value, headers, out) -> out.accept(codec.tryDecode(value, headers), null);
         };
         return new RecordSource<>(type, topic, List.of(), avro, null);
     }
@@ -57,8 +57,8 @@ public record RecordSource<T extends SpecificRecord>(
     public RecordSource<T> checkedBy(RecordCheck<T> check) {
         return decodedBy(schemas -> {
             RecordDecoding.Decoder<T> decoder = decoding.open(schemas);
-            return (name, value, out) ->
-                    decoder.decode(name, value, (record, region) -> out.accept(check.checked(record), region));
+            return (name, value, headers, out) ->
+                    decoder.decode(name, value, headers, (record, region) -> out.accept(check.checked(record), region));
         });
     }
 

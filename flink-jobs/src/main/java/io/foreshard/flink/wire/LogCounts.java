@@ -23,6 +23,9 @@ public record LogCounts(
         @Nullable Accepted acceptedOrNull,
         Map<String, Long> rejected) {
 
+    /** The key in {@link #rejected} of the records that {@code accessLogs.only} excludes. They are counted like a further reason, but are no dead letters. */
+    public static final String EXCLUDED = "EXCLUDED";
+
     public static final ValueType<LogCounts> TYPE = ValueType.of(LogCounts.class, new Codec());
 
     /** The side output of {@code JobWiring.read} for a source with event time. */

@@ -1,6 +1,5 @@
 package io.foreshard.flink.wire;
 
-import io.foreshard.schemas.codec.AlignedMeansHeader;
 import io.foreshard.schemas.codec.CopyHeader;
 import io.foreshard.schemas.codec.TimeToLiveHeader;
 import org.jspecify.annotations.Nullable;
@@ -11,7 +10,6 @@ import org.jspecify.annotations.Nullable;
  * @param keyOrNull as it stands in Kafka
  * @param valueOrNull null for the tombstone of a compacted topic
  * @param timeToLiveMillis what its {@link TimeToLiveHeader} says
- * @param alignedMeansOrNull the text of its {@link AlignedMeansHeader}
  */
 @SuppressWarnings("ArrayRecordComponent") // passed through, never compared
 public record Received<T>(
@@ -19,25 +17,18 @@ public record Received<T>(
         byte @Nullable [] keyOrNull,
         @Nullable T valueOrNull,
         long timeToLiveMillis,
-        CopyHeader copy,
-        @Nullable String alignedMeansOrNull) {
+        CopyHeader copy) {
 
     private static final RecordPosition NOWHERE = new RecordPosition("", -1, -1, -1);
 
     /** A record without headers. */
     public Received(RecordPosition position, byte @Nullable [] keyOrNull, @Nullable T valueOrNull) {
-        this(position, keyOrNull, valueOrNull, TimeToLiveHeader.UNLIMITED, CopyHeader.NONE, null);
+        this(position, keyOrNull, valueOrNull, TimeToLiveHeader.UNLIMITED, CopyHeader.NONE);
     }
 
     /** No record: it follows the last one of a batch, see {@code BatchedSource}. */
     public static <T> Received<T> endOfBatch() {
         return new Received<>(NOWHERE, null, null);
-    }
-
-    /** Returns the value with the header that the planner's operators pass on. */
-    public Outgoing<T> forwarded() {
-        Outgoing<T> bare = Outgoing.of(value());
-        return alignedMeansOrNull == null ? bare : bare.withHeader(AlignedMeansHeader.NAME, alignedMeansOrNull);
     }
 
     public boolean isEndOfBatch() {

@@ -32,11 +32,7 @@ public final class ReceivedCodec<T extends SpecificRecord> implements ValueCodec
         WireBytes.writeNullable(received.keyOrNull(), out);
         out.writeLong(received.timeToLiveMillis());
         out.writeUTF(received.copy().name());
-        String alignedMeans = received.alignedMeansOrNull();
-        out.writeBoolean(alignedMeans != null);
-        if (alignedMeans != null) {
-            out.writeUTF(alignedMeans);
-        }
+
         T value = received.valueOrNull();
         out.writeBoolean(value != null);
         if (value != null) {
@@ -50,9 +46,8 @@ public final class ReceivedCodec<T extends SpecificRecord> implements ValueCodec
         byte[] key = WireBytes.readNullable(in);
         long timeToLiveMillis = in.readLong();
         CopyHeader copy = CopyHeader.valueOf(in.readUTF());
-        String alignedMeans = in.readBoolean() ? in.readUTF() : null;
-        return new Received<>(
-                position, key, in.readBoolean() ? records.deserialize(in) : null, timeToLiveMillis, copy, alignedMeans);
+
+        return new Received<>(position, key, in.readBoolean() ? records.deserialize(in) : null, timeToLiveMillis, copy);
     }
 
     @Override

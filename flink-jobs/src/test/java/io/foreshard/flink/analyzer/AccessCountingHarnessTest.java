@@ -158,12 +158,7 @@ class AccessCountingHarnessTest {
             AccessEvent event =
                     new AccessEvent("anna", "lock", timeAndLife[0], EUROPE, Operation.WRITE, 0L, null, null);
             harness.processElement(new StreamRecord<>(new Received<>(
-                    new RecordPosition("access-logs", 3, offset++, 0),
-                    null,
-                    event,
-                    timeAndLife[1],
-                    CopyHeader.NONE,
-                    null)));
+                    new RecordPosition("access-logs", 3, offset++, 0), null, event, timeAndLife[1], CopyHeader.NONE)));
         }
         endBatch();
         assertEquals(0, ((CustomerInput.Accesses) harness.extractOutputValues().get(0)).timeToLiveMillis());

@@ -5,10 +5,9 @@ import io.foreshard.analysis.AnalyzerSettings;
 import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.flink.TestConfiguration;
 import io.foreshard.flink.queries.Queries;
-import io.foreshard.flink.wire.Outgoing;
-import io.foreshard.flink.wire.OutgoingCodec;
 import io.foreshard.flink.wire.Received;
 import io.foreshard.flink.wire.RecordPosition;
+import io.foreshard.flink.wire.RecordType;
 import io.foreshard.schemas.AccessAnomaly;
 import io.foreshard.schemas.AccessEvent;
 import io.foreshard.schemas.AccessRun;
@@ -50,12 +49,11 @@ public final class AnalysisHarness implements AutoCloseable {
     /** A whole hour, and midnight. */
     public static final long START = 20_000L * 24 * HOUR;
 
-    private final KeyedTwoInputStreamOperatorTestHarness<String, CustomerInput, Directive, Outgoing<MobilityScore>>
-            harness;
+    private final KeyedTwoInputStreamOperatorTestHarness<String, CustomerInput, Directive, MobilityScore> harness;
     private long offset;
 
     private AnalysisHarness(
-            KeyedTwoInputStreamOperatorTestHarness<String, CustomerInput, Directive, Outgoing<MobilityScore>> harness,
+            KeyedTwoInputStreamOperatorTestHarness<String, CustomerInput, Directive, MobilityScore> harness,
             long offset) {
         this.harness = harness;
         this.offset = offset;
@@ -113,19 +111,18 @@ public final class AnalysisHarness implements AutoCloseable {
             ForeshardConfiguration configuration, long offset, StateBackend state, StateLimits limits)
             throws Exception {
         AnalyzerSettings given = AnalyzerSettings.of(configuration);
-        var harness =
-                new KeyedTwoInputStreamOperatorTestHarness<String, CustomerInput, Directive, Outgoing<MobilityScore>>(
-                        new CoBroadcastWithKeyedOperator<>(
-                                new ItemAnalysis(given, HomeSource.of(configuration), limits),
-                                List.of(DirectiveState.states())),
-                        CustomerInput::customerId,
-                        null,
-                        BasicTypeInfo.STRING_TYPE_INFO,
-                        1,
-                        1,
-                        0);
+        var harness = new KeyedTwoInputStreamOperatorTestHarness<String, CustomerInput, Directive, MobilityScore>(
+                new CoBroadcastWithKeyedOperator<>(
+                        new ItemAnalysis(given, HomeSource.of(configuration), limits),
+                        List.of(DirectiveState.states())),
+                CustomerInput::customerId,
+                null,
+                BasicTypeInfo.STRING_TYPE_INFO,
+                1,
+                1,
+                0);
         harness.setStateBackend(state);
-        harness.setup(OutgoingCodec.typeOf(MobilityScore.class).createSerializer(new SerializerConfigImpl()));
+        harness.setup(RecordType.ofRecord(MobilityScore.class).createSerializer(new SerializerConfigImpl()));
         return new AnalysisHarness(harness, offset);
     }
 
@@ -156,7 +153,7 @@ public final class AnalysisHarness implements AutoCloseable {
     /** An access as a sidecar logs it. */
     public AnalysisHarness access(AccessEvent event, CopyHeader copy) throws Exception {
         var received = new Received<>(
-                new RecordPosition("access-logs", 0, offset++, 0), null, event, TimeToLiveHeader.UNLIMITED, copy, null);
+                new RecordPosition("access-logs", 0, offset++, 0), null, event, TimeToLiveHeader.UNLIMITED, copy);
         harness.processElement1(new StreamRecord<>(new ItemAccesses(received, Long.MAX_VALUE).take()));
         return this;
     }
@@ -227,10 +224,7 @@ public final class AnalysisHarness implements AutoCloseable {
     }
 
     public List<MobilityScore> scores() {
-        return scoresWithHeaders().stream().map(Outgoing::value).toList();
-    }
 
-    public List<Outgoing<MobilityScore>> scoresWithHeaders() {
         return harness.extractOutputValues();
     }
 
@@ -245,9 +239,9 @@ public final class AnalysisHarness implements AutoCloseable {
         return published;
     }
 
-    /** Returns the records of all outputs since the last call, with their headers, and forgets them. */
+    /** Returns the records of all outputs since the last call and forgets them. */
     List<Object> takeAll() {
-        List<Object> published = new ArrayList<>(scoresWithHeaders());
+        List<Object> published = new ArrayList<>(scores());
         harness.getOutput().clear();
         for (OutputTag<?> tag :
                 List.of(ItemAnalysis.RUNS, ItemAnalysis.ANOMALIES, ItemAnalysis.ANOMALY_UPDATES, Queries.REPORTS)) {
@@ -274,7 +268,7 @@ public final class AnalysisHarness implements AutoCloseable {
     }
 
     List<AccessAnomaly> anomalies() {
-        return side(ItemAnalysis.ANOMALIES).stream().map(Outgoing::value).toList();
+        return side(ItemAnalysis.ANOMALIES);
     }
 
     /** Asks about a customer at the present time of the clock, and returns the answer. */

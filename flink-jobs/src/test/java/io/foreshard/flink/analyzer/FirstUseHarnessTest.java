@@ -42,6 +42,18 @@ class FirstUseHarnessTest {
     }
 
     @Test
+    void aScoreSaysWhetherItsHomeIsAssumed() throws Exception {
+        try (AnalysisHarness alone = AnalysisHarness.open(ALONE);
+                AnalysisHarness deployed = AnalysisHarness.open(DEPLOYMENT)) {
+            use(alone, EUROPE, START);
+            use(deployed, EUROPE, START);
+
+            assertEquals(true, alone.scores().get(0).getHomeAssumed());
+            assertEquals(false, deployed.scores().get(0).getHomeAssumed());
+        }
+    }
+
+    @Test
     void theHomeOutlastsAJourneyAndARestart() throws Exception {
         OperatorSubtaskState state;
         try (AnalysisHarness analysis = AnalysisHarness.open(ALONE)) {

@@ -199,7 +199,8 @@ class ItemAnalysisHarnessTest {
                 MobilityScore score = AnalyzerRecords.score(
                         new io.foreshard.core.ItemId("anna", "cart"),
                         assessment,
-                        AnalyzerRecords.windowCause(begin + HOUR));
+                        AnalyzerRecords.windowCause(begin + HOUR),
+                        settings);
                 // An anomaly within the hour was published in between.
                 for (MobilityScore early : analysis.scores()) {
                     boolean within = early.getWindowEnd() >= begin && early.getWindowEnd() < begin + HOUR;

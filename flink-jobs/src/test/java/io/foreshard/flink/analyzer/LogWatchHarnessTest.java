@@ -1,18 +1,15 @@
 package io.foreshard.flink.analyzer;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.foreshard.core.Region;
-import io.foreshard.flink.wire.ExcludedRecords;
 import io.foreshard.flink.wire.LogCounts;
 import io.foreshard.flink.wire.RecordType;
 import io.foreshard.schemas.AccessLogReport;
 import io.foreshard.schemas.CustomerReport;
 import io.foreshard.schemas.RegionLog;
 import io.foreshard.schemas.ReportingJob;
-import io.foreshard.schemas.codec.ExcludedHeader;
 import java.time.Clock;
 import java.time.Instant;
 import java.time.ZoneOffset;
@@ -24,7 +21,6 @@ import org.apache.flink.runtime.checkpoint.OperatorSubtaskState;
 import org.apache.flink.streaming.api.operators.co.CoProcessOperator;
 import org.apache.flink.streaming.runtime.streamrecord.StreamRecord;
 import org.apache.flink.streaming.util.TwoInputStreamOperatorTestHarness;
-import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.junit.jupiter.api.Test;
 
 @SuppressWarnings("try") // closing may be interrupted: then the test ends all the same
@@ -79,30 +75,27 @@ class LogWatchHarnessTest {
 
             assertEquals(
                     List.of(
-                            new RegionLog("eu", 40L, Map.of("TOO_LATE", 3L), START + 1_000, START + 2_000, 3_000L, 40L),
-                            new RegionLog("us", 0L, Map.of(), null, null, null, 0L),
-                            new RegionLog(null, 0L, Map.of("EMPTY", 4L), null, null, null, 0L)),
+                            new RegionLog(
+                                    "eu", 40L, Map.of("TOO_LATE", 3L), START + 1_000, START + 2_000, 3_000L, 40L, 0L),
+                            new RegionLog("us", 0L, Map.of(), null, null, null, 0L, 0L),
+                            new RegionLog(null, 0L, Map.of("EMPTY", 4L), null, null, null, 0L, 0L)),
                     ask(harness, START + 2 * MINUTE).getRegions());
         }
     }
 
     @Test
-    void excludedRecordsArePublishedInAHeaderAndNotAsRejections() throws Exception {
+    void excludedRecordsArePublishedAsSuchAndNotAsRejections() throws Exception {
         try (var harness = harness(START, "eu", "us")) {
             harness.open();
-            LogCounts counts = new LogCounts("eu", START, null, Map.of(ExcludedRecords.REASON, 6L, "EMPTY", 1L));
+            LogCounts counts = new LogCounts("eu", START, null, Map.of(LogCounts.EXCLUDED, 6L, "EMPTY", 1L));
             harness.processElement2(new StreamRecord<>(counts));
             harness.processElement2(new StreamRecord<>(counts));
-            var unused = ask(harness, START);
+            List<RegionLog> logs = ask(harness, START).getRegions();
 
-            var published =
-                    ExcludedRecords.moveToHeader(harness.extractOutputValues().get(0));
-            RecordHeaders headers = new RecordHeaders();
-            published.headers().forEach((name, text) -> headers.add(name, text.getBytes(UTF_8)));
-            assertEquals(Map.of("eu", 12L, "us", 0L, "_unknown", 0L), ExcludedHeader.read(headers));
             assertEquals(
-                    Map.of("EMPTY", 2L),
-                    published.value().getLogs().getRegions().get(0).getRejected());
+                    List.of(12L, 0L, 0L),
+                    logs.stream().map(RegionLog::getExcluded).toList());
+            assertEquals(Map.of("EMPTY", 2L), logs.get(0).getRejected());
         }
     }
 
@@ -127,8 +120,8 @@ class LogWatchHarnessTest {
                     new AccessLogReport(
                             START,
                             List.of(
-                                    new RegionLog("eu", 0L, Map.of(), START - 1_000, START, 1_000L, 5L),
-                                    new RegionLog(null, 0L, Map.of(), null, null, null, 0L))),
+                                    new RegionLog("eu", 0L, Map.of(), START - 1_000, START, 1_000L, 5L, 0L),
+                                    new RegionLog(null, 0L, Map.of(), null, null, null, 0L, 0L))),
                     ask(harness, START + 61 * MINUTE));
         }
     }
@@ -149,7 +142,7 @@ class LogWatchHarnessTest {
 
         // The hour is the present minute and the 60 before it.
         assertEquals(
-                new RegionLog("eu", 0L, Map.of("EMPTY", 61L), START, stop, 48 * HOUR, 610L),
+                new RegionLog("eu", 0L, Map.of("EMPTY", 61L), START, stop, 48 * HOUR, 610L, 0L),
                 arrivals.report(stop + 24 * HOUR));
     }
 }

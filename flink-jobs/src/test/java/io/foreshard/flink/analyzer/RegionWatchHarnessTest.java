@@ -9,12 +9,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.foreshard.analysis.AnalyzerSettings;
 import io.foreshard.flink.TestConfiguration;
-import io.foreshard.flink.wire.Outgoing;
-import io.foreshard.flink.wire.OutgoingCodec;
+import io.foreshard.flink.wire.RecordType;
 import io.foreshard.schemas.AccessAnomaly;
 import io.foreshard.schemas.AnomalyKind;
 import io.foreshard.schemas.RegionAlarm;
-import io.foreshard.schemas.codec.EvidenceHeader;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -29,24 +27,21 @@ import org.junit.jupiter.api.Test;
 @SuppressWarnings("try") // closing may be interrupted: then the test ends all the same
 class RegionWatchHarnessTest {
 
-    private static final Map<String, String> HEADERS = Map.of(EvidenceHeader.NAME, "7");
+    private static final long EVIDENCE_SINCE = 7;
     private static final String OUTAGE = ASIA + "|DROP|" + (START + 30 * HOUR);
 
     private final List<RegionAlarm> alarms = new ArrayList<>();
 
-    private static TwoInputStreamOperatorTestHarness<Outgoing<AccessAnomaly>, Directive, Outgoing<AccessAnomaly>>
-            harness() throws Exception {
-        var harness = new TwoInputStreamOperatorTestHarness<
-                Outgoing<AccessAnomaly>, Directive, Outgoing<AccessAnomaly>>(
+    private static TwoInputStreamOperatorTestHarness<AccessAnomaly, Directive, AccessAnomaly> harness()
+            throws Exception {
+        var harness = new TwoInputStreamOperatorTestHarness<AccessAnomaly, Directive, AccessAnomaly>(
                 new CoProcessOperator<>(new RegionWatch(AnalyzerSettings.of(TestConfiguration.with(Map.of())))));
-        harness.setup(OutgoingCodec.typeOf(AccessAnomaly.class).createSerializer(new SerializerConfigImpl()));
+        harness.setup(RecordType.ofRecord(AccessAnomaly.class).createSerializer(new SerializerConfigImpl()));
         return harness;
     }
 
     private static void hour(
-            TwoInputStreamOperatorTestHarness<Outgoing<AccessAnomaly>, Directive, Outgoing<AccessAnomaly>> harness,
-            int hour,
-            int many)
+            TwoInputStreamOperatorTestHarness<AccessAnomaly, Directive, AccessAnomaly> harness, int hour, int many)
             throws Exception {
         long time = START + hour * HOUR;
         harness.setProcessingTime(time);
@@ -57,16 +52,15 @@ class RegionWatchHarnessTest {
     }
 
     private static void reach(
-            TwoInputStreamOperatorTestHarness<Outgoing<AccessAnomaly>, Directive, Outgoing<AccessAnomaly>> harness,
-            long time)
+            TwoInputStreamOperatorTestHarness<AccessAnomaly, Directive, AccessAnomaly> harness, long time)
             throws Exception {
         harness.processWatermark1(new Watermark(time));
         harness.processWatermark2(new Watermark(time));
         harness.processElement2(new StreamRecord<>(new Directive.Tick()));
     }
 
-    private static Outgoing<AccessAnomaly> anomaly(int item, long time) {
-        AccessAnomaly anomaly = AccessAnomaly.newBuilder()
+    private static AccessAnomaly anomaly(int item, long time) {
+        return AccessAnomaly.newBuilder()
                 .setId("customer-" + item + ":cart|DROP|w" + time)
                 .setCustomerId("customer-" + item)
                 .setItemId("cart")
@@ -79,15 +73,14 @@ class RegionWatchHarnessTest {
                 .setLower(1)
                 .setUpper(9)
                 .setSeverity(4)
+                .setEvidenceSince(EVIDENCE_SINCE)
                 .build();
-        return new Outgoing<>(anomaly, HEADERS);
     }
 
     private List<AccessAnomaly> drain(
-            TwoInputStreamOperatorTestHarness<Outgoing<AccessAnomaly>, Directive, Outgoing<AccessAnomaly>> harness) {
-        harness.extractOutputValues().forEach(anomaly -> assertEquals(HEADERS, anomaly.headers()));
-        List<AccessAnomaly> passed =
-                harness.extractOutputValues().stream().map(Outgoing::value).toList();
+            TwoInputStreamOperatorTestHarness<AccessAnomaly, Directive, AccessAnomaly> harness) {
+        harness.extractOutputValues().forEach(anomaly -> assertEquals(EVIDENCE_SINCE, anomaly.getEvidenceSince()));
+        List<AccessAnomaly> passed = harness.extractOutputValues();
         harness.getOutput().clear();
         var published = harness.getSideOutput(RegionWatch.ALARMS);
         if (published != null) {

@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertIterableEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.foreshard.flink.wire.Outgoing;
 import io.foreshard.schemas.AccessAnomaly;
 import io.foreshard.schemas.AnomalyKind;
 import io.foreshard.schemas.QueryKind;
@@ -81,7 +80,7 @@ class StateLimitsPropertyTest {
         assertIterableEquals(plain, limited, "seed " + seed);
         Set<AnomalyKind> kinds = EnumSet.noneOf(AnomalyKind.class);
         for (Object output : plain) {
-            if (output instanceof Outgoing<?> sent && sent.value() instanceof AccessAnomaly anomaly) {
+            if (output instanceof AccessAnomaly anomaly) {
                 kinds.add(anomaly.getKind());
             }
         }

@@ -5,17 +5,14 @@ import static io.foreshard.flink.TestConfiguration.ASIA;
 import static io.foreshard.flink.TestConfiguration.EUROPE;
 import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.foreshard.core.Region;
 import io.foreshard.flink.analyzer.AnalysisHarness;
-import io.foreshard.flink.wire.Outgoing;
 import io.foreshard.schemas.MapScope;
 import io.foreshard.schemas.MobilityScore;
 import io.foreshard.schemas.QueryKind;
-import io.foreshard.schemas.codec.AlignedMeansHeader;
 import java.io.IOException;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import org.apache.flink.core.memory.DataInputDeserializer;
@@ -38,10 +35,10 @@ class AlignedForecastHarnessTest {
     @Test
     void aShiftBeginsOnTheHourWhateverTheLatenessIs() throws Exception {
         try (AnalysisHarness analyzer = trained()) {
-            Outgoing<MobilityScore> hourly = latest(analyzer);
+            MobilityScore hourly = latest(analyzer);
             long noon = NOON + 24 * HOUR;
 
-            assertEquals(30 * MINUTE, hourly.value().getWindowEnd() % HOUR);
+            assertEquals(30 * MINUTE, hourly.getWindowEnd() % HOUR);
             assertEquals(0, americans(hourly, noon - HOUR), TOLERANCE);
             assertEquals(PER_HOUR, americans(hourly, noon), TOLERANCE);
         }
@@ -49,27 +46,29 @@ class AlignedForecastHarnessTest {
 
     @Test
     void aShiftBeginsOnTheHourWhenAnAccessCausesTheScore() throws Exception {
-        Outgoing<MobilityScore> score = causedByAnAccess();
+        MobilityScore score = causedByAnAccess();
 
         assertEquals(0, americans(score, NOON - HOUR), TOLERANCE);
         assertEquals(PER_HOUR, americans(score, NOON), TOLERANCE);
     }
 
     @Test
-    void withoutAUsableHeaderTheWindowsBeginAtTheTimeOfTheScoreAsInEarlierReleases() throws Exception {
-        MobilityScore score = causedByAnAccess().value();
-        List<Outgoing<MobilityScore>> records = new ArrayList<>(List.of(Outgoing.of(score)));
-        for (String text :
-                List.of("", "no Base64!", "AAAA", header(47, 1), header(3 * 48, -1), header(3 * 48, Float.NaN))) {
-            records.add(Outgoing.of(score).withHeader(AlignedMeansHeader.NAME, text));
-        }
+    void withoutAlignedMeansTheWindowsBeginAtTheTimeOfTheScore() throws Exception {
+        MobilityScore score = causedByAnAccess();
+        score.getForecasts().forEach(forecast -> forecast.put("alignedMeans", List.of()));
 
         assertEquals(NOW, score.getWindowEnd());
-        for (Outgoing<MobilityScore> record : records) {
-            assertEquals(0, americans(record, NOON - 90 * MINUTE), TOLERANCE);
-            assertEquals(PER_HOUR / 2.0, americans(record, NOON - 30 * MINUTE), TOLERANCE);
-            assertEquals(PER_HOUR, americans(record, NOON + 30 * MINUTE), TOLERANCE);
-        }
+        assertEquals(0, americans(score, NOON - 90 * MINUTE), TOLERANCE);
+        assertEquals(PER_HOUR / 2.0, americans(score, NOON - 30 * MINUTE), TOLERANCE);
+        assertEquals(PER_HOUR, americans(score, NOON + 30 * MINUTE), TOLERANCE);
+    }
+
+    @Test
+    void aScoreThatAVisitHasRaisedSaysSo() throws Exception {
+        String reason = causedByAnAccess().getReason();
+
+        assertTrue(
+                reason.matches("raised from 0\\.\\d\\d by a visit: the last \\d+ accesses came from " + ASIA), reason);
     }
 
     @Test
@@ -98,15 +97,11 @@ class AlignedForecastHarnessTest {
                     .clock(NOW)
                     .access("team", "doc", EUROPE, NOW);
 
-            assertEquals(Map.of(), latest(analyzer).headers());
+            assertEquals(List.of(), latest(analyzer).getForecasts().get(0).getAlignedMeans());
         }
     }
 
-    private static String header(int count, float mean) {
-        return AlignedMeansHeader.format(Collections.nCopies(count, mean)).orElseThrow();
-    }
-
-    private static Outgoing<MobilityScore> causedByAnAccess() throws Exception {
+    private static MobilityScore causedByAnAccess() throws Exception {
         try (AnalysisHarness analyzer = trained()) {
             for (int access = 0; access < 20; access++) {
                 analyzer.clock(NOW).access("team", "doc", ASIA, NOW);
@@ -125,17 +120,17 @@ class AlignedForecastHarnessTest {
         return analyzer;
     }
 
-    private static Outgoing<MobilityScore> latest(AnalysisHarness analyzer) {
-        List<Outgoing<MobilityScore>> scores = analyzer.scoresWithHeaders();
+    private static MobilityScore latest(AnalysisHarness analyzer) {
+        List<MobilityScore> scores = analyzer.scores();
         return scores.get(scores.size() - 1);
     }
 
     /** Returns what the planner expects from America in the hour from a time on, after the score has passed between its operators. */
-    private static double americans(Outgoing<MobilityScore> score, long fromMillis) throws IOException {
+    private static double americans(MobilityScore score, long fromMillis) throws IOException {
         DataOutputSerializer out = new DataOutputSerializer(1024);
-        new PlannerRecordCodec().write(PlannerRecord.withHeaders(score), out);
+        new PlannerRecordCodec().write(PlannerRecord.of(score), out);
         PlannerRecord record = new PlannerRecordCodec().read(new DataInputDeserializer(out.getCopyOfBuffer()));
-        return Observations.of((MobilityScore) record.value(), record.headers())
+        return Observations.of((MobilityScore) record.value())
                 .demand()
                 .between(new Region(AMERICA), fromMillis, fromMillis + HOUR);
     }

@@ -8,7 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.foreshard.flink.TestCustomers;
 import io.foreshard.flink.analyzer.AnalysisHarness;
-import io.foreshard.flink.wire.Outgoing;
 import io.foreshard.schemas.AccessRun;
 import io.foreshard.schemas.MapScope;
 import io.foreshard.schemas.MigrationRequest;
@@ -161,8 +160,8 @@ class ForecastMovesHarnessTest {
             for (List<AccessRun> all = analyzer.runs(); runs < all.size(); runs++) {
                 planner.give(PlannerRecord.of(all.get(runs)));
             }
-            for (List<Outgoing<MobilityScore>> all = analyzer.scoresWithHeaders(); scores < all.size(); scores++) {
-                planner.give(PlannerRecord.withHeaders(all.get(scores)));
+            for (List<MobilityScore> all = analyzer.scores(); scores < all.size(); scores++) {
+                planner.give(PlannerRecord.of(all.get(scores)));
             }
         }
 

@@ -14,6 +14,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -41,11 +42,23 @@ class PlannerSourcesTest {
             long windowMillis, double upper, float windowMean, double weight, String named) {
         MobilityScore score = MobilityScore.newBuilder(SCORE)
                 .setWindowMillis(windowMillis)
-                .setForecasts(
-                        List.of(new RegionForecast("eu-west", 1.0, 0.0, upper, "any", List.of(windowMean), weight)))
+                .setForecasts(List.of(
+                        new RegionForecast("eu-west", 1.0, 0.0, upper, "any", List.of(windowMean), weight, List.of())))
                 .build();
         Decoded.Rejected<?> rejected = assertInstanceOf(Decoded.Rejected.class, decode(score));
         assertTrue(rejected.detail().contains(named), rejected.detail());
+    }
+
+    @Test
+    void alignedMeansThatCannotBePlannedWithAreRejected() {
+        for (List<Float> means : List.of(List.of(-1f), List.of(Float.NaN), List.of(1f, 1f))) {
+            MobilityScore score = MobilityScore.newBuilder(SCORE)
+                    .setForecasts(List.of(new RegionForecast("eu-west", 1.0, 0.0, 2.0, "any", List.of(1f), 1.0, means)))
+                    .build();
+
+            Decoded.Rejected<?> rejected = assertInstanceOf(Decoded.Rejected.class, decode(score));
+            assertTrue(rejected.detail().contains("alignedMeans"), rejected.detail());
+        }
     }
 
     private static Decoded<MobilityScore> decode(MobilityScore score) {
@@ -54,7 +67,7 @@ class PlannerSourcesTest {
         PlannerSources.scores()
                 .decoding()
                 .open(fingerprint -> Optional.empty())
-                .decode("mobility-scores", bytes, (result, region) -> decoded.add(result));
+                .decode("mobility-scores", bytes, new RecordHeaders(), (result, region) -> decoded.add(result));
         return decoded.get(0);
     }
 }

@@ -17,6 +17,7 @@ import io.foreshard.core.window.WindowSize;
 import io.foreshard.schemas.AccessAnomaly;
 import io.foreshard.schemas.AccessRun;
 import io.foreshard.schemas.AnomalyKind;
+import io.foreshard.schemas.AnomalyUpdate;
 import io.foreshard.schemas.Benefit;
 import io.foreshard.schemas.ItemAnswers;
 import io.foreshard.schemas.ItemDemand;
@@ -27,7 +28,6 @@ import io.foreshard.schemas.RegionAlarm;
 import io.foreshard.schemas.RegionAnswers;
 import io.foreshard.schemas.RegionForecast;
 import io.foreshard.schemas.ScoreTrigger;
-import io.foreshard.schemas.codec.AnomalyUpdate;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -48,7 +48,8 @@ public final class AnalyzerRecords {
     private AnalyzerRecords() {}
 
     /** @param assessment null if the item cannot be scored */
-    static ItemDemand demand(ItemContext item, @Nullable Assessment assessment, WindowSize windows) {
+    static ItemDemand demand(ItemContext item, @Nullable Assessment assessment, AnalyzerSettings settings) {
+        WindowSize windows = settings.windowSize();
         long first = windows.indexOf(item.operatorTime().now()) - OBSERVED_WINDOWS + 1;
         return ItemDemand.newBuilder()
                 .setItemId(item.id().itemId())
@@ -58,13 +59,13 @@ public final class AnalyzerRecords {
                 .setObserved(item.state().counts(first, OBSERVED_WINDOWS).entrySet().stream()
                         .map(counts -> new ObservedDemand(counts.getKey().name(), counts.getValue()))
                         .toList())
-                .setScore(assessment == null ? null : reportedScore(item, assessment))
+                .setScore(assessment == null ? null : reportedScore(item, assessment, settings))
                 .build();
     }
 
     /** A report shows the forecast beside the counts, so its first mean is that of the present window. */
-    private static MobilityScore reportedScore(ItemContext item, Assessment assessment) {
-        MobilityScore score = describedScore(item, assessment);
+    private static MobilityScore reportedScore(ItemContext item, Assessment assessment, AnalyzerSettings settings) {
+        MobilityScore score = describedScore(item, assessment, settings);
         List<RegionForecast> aligned = IntStream.range(0, score.getForecasts().size())
                 .mapToObj(row -> RegionForecast.newBuilder(score.getForecasts().get(row))
                         .setWindowMeans(assessment.forecasts().get(row).alignedMeans())
@@ -74,8 +75,8 @@ public final class AnalyzerRecords {
     }
 
     /** Published scores name only the kind of a model, so that readers can group by it, unless {@code analyzer.forecastModel} asks for that model. */
-    static MobilityScore describedScore(ItemContext item, Assessment assessment) {
-        MobilityScore score = score(item.id(), assessment, "query");
+    static MobilityScore describedScore(ItemContext item, Assessment assessment, AnalyzerSettings settings) {
+        MobilityScore score = score(item.id(), assessment, "query", settings);
         List<RegionForecast> forecasts = score.getForecasts().stream()
                 .map(forecast -> RegionForecast.newBuilder(forecast)
                         .setModel(item.state()
@@ -87,7 +88,10 @@ public final class AnalyzerRecords {
     }
 
     /** @param cause place of the access, or {@link #windowCause} */
-    public static MobilityScore score(ItemId item, Assessment assessment, String cause) {
+    public static MobilityScore score(ItemId item, Assessment assessment, String cause, AnalyzerSettings settings) {
+        // Most items are used only at home. No move has to be timed for them, and no visit raises their scores.
+        boolean isUsedElsewhere = assessment.forecasts().stream()
+                .anyMatch(forecast -> !forecast.region().equals(assessment.homeRegion()));
         return new MobilityScore( // in the order of the schema; a builder would take longer than the forecast
                 id(item, assessment.trigger().name(), cause),
                 item.customerId(),
@@ -102,7 +106,7 @@ public final class AnalyzerRecords {
                 assessment.score().upper(),
                 assessment.horizonMillis(),
                 assessment.demandPerHour(),
-                forecasts(assessment),
+                forecasts(assessment, isUsedElsewhere),
                 assessment.windowMillis(),
                 assessment.bestRegion().name(),
                 new Benefit(
@@ -110,11 +114,22 @@ public final class AnalyzerRecords {
                         assessment.benefit().lowerMillis(),
                         assessment.benefit().upperMillis()),
                 assessment.model(),
-                assessment.accesses());
+                assessment.accesses(),
+                settings.assumesHomes(),
+                isUsedElsewhere ? reasonOf(assessment, settings.topology()).orElse(null) : null);
+    }
+
+    private static Optional<String> reasonOf(Assessment assessment, Topology topology) {
+        Map<String, Double> demand = assessment.forecasts().stream()
+                .collect(Collectors.toMap(forecast -> forecast.region().name(), forecast -> forecast.mean()));
+        return ScoreReason.of(
+                assessment.score().value(), assessment.homeRegion().name(), demand, topology);
     }
 
     /** Returns the score of an item that has ended and is forgotten: it has no accesses and no forecasts. */
-    static MobilityScore finalScore(ItemId item, Home home, Region region, long windowEndMillis, WindowSize windows) {
+    static MobilityScore finalScore(
+            ItemId item, Home home, Region region, long windowEndMillis, AnalyzerSettings settings) {
+        WindowSize windows = settings.windowSize();
         return MobilityScore.newBuilder()
                 .setId(id(item, "END", windowCause(windowEndMillis)))
                 .setCustomerId(item.customerId())
@@ -135,40 +150,8 @@ public final class AnalyzerRecords {
                 .setBenefit(new Benefit(0.0, 0.0, 0.0))
                 .setModel("none")
                 .setAccesses(0)
+                .setHomeAssumed(settings.assumesHomes())
                 .build();
-    }
-
-    /**
-     * Returns the aligned means of one region after the other. Most items are used only at home, and no move has to be timed for them, so their scores go
-     * without.
-     */
-    static List<Float> alignedMeans(Assessment assessment) {
-        if (assessment.forecasts().stream()
-                .allMatch(forecast -> forecast.region().equals(assessment.homeRegion()))) {
-            return List.of();
-        }
-        return assessment.forecasts().stream()
-                .flatMap(forecast -> forecast.alignedMeans().stream())
-                .toList();
-    }
-
-    /** Reads the forecasts of a score back, with its {@link #alignedMeans} if there is one for each of its windows. */
-    public static List<io.foreshard.core.forecast.RegionForecast> forecastsOf(
-            MobilityScore score, List<Float> alignedMeans) {
-        var forecasts = new ArrayList<>(forecastsOf(score));
-        int windows = forecasts.stream()
-                .mapToInt(forecast -> forecast.windowMeans().size())
-                .sum();
-        if (windows != alignedMeans.size()) {
-            return forecasts;
-        }
-        int from = 0;
-        for (int row = 0; row < forecasts.size(); row++) {
-            int until = from + forecasts.get(row).windowMeans().size();
-            forecasts.set(row, forecasts.get(row).withAlignedMeans(alignedMeans.subList(from, until)));
-            from = until;
-        }
-        return forecasts;
     }
 
     /** Reads the forecasts of a score back. */
@@ -181,11 +164,12 @@ public final class AnalyzerRecords {
                         forecast.getUpper(),
                         forecast.getModel(),
                         forecast.getWindowMeans(),
-                        forecast.getAccessWeight()))
+                        forecast.getAccessWeight(),
+                        forecast.getAlignedMeans()))
                 .toList();
     }
 
-    private static List<RegionForecast> forecasts(Assessment assessment) {
+    private static List<RegionForecast> forecasts(Assessment assessment, boolean withAlignedMeans) {
         List<RegionForecast> forecasts = new ArrayList<>(assessment.forecasts().size());
         for (io.foreshard.core.forecast.RegionForecast forecast : assessment.forecasts()) {
             forecasts.add(new RegionForecast(
@@ -195,7 +179,8 @@ public final class AnalyzerRecords {
                     forecast.upper(),
                     forecast.model(),
                     forecast.windowMeans(),
-                    forecast.accessWeight()));
+                    forecast.accessWeight(),
+                    withAlignedMeans ? forecast.alignedMeans() : List.of()));
         }
         return forecasts;
     }
@@ -248,6 +233,7 @@ public final class AnalyzerRecords {
                 .setLower(anomaly.lower())
                 .setUpper(anomaly.upper())
                 .setSeverity(anomaly.severity())
+                .setEvidenceSince(anomaly.sinceMillis())
                 .build();
     }
 
@@ -259,6 +245,8 @@ public final class AnalyzerRecords {
                         followed.anomaly().kind().name(),
                         followed.anomaly().region(),
                         followed.cause()),
+                item.customerId(),
+                item.itemId(),
                 size.untilMillis(),
                 (double) size.observed(),
                 size.expected(),
@@ -309,12 +297,5 @@ public final class AnalyzerRecords {
 
     private static String id(ItemId item, String trigger, String cause) {
         return item.customerId() + ':' + item.itemId() + "|" + trigger + "|" + cause;
-    }
-
-    /** Returns why a score differs from what its forecasts suggest, if it does. */
-    public static Optional<String> reasonOf(MobilityScore score, Topology topology) {
-        Map<String, Double> demand = score.getForecasts().stream()
-                .collect(Collectors.toMap(forecast -> forecast.getRegion(), forecast -> forecast.getMean()));
-        return ScoreReason.of(score.getScore(), score.getHomeRegion(), demand, topology);
     }
 }

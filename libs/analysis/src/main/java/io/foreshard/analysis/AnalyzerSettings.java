@@ -18,13 +18,15 @@ import java.time.Duration;
  * @param parameters what operators may change while the job runs
  * @param ruleUntilKnown over the configured partitions, for scores before the shard map's rule was read; its epoch is below
  *     that of any rule
+ * @param assumesHomes whether there is no shard map, so that the homes are those of {@link FirstUseHomes}
  */
 public record AnalyzerSettings(
         AnalyzerConfiguration analyzer,
         LiveParameters parameters,
         TimeScale timeScale,
         DefaultRule ruleUntilKnown,
-        double moveCostRoundTrips)
+        double moveCostRoundTrips,
+        boolean assumesHomes)
         implements Serializable {
 
     /** Clock time. */
@@ -40,12 +42,13 @@ public record AnalyzerSettings(
                 LiveParameters.of(configuration, topology),
                 configuration.timeScale(),
                 new DefaultRule(topology.partitions().keySet(), 1),
-                configuration.planner().placement().moveCostRoundTrips());
+                configuration.planner().placement().moveCostRoundTrips(),
+                configuration.isAnalyzerAlone());
     }
 
     /** The same job with what operators published. */
     public AnalyzerSettings with(LiveParameters given) {
-        return new AnalyzerSettings(analyzer, given, timeScale, ruleUntilKnown, moveCostRoundTrips);
+        return new AnalyzerSettings(analyzer, given, timeScale, ruleUntilKnown, moveCostRoundTrips, assumesHomes);
     }
 
     public Topology topology() {

@@ -3,17 +3,15 @@ package io.foreshard.analysis;
 import io.foreshard.core.Home;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.Region;
-import io.foreshard.core.StoredTexts;
 import io.foreshard.core.Topology;
-import io.foreshard.schemas.MobilityScore;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
 /**
- * The homes of items when there is no shard map: each item is assumed to live in the region where it was first used. Every region then has one partition, whose
- * name says so to the readers of the scores, such as {@code first-used-in-eu-west}. Stateless.
+ * The homes of items when there is no shard map: each item is assumed to live in the region where it was first used. Every region then has one partition, such
+ * as {@code first-used-in-eu-west}. Stateless.
  */
 public final class FirstUseHomes {
 
@@ -35,13 +33,8 @@ public final class FirstUseHomes {
         return new Home(partitionIn(item.rememberFirstUse()), 1);
     }
 
-    /** Returns whether a score was computed for an assumed home. */
-    public static boolean isAssumed(MobilityScore score) {
-        return score.getHomePartition().startsWith(StoredTexts.ASSUMED_HOME_PREFIX);
-    }
-
     private static PartitionId partitionIn(Region region) {
-        String name = StoredTexts.ASSUMED_HOME_PREFIX + region.name();
+        String name = "first-used-in-" + region.name();
         return new PartitionId(
                 name.length() <= MAX_NAME_LENGTH
                         ? name

@@ -78,9 +78,7 @@ public final class ItemEvaluation {
         updates.endAll(item);
         topology.regionOf(item.home().partition())
                 .ifPresent(region -> item.results()
-                        .score(
-                                AnalyzerRecords.finalScore(item.id(), item.home(), region, windowEndMillis, windows),
-                                List.of()));
+                        .score(AnalyzerRecords.finalScore(item.id(), item.home(), region, windowEndMillis, settings)));
     }
 
     /** Counts accesses in the order in which they came, and publishes what they showed. */
@@ -238,7 +236,7 @@ public final class ItemEvaluation {
     }
 
     private void report(ItemContext item, Anomaly anomaly, String cause) {
-        item.results().anomaly(AnalyzerRecords.anomaly(item.id(), anomaly, cause), anomaly.sinceMillis());
+        item.results().anomaly(AnalyzerRecords.anomaly(item.id(), anomaly, cause));
         updates.follow(item, anomaly, cause);
     }
 
@@ -249,8 +247,7 @@ public final class ItemEvaluation {
 
     private void score(ItemContext item, Outlook outlook, ScoreTrigger trigger, String cause, long windowEnd) {
         Assessment assessment = analyzer.assess(item.state(), outlook, topology, trigger);
-        item.results()
-                .score(AnalyzerRecords.score(item.id(), assessment, cause), AnalyzerRecords.alignedMeans(assessment));
+        item.results().score(AnalyzerRecords.score(item.id(), assessment, cause, settings));
         item.tracked().published = LastScore.of(assessment, windowEnd);
     }
 
@@ -348,14 +345,14 @@ public final class ItemEvaluation {
     /** Returns what was counted and what is expected as of now, and publishes nothing. */
     public ItemDemand describe(ItemContext item) {
         Assessment assessment = item.state().accesses() > 0 && knows(item.home()) ? assessNow(item) : null;
-        return AnalyzerRecords.demand(item, assessment, windows);
+        return AnalyzerRecords.demand(item, assessment, settings);
     }
 
     /** Closes the windows that have passed, updates the anomalies, and returns the score of an item with a known home as of now, with the full names of its models. */
     public MobilityScore scoreNow(ItemContext item) {
         closePassedWindows(item);
         updates.flush(item);
-        return AnalyzerRecords.describedScore(item, assessNow(item));
+        return AnalyzerRecords.describedScore(item, assessNow(item), settings);
     }
 
     private Assessment assessNow(ItemContext item) {

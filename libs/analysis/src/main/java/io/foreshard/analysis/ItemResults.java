@@ -2,9 +2,8 @@ package io.foreshard.analysis;
 
 import io.foreshard.schemas.AccessAnomaly;
 import io.foreshard.schemas.AccessRun;
+import io.foreshard.schemas.AnomalyUpdate;
 import io.foreshard.schemas.MobilityScore;
-import io.foreshard.schemas.codec.AnomalyUpdate;
-import java.util.List;
 
 /** Takes what {@link ItemEvaluation} finds out. The job sends it to its topics and metrics, and {@code foreshard analyze} to its report. */
 public interface ItemResults {
@@ -21,14 +20,12 @@ public interface ItemResults {
 
     void run(AccessRun run);
 
-    /** @param sinceMillis the start of the period that the anomaly's figures cover, for which the record has no field */
-    void anomaly(AccessAnomaly anomaly, long sinceMillis);
+    void anomaly(AccessAnomaly anomaly);
 
     /** Takes the later figures of an anomaly that was reported. An update is no alarm, and the latest one of an id counts. */
     default void anomalyUpdate(AnomalyUpdate update) {}
 
-    /** @param alignedMeans see {@link AnalyzerRecords#alignedMeans}; the record has no field for them */
-    void score(MobilityScore score, List<Float> alignedMeans);
+    void score(MobilityScore score);
 
     /** Returns false if nobody reads the scores of accesses and windows, which are then not computed. That changes no other result. */
     default boolean wantsScores() {

@@ -16,8 +16,8 @@ import io.foreshard.core.Topology;
 import io.foreshard.core.mobility.PopulationProfile;
 import io.foreshard.schemas.AccessAnomaly;
 import io.foreshard.schemas.AccessRun;
+import io.foreshard.schemas.AnomalyUpdate;
 import io.foreshard.schemas.MobilityScore;
-import io.foreshard.schemas.codec.AnomalyUpdate;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -54,13 +54,13 @@ class AnomalyFollowerTest {
     void aBurstIsOneAlarmWhoseFiguresGrowWithinItsWindowAndThenEnd() throws IOException {
         play(1, 20_000);
         assertEquals(3000, alarms.get(0).getObserved(), "the window before closes with the third batch");
-        assertEquals(20_000, latest().observed(), 2000);
-        assertFalse(latest().ended());
+        assertEquals(20_000, latest().getObserved(), 2000);
+        assertFalse(latest().getEnded());
 
         play(2, 60);
         assertEquals(1, alarms.size());
-        assertEquals(20_000, latest().observed());
-        assertTrue(latest().ended());
+        assertEquals(20_000, latest().getObserved());
+        assertTrue(latest().getEnded());
     }
 
     @ParameterizedTest
@@ -70,22 +70,22 @@ class AnomalyFollowerTest {
         long end = now;
         play(2, 60);
 
-        assertEquals(10 * perHour, latest().observed());
-        assertEquals(600, latest().expected(), 30);
-        assertEquals(end, latest().until());
-        assertTrue(latest().ended());
+        assertEquals(10 * perHour, latest().getObserved());
+        assertEquals(600, latest().getExpected(), 30);
+        assertEquals(end, latest().getUntil());
+        assertTrue(latest().getEnded());
     }
 
     @Test
     void aRelapseThatRaisesNoAlarmReopensTheSpike() throws IOException {
         play(1, 400);
         play(2, 60);
-        assertTrue(latest().ended());
+        assertTrue(latest().getEnded());
 
         play(1, 20_000);
         play(2, 60);
         assertEquals(1, alarms.size());
-        assertEquals(400 + 120 + 20_000, latest().observed());
+        assertEquals(400 + 120 + 20_000, latest().getObserved());
     }
 
     @Test
@@ -96,7 +96,7 @@ class AnomalyFollowerTest {
         play(2, 60);
 
         assertEquals(1, alarms.size());
-        assertEquals(20_000 + 120 + 2000, latest().observed());
+        assertEquals(20_000 + 120 + 2000, latest().getObserved());
     }
 
     /** The detector becomes ready again at some hour between the two bursts, and every such hour is tried. */
@@ -109,12 +109,12 @@ class AnomalyFollowerTest {
         play(3, 60);
 
         Map<String, AnomalyUpdate> latest = new HashMap<>();
-        updates.forEach(update -> latest.put(update.id(), update));
+        updates.forEach(update -> latest.put(update.getId(), update));
         double excess = latest.values().stream()
-                .mapToDouble(update -> update.observed() - update.expected())
+                .mapToDouble(update -> update.getObserved() - update.getExpected())
                 .sum();
         assertEquals(340 + 19_940, excess, 200);
-        assertTrue(latest.values().stream().allMatch(AnomalyUpdate::ended));
+        assertTrue(latest.values().stream().allMatch(AnomalyUpdate::getEnded));
     }
 
     static IntStream pauses() {
@@ -125,8 +125,8 @@ class AnomalyFollowerTest {
     void aNewLevelEndsAfterTwoDaysAndLeavesNoState() throws IOException {
         play(52, 600);
 
-        assertEquals(49 * 600, latest().observed());
-        assertTrue(latest().ended());
+        assertEquals(49 * 600, latest().getObserved());
+        assertTrue(latest().getEnded());
         assertEquals(List.of(), item.followed);
     }
 
@@ -137,8 +137,8 @@ class AnomalyFollowerTest {
 
         evaluation.endAnomalies(context());
 
-        assertEquals(20_600, latest().observed());
-        assertTrue(latest().ended());
+        assertEquals(20_600, latest().getObserved());
+        assertTrue(latest().getEnded());
     }
 
     private ItemContext context() {
@@ -147,7 +147,7 @@ class AnomalyFollowerTest {
 
     private AnomalyUpdate latest() {
         return updates.stream()
-                .filter(update -> update.id().equals(alarms.get(0).getId()))
+                .filter(update -> update.getId().equals(alarms.get(0).getId()))
                 .reduce((earlier, later) -> later)
                 .orElseThrow();
     }
@@ -172,12 +172,13 @@ class AnomalyFollowerTest {
                 new LiveParameters(topology, Map.of(), 1, 1, 0),
                 TimeScale.REAL,
                 new DefaultRule(topology.partitions().keySet(), 1),
-                3);
+                3,
+                /* assumesHomes= */ false);
     }
 
     private final class Results implements ItemResults {
         @Override
-        public void anomaly(AccessAnomaly anomaly, long sinceMillis) {
+        public void anomaly(AccessAnomaly anomaly) {
             alarms.add(anomaly);
         }
 
@@ -190,7 +191,7 @@ class AnomalyFollowerTest {
         public void run(AccessRun run) {}
 
         @Override
-        public void score(MobilityScore score, List<Float> alignedMeans) {}
+        public void score(MobilityScore score) {}
 
         @Override
         public void windowsClosed(long count) {}

@@ -7,7 +7,7 @@ import java.util.List;
 public enum JsonTopic {
     SCORES("mobility-scores-json", Topic.MOBILITY_SCORES),
     ANOMALIES("access-anomalies-json", Topic.ACCESS_ANOMALIES),
-    ANOMALY_UPDATES("anomaly-updates-json", Topic.CUSTOMER_REPORTS);
+    ANOMALY_UPDATES("anomaly-updates-json", Topic.ANOMALY_UPDATES);
 
     private final String topicName;
     private final Topic original;

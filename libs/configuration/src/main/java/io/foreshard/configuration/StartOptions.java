@@ -17,15 +17,13 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The options that a program reads only when it starts. A job sends them in a Kafka header of its reports, and an executor or sidecar writes them to its
+ * The options that a program reads only when it starts. A job sends them in its reports, and an executor or sidecar writes them to its
  * key in etcd, so that commands can compare what runs with a file.
  * Addresses and logins are left out, since they may differ between machines, and so are all secrets. Immutable.
  *
  * @param texts the values by their paths in the file
  */
 public record StartOptions(Map<String, String> texts) {
-
-    public static final String HEADER = "foreshard-options";
 
     /** A longer value, such as a list of address ranges, is replaced by its hash. */
     private static final int MAX_TEXT_LENGTH = 200;

@@ -1,6 +1,5 @@
 package io.foreshard.operations;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -20,6 +19,7 @@ import io.foreshard.schemas.topics.ProducerSettings;
 import io.foreshard.schemas.topics.TopicCreation;
 import io.foreshard.servers.SharedKafka;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
@@ -38,7 +38,6 @@ class DoubleSubmissionIT {
 
     private static final String FIRST = "2026-03-01T10:00:00Z";
     private static final String SECOND = "2026-03-01T11:00:00Z";
-    private static final String OF_EARLIER_RELEASE = "";
 
     private final Resources resources = new Resources();
     private final Servers servers = resources.add(Samples.servers(Samples.document()
@@ -67,10 +66,8 @@ class DoubleSubmissionIT {
         assertEquals(Health.WARNING, twice.health());
         assertTrue(twice.text().startsWith("runs twice, submitted at " + FIRST + " and at " + SECOND), twice.text());
 
-        List<String> oldAndNew = List.of(OF_EARLIER_RELEASE, SECOND);
         assertEquals(
-                Health.WARNING, analyzer(oldAndNew, oldAndNew).health(), "an upgrade has left the old job running");
-        assertEquals(Health.OK, analyzer(oldAndNew, List.of(SECOND)).health(), "a successor repeats an answer");
+                Health.OK, analyzer(List.of(FIRST, SECOND), List.of(SECOND)).health(), "a successor repeats an answer");
         assertEquals(
                 Health.OK,
                 analyzer(List.of(FIRST, FIRST), List.of(FIRST, FIRST)).health(),
@@ -103,13 +100,12 @@ class DoubleSubmissionIT {
                 .setJob(job)
                 .setTimestamp(0)
                 .setEventTimeNow(0)
+                .setSubmittedAt(Instant.parse(submitted).toEpochMilli())
                 .build();
         ProducerRecord<byte[], byte[]> record = new ProducerRecord<>(
                 kafka.name(Topic.CUSTOMER_REPORTS),
                 RecordCodec.of(CustomerReport.class).encode(report));
-        if (!submitted.equals(OF_EARLIER_RELEASE)) {
-            record.headers().add("foreshard-submitted-at", submitted.getBytes(UTF_8));
-        }
+
         var unused = producer.send(record);
     }
 }

@@ -7,7 +7,7 @@ import org.apache.kafka.common.header.Headers;
 
 /**
  * The Kafka header by which a record of {@code access-logs} states how long its item has left to live after the access: milliseconds as decimal text, and 0 if
- * the item does not exist. It is a header and not a field, so that consumers which know only the schema of an earlier release still read every record.
+ * the item does not exist. It is a header, so that it can accompany an access in any format.
  */
 public final class TimeToLiveHeader {
 

@@ -4,6 +4,7 @@ import io.foreshard.schemas.AccessAnomaly;
 import io.foreshard.schemas.AccessEvent;
 import io.foreshard.schemas.AccessRun;
 import io.foreshard.schemas.AnalyzerParameters;
+import io.foreshard.schemas.AnomalyUpdate;
 import io.foreshard.schemas.CustomerQuery;
 import io.foreshard.schemas.CustomerReport;
 import io.foreshard.schemas.DeadLetter;
@@ -32,6 +33,7 @@ public enum Topic {
     ACCESS_RUNS(AccessRun.class, false, 4),
     MOBILITY_SCORES(MobilityScore.class, false, 4),
     ACCESS_ANOMALIES(AccessAnomaly.class, false, 4),
+    ANOMALY_UPDATES(AnomalyUpdate.class, false, 1),
     REGION_ALARMS(RegionAlarm.class, false, 1),
     /** Executors share it by partitions: so many are equal parts for up to four of them, for six, eight and twelve. */
     MIGRATION_REQUESTS(MigrationRequest.class, false, 24),

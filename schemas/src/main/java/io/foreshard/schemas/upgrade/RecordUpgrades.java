@@ -1,8 +1,10 @@
 package io.foreshard.schemas.upgrade;
 
+import io.foreshard.schemas.AccessAnomaly;
 import io.foreshard.schemas.CustomerReport;
 import io.foreshard.schemas.MigrationEvent;
 import io.foreshard.schemas.MigrationRequest;
+import io.foreshard.schemas.MobilityScore;
 import java.util.Map;
 import org.apache.avro.Schema;
 import org.apache.avro.specific.SpecificRecord;
@@ -23,6 +25,8 @@ public final class RecordUpgrades {
     }
 
     private static final Map<Class<?>, Upgrade<SpecificRecord>> UPGRADES = Map.ofEntries(
+            upgrade(AccessAnomaly.class, StoredAnomalies::fill),
+            upgrade(MobilityScore.class, StoredScores::fill),
             upgrade(CustomerReport.class, StoredReports::fill),
             upgrade(MigrationRequest.class, StoredMigrations::fillRequest),
             upgrade(MigrationEvent.class, StoredMigrations::fillEvent));

@@ -37,7 +37,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 class ReleasedRecordsTest {
 
     private static final ObjectMapper JSON = new ObjectMapper();
-    private static final List<Topic> SINCE_RELEASE_03 = List.of(Topic.CUSTOMER_QUERIES, Topic.CUSTOMER_REPORTS);
+    private static final List<Topic> LATER_TOPICS =
+            List.of(Topic.CUSTOMER_QUERIES, Topic.CUSTOMER_REPORTS, Topic.ANOMALY_UPDATES);
 
     private final Path folder;
     private final int savedTopics;
@@ -82,7 +83,7 @@ class ReleasedRecordsTest {
     @Test
     void aReleasedSchemaIsKnownWithoutTheSchemasTopic() {
         for (Topic topic : Topic.values()) {
-            boolean cameLater = SINCE_RELEASE_03.contains(topic) && !Files.exists(file(topic));
+            boolean cameLater = LATER_TOPICS.contains(topic) && !Files.exists(file(topic));
             if (topic != Topic.SCHEMAS && !cameLater) {
                 requireKnownSchema(topic);
             }

@@ -3,31 +3,25 @@ package io.foreshard.cli.inspect;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.configuration.Secret;
-import io.foreshard.core.Topology;
-import io.foreshard.operations.demand.RaisedScores;
 import io.foreshard.runtime.VisibleText;
-import io.foreshard.schemas.MobilityScore;
+import io.foreshard.schemas.DeadLetter;
 import io.foreshard.schemas.codec.AccessEventDecoder;
-import io.foreshard.schemas.codec.AnomalyUpdate;
-import io.foreshard.schemas.codec.EvidenceHeader;
+import io.foreshard.schemas.codec.Decoded;
 import io.foreshard.schemas.codec.RecordCodec;
-import io.foreshard.schemas.codec.RecordRejectedException;
 import io.foreshard.schemas.codec.SchemaRegistry;
 import io.foreshard.schemas.codec.SchemaSource;
 import io.foreshard.schemas.codec.SingleObject;
 import io.foreshard.schemas.codec.Topic;
-import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
-import java.util.Optional;
 import org.apache.avro.Schema;
-import org.apache.avro.generic.GenericDatumReader;
+import org.apache.avro.generic.GenericData;
 import org.apache.avro.generic.GenericRecord;
-import org.apache.avro.io.DecoderFactory;
+import org.apache.avro.specific.SpecificData;
+import org.apache.avro.specific.SpecificRecord;
 import org.apache.kafka.common.header.Headers;
 import org.jspecify.annotations.Nullable;
 
@@ -37,61 +31,33 @@ final class RecordText {
     private static final ObjectMapper JSON = new ObjectMapper();
 
     private final Topic topic;
-    private final SchemaSource schemas;
+
     private final AccessEventDecoder accesses;
-    private final RecordCodec<MobilityScore> scores;
-    private final Topology topology;
+
+    /** Null for the topic of schemas, which holds text. */
+    private final @Nullable RecordCodec<? extends SpecificRecord> codec;
 
     RecordText(Topic topic, SchemaSource schemas, ForeshardConfiguration configuration) {
-        this.topology = RaisedScores.distancesOf(configuration);
-        this.scores = RecordCodec.of(MobilityScore.class, schemas);
         this.topic = topic;
-        this.schemas = schemas;
+        this.codec = topic.schema().map(schema -> codecOf(schema, schemas)).orElse(null);
         @Nullable Secret registry = configuration.kafka().schemaRegistryOrNull();
         this.accesses = new AccessEventDecoder(schemas, registry == null ? null : new SchemaRegistry(registry.value()));
     }
 
-    /** What a schema has no field for is added as a last one: the start of an anomaly's evidence, its update, or the reason for a raised score. */
+    private static RecordCodec<? extends SpecificRecord> codecOf(Schema schema, SchemaSource schemas) {
+        Class<?> type = SpecificData.get().getClass(schema);
+        return RecordCodec.of(type.asSubclass(SpecificRecord.class), schemas);
+    }
+
     String of(byte @Nullable [] value, Headers headers) {
-        if (topic == Topic.ACCESS_ANOMALIES) {
-            return EvidenceHeader.appendTo(ofValue(value), headers);
-        }
-        StringBuilder json = new StringBuilder(ofValue(value));
-        switch (topic) {
-            case CUSTOMER_REPORTS ->
-                AnomalyUpdate.read(headers).ifPresent(update -> addField(json, "anomalyUpdate", update));
-            case MOBILITY_SCORES -> addReason(json, value);
-            default -> {}
-        }
-        return json.toString();
-    }
-
-    /** The line of a record that cannot be decoded already has the error. */
-    private void addReason(StringBuilder json, byte @Nullable [] value) {
-        scores.tryDecode(value)
-                .ifDecodedOrElse(
-                        score -> RaisedScores.reasonOf(score.getScore(), score, topology)
-                                .ifPresent(reason -> addField(json, "reason", reason)),
-                        rejected -> {});
-    }
-
-    private static void addField(StringBuilder json, String name, Object value) {
-        int last = json.length() - 1;
-        if (json.charAt(last) == '}') {
-            JsonNode field = JSON.valueToTree(value);
-            json.insert(last, ", \"" + name + "\": " + VisibleText.of(field));
-        }
-    }
-
-    private String ofValue(byte @Nullable [] value) {
         if (value == null) {
             return "null";
         }
-        if (SingleObject.hasHeader(value)) {
-            return ofAvro(value);
+        if (codec != null && SingleObject.hasHeader(value)) {
+            return ofDecoded(codec.tryDecode(value, headers));
         }
         if (topic == Topic.ACCESS_LOGS && value.length > 0 && value[0] == 0) {
-            return ofRegistry(value);
+            return ofDecoded(accesses.decode(value));
         }
         String text = new String(value, UTF_8);
         boolean isReadable = topic == Topic.ACCESS_LOGS || topic.schema().isEmpty();
@@ -107,12 +73,12 @@ final class RecordText {
         }
     }
 
-    private String ofRegistry(byte[] value) {
-        try {
-            return accesses.decode(value).orElseThrow().toString();
-        } catch (RecordRejectedException e) {
-            return error(e.detail(), null);
+    private static String ofDecoded(Decoded<? extends SpecificRecord> decoded) {
+        if (decoded instanceof Decoded.Rejected<?> rejected) {
+            return error(rejected.detail(), null);
         }
+        SpecificRecord record = decoded.orElseThrow();
+        return record instanceof DeadLetter letter ? ofDeadLetter(letter) : record.toString();
     }
 
     /** Beside valid records the text alone would look like one. */
@@ -121,28 +87,12 @@ final class RecordText {
         return VisibleText.of(text == null ? object : object.put("value", text));
     }
 
-    private String ofAvro(byte[] value) {
-        long fingerprint = SingleObject.fingerprintIn(value);
-        Optional<Schema> writer = topic.schema()
-                .filter(schema -> SingleObject.fingerprintOf(schema) == fingerprint)
-                .or(() -> schemas.find(fingerprint));
-        return writer.map(schema -> decoded(schema, value))
-                .orElseGet(() -> error("unknown schema " + SingleObject.hex(fingerprint), null));
-    }
-
-    private String decoded(Schema schema, byte[] value) {
-        int body = SingleObject.HEADER_BYTES;
-        try {
-            GenericRecord record = new GenericDatumReader<GenericRecord>(schema)
-                    .read(null, DecoderFactory.get().binaryDecoder(value, body, value.length - body, null));
-            if (topic == Topic.DEAD_LETTERS) {
-                showText(record, "key");
-                showText(record, "value");
-            }
-            return record.toString();
-        } catch (IOException | RuntimeException e) { // foreign bytes lead Avro into any of its exceptions
-            return error("no record " + schema.getName(), null);
-        }
+    private static String ofDeadLetter(DeadLetter letter) {
+        GenericRecord shown = new GenericData.Record(letter.getSchema());
+        letter.getSchema().getFields().forEach(field -> shown.put(field.pos(), letter.get(field.pos())));
+        showText(shown, "key");
+        showText(shown, "value");
+        return shown.toString();
     }
 
     /** Bytes that are UTF-8 are shown as the text that somebody wrote. */

@@ -1,6 +1,5 @@
 package io.foreshard.cli.inspect;
 
-import io.foreshard.analysis.FirstUseHomes;
 import io.foreshard.runtime.VisibleText;
 import io.foreshard.schemas.MobilityScore;
 import io.foreshard.schemas.codec.RecordCodec;
@@ -40,7 +39,7 @@ final class ScoreNotes {
     }
 
     private void noteIfAssumed(MobilityScore score) {
-        if (FirstUseHomes.isAssumed(score)) {
+        if (score.getHomeAssumed()) {
             hasNotedAssumedHomes = true;
             err.println(
                     "Homes are assumed: without a shard map, an item's home is the region where it was first used.");

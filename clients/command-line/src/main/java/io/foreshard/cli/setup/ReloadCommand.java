@@ -4,6 +4,7 @@ import io.foreshard.cli.DeploymentCommand;
 import io.foreshard.cli.JobTimeout;
 import io.foreshard.cli.Publication;
 import io.foreshard.configuration.LiveParameters;
+import io.foreshard.configuration.StartOptions;
 import io.foreshard.controlplane.client.ConfiguredEtcd;
 import io.foreshard.controlplane.client.EtcdClient;
 import io.foreshard.controlplane.members.RunningService;
@@ -12,6 +13,7 @@ import io.foreshard.operations.Servers;
 import io.foreshard.operations.kafka.JobQueries;
 import io.foreshard.runtime.VisibleText;
 import io.foreshard.schemas.AnalyzerParameters;
+import io.foreshard.schemas.CustomerReport;
 import io.foreshard.schemas.ReportingJob;
 import io.foreshard.schemas.codec.RecordKeys;
 import io.foreshard.schemas.codec.Topic;
@@ -19,6 +21,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -67,13 +70,13 @@ public final class ReloadCommand extends DeploymentCommand {
     private void compareJobs(RestartNotes notes, Duration answerTimeout) {
         try (Servers servers = deployment.servers()) {
             JobQueries queries = new JobQueries(servers, answerTimeout);
-            Map<ReportingJob, JobQueries.JobReply> replies = queries.probe();
+            Map<ReportingJob, CustomerReport> replies = queries.probe();
             for (ReportingJob job : JobQueries.JOBS) {
-                JobQueries.JobReply reply = replies.get(job);
+                CustomerReport reply = replies.get(job);
                 if (reply == null) {
                     print(RestartNotes.unknown("the " + JobQueries.nameOf(job), "It " + queries.silence()));
                 } else {
-                    print(notes.ofJob(job, reply.options()));
+                    print(notes.ofJob(job, Optional.of(new StartOptions(reply.getOptions()))));
                 }
             }
         } catch (RuntimeException e) {

@@ -55,7 +55,7 @@ class MissingScoresTest {
 
     /** @param ages of the latest access of each region */
     private static MissingScores after(Duration... ages) {
-        List<RegionLog> logs = new ArrayList<>(List.of(new RegionLog(null, 0L, Map.of(), null, null, null, 0L)));
+        List<RegionLog> logs = new ArrayList<>(List.of(new RegionLog(null, 0L, Map.of(), null, null, null, 0L, 0L)));
         for (Duration age : ages) {
             logs.add(new RegionLog(
                     "region-" + logs.size(),
@@ -64,7 +64,8 @@ class MissingScoresTest {
                     NOW.minus(age).toEpochMilli(),
                     NOW.toEpochMilli(),
                     age.toMillis(),
-                    1L));
+                    1L,
+                    0L));
         }
         CustomerReport report = CustomerReport.newBuilder()
                 .setQueryId("query")

@@ -5,18 +5,15 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.foreshard.configuration.document.ConfigurationDocument;
-import io.foreshard.schemas.AccessAnomaly;
-import io.foreshard.schemas.AnomalyKind;
 import io.foreshard.schemas.DeadLetter;
-import io.foreshard.schemas.codec.EvidenceHeader;
 import io.foreshard.schemas.codec.RecordCodec;
 import io.foreshard.schemas.codec.SchemaSource;
 import io.foreshard.schemas.codec.Topic;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.header.internals.RecordHeaders;
@@ -43,30 +40,17 @@ class RecordTextTest {
     }
 
     @Test
-    void anAnomalyShowsTheStartOfItsEvidenceIfItHasThatHeader() throws IOException {
-        AccessAnomaly anomaly = AccessAnomaly.newBuilder()
-                .setId("id")
-                .setCustomerId("anna")
-                .setItemId("cart")
-                .setRegion("eu")
-                .setKind(AnomalyKind.SPIKE)
-                .setTimestamp(9)
-                .setWindowEnd(10)
-                .setObserved(50)
-                .setExpected(5)
-                .setLower(1)
-                .setUpper(9)
-                .setSeverity(4)
-                .build();
-        byte[] value = RecordCodec.of(AccessAnomaly.class).encode(anomaly);
+    void anAnomalyOfRelease06ShowsTheStartOfItsEvidence() throws IOException {
+        byte[] value = Base64.getDecoder()
+                .decode(
+                        "wwFYmAzFlVHjzWRzcGlrZTpwcm9maWxlfE5FV19SRUdJT058ZXUtd2VzdHxyMTc5OTE1MTY3OTM0NS43MwpzcGlrZQ5wcm9maWxlDmV1LXdlc3QG0N/f3NxogIL73txoAAAAAAAAXkAAAAAAwEzhPwAAAAAAAAAAAAAAAAAAAEAAPw6FX+j9PwA=");
         RecordHeaders headers = new RecordHeaders();
-        EvidenceHeader.write(headers, 7);
+        headers.add("foreshard-evidence-since-ms", "1799151679345".getBytes(UTF_8));
 
-        assertEquals(anomaly.toString(), text(Topic.ACCESS_ANOMALIES, value));
-        ObjectMapper json = new ObjectMapper();
-        assertEquals(
-                ((ObjectNode) json.readTree(anomaly.toString())).put("evidenceSince", 7),
-                json.readTree(text(Topic.ACCESS_ANOMALIES, value, headers)));
+        JsonNode shown = new ObjectMapper().readTree(text(Topic.ACCESS_ANOMALIES, value, headers));
+
+        assertEquals("NEW_REGION", shown.path("kind").asText());
+        assertEquals(1799151679345L, shown.path("evidenceSince").asLong());
     }
 
     @Test

@@ -62,9 +62,8 @@ final class JobWitness implements AutoCloseable {
 
     /** Returns the analyzer's report, if its event time has begun and the planner answers too. */
     private Optional<CustomerReport> probe() {
-        Map<ReportingJob, JobQueries.JobReply> replies = queries.probe();
+        Map<ReportingJob, CustomerReport> replies = queries.probe();
         return Optional.ofNullable(replies.get(ReportingJob.ANALYZER))
-                .map(JobQueries.JobReply::report)
                 .filter(report -> report.getWatermark() != null && replies.containsKey(ReportingJob.PLANNER));
     }
 

@@ -41,8 +41,4 @@ public record RegionForecast(
             double accessWeight) {
         this(region, mean, lower, upper, model, windowMeans, accessWeight, List.of());
     }
-
-    public RegionForecast withAlignedMeans(List<Float> means) {
-        return new RegionForecast(region, mean, lower, upper, model, windowMeans, accessWeight, means);
-    }
 }

@@ -8,8 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Says why a score differs from what the forecasts beside it suggest. A score's record has no field for that, so the reason is worked out from its figures, and
- * also serves the scores of earlier releases. Pure functions.
+ * Says why a score differs from what the forecasts beside it suggest. Pure functions.
  */
 public final class ScoreReason {
 
@@ -26,7 +25,7 @@ public final class ScoreReason {
 
     /**
      * Returns a phrase such as "raised from 0.28 by a visit: the last 10 accesses came from us-east". It is empty if the forecasts give the score, and if
-     * no visit does, as under other round trips than the analyzer's.
+     * no visit does.
      *
      * @param score as it was published, without rounding
      * @param demand the mean of each of the score's forecasts, by the name of its region

@@ -13,14 +13,15 @@ import io.foreshard.operations.demand.AnomalyList.AlarmState;
 import io.foreshard.operations.demand.AnomalyList.Rank;
 import io.foreshard.operations.kafka.TopicView;
 import io.foreshard.schemas.AccessAnomaly;
+import io.foreshard.schemas.AnomalyUpdate;
 import io.foreshard.schemas.CustomerReport;
 import io.foreshard.schemas.MobilityScore;
-import io.foreshard.schemas.codec.AnomalyUpdate;
 import io.foreshard.schemas.codec.Topic;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -39,8 +40,8 @@ public final class DemandSurvey {
     private static final Duration ANOMALY_PERIOD = Duration.ofDays(1);
     private static final TopicView.Bounds BOUNDS = new TopicView.Bounds(25_000, 50_000);
 
-    /** Updates share their topic with the jobs' answers, of which one open page of the console causes about 60,000 per day. */
-    private static final int REPORTS_PER_ANOMALY = 10;
+    /** An anomaly has several updates, and their topic has fewer partitions. */
+    private static final int UPDATES_PER_ANOMALY = 10;
 
     private static final int MAX_ANOMALIES = 50;
     private static final int MAX_ANOMALIES_OF_CUSTOMER = 10;
@@ -59,7 +60,11 @@ public final class DemandSurvey {
 
     private final TopicView<AccessAnomaly, PublishedAnomaly> anomalies;
     private final TopicView<MobilityScore, PublishedScore> scores;
-    private final TopicView<CustomerReport, AnomalyUpdate> updates;
+    private final TopicView<AnomalyUpdate, AnomalyUpdate> updates;
+
+    /** These are the updates that were stored before they had a topic of their own. */
+    private final TopicView<CustomerReport, AnomalyUpdate> updatesInReports;
+
     private final RecentAlarms alarms;
     private final RecentErasures erasures;
 
@@ -75,17 +80,21 @@ public final class DemandSurvey {
         this.anomalies = new TopicView<>(
                 servers, Topic.ACCESS_ANOMALIES, AccessAnomaly.class, new PublishedAnomaly.FirstPerId(), bounds);
         this.scores = new TopicView<>(
-                servers,
-                Topic.MOBILITY_SCORES,
-                MobilityScore.class,
-                new PublishedScore.NewestPerItem(scale, RaisedScores.distancesOf(servers.configuration())),
-                bounds);
+                servers, Topic.MOBILITY_SCORES, MobilityScore.class, new PublishedScore.NewestPerItem(scale), bounds);
+        TopicView.Bounds ofUpdates =
+                new TopicView.Bounds(UPDATES_PER_ANOMALY * bounds.recordsPerPartition(), bounds.keys());
         this.updates = new TopicView<>(
+                servers,
+                Topic.ANOMALY_UPDATES,
+                AnomalyUpdate.class,
+                new PublishedAnomaly.LatestUpdatePerId<>(Optional::of),
+                ofUpdates);
+        this.updatesInReports = new TopicView<>(
                 servers,
                 Topic.CUSTOMER_REPORTS,
                 CustomerReport.class,
-                new PublishedAnomaly.LatestUpdatePerId(),
-                new TopicView.Bounds(REPORTS_PER_ANOMALY * bounds.recordsPerPartition(), bounds.keys()));
+                new PublishedAnomaly.LatestUpdatePerId<>(report -> Optional.ofNullable(report.getAnomalyUpdate())),
+                ofUpdates);
         this.alarms = new RecentAlarms(servers);
         this.erasures = new RecentErasures(servers, maxPeriod);
     }
@@ -173,17 +182,25 @@ public final class DemandSurvey {
         if (found.isEmpty()) {
             return found;
         }
-        List<AnomalyUpdate> published = ifAllowed("The latest figures of anomalies", gaps, () -> {
-            TopicView.Content<AnomalyUpdate> content = updates.read(now.minus(ANOMALY_PERIOD));
-            gaps.addAll(content.gaps());
-            return content.values();
-        });
-        Map<String, AnomalyUpdate> byId = Maps.uniqueIndex(published, AnomalyUpdate::id);
+        Map<String, AnomalyUpdate> byId = new HashMap<>(latestIn(updates, now, gaps));
+        if (!found.stream().allMatch(one -> byId.containsKey(one.anomaly().getId()))) {
+            latestIn(updatesInReports, now, gaps).forEach(byId::putIfAbsent);
+        }
         return found.stream()
                 .map(first -> Optional.ofNullable(byId.get(first.anomaly().getId()))
                         .map(first::updatedBy)
                         .orElse(first))
                 .toList();
+    }
+
+    private static Map<String, AnomalyUpdate> latestIn(
+            TopicView<?, AnomalyUpdate> view, Instant now, List<String> gaps) {
+        List<AnomalyUpdate> published = ifAllowed("The latest figures of anomalies", gaps, () -> {
+            TopicView.Content<AnomalyUpdate> content = view.read(now.minus(ANOMALY_PERIOD));
+            gaps.addAll(content.gaps());
+            return content.values();
+        });
+        return Maps.uniqueIndex(published, AnomalyUpdate::getId);
     }
 
     private List<AnomalyList.Entry> ranked(List<PublishedAnomaly> found, Rank rank, int limit) {

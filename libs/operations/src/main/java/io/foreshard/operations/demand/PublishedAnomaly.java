@@ -6,13 +6,12 @@ import io.foreshard.operations.Words;
 import io.foreshard.operations.kafka.TopicView;
 import io.foreshard.schemas.AccessAnomaly;
 import io.foreshard.schemas.AnomalyKind;
-import io.foreshard.schemas.CustomerReport;
-import io.foreshard.schemas.codec.AnomalyUpdate;
-import io.foreshard.schemas.codec.EvidenceHeader;
+import io.foreshard.schemas.AnomalyUpdate;
+import io.foreshard.schemas.codec.AnomalyFigures;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
-import java.util.OptionalLong;
+import java.util.function.Function;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.jspecify.annotations.Nullable;
 
@@ -30,12 +29,12 @@ record PublishedAnomaly(
 
     /** Returns this first report with the figures of its update. */
     PublishedAnomaly updatedBy(AnomalyUpdate latest) {
-        Duration longer = evidence == null ? null : evidence.plusMillis(latest.until() - anomaly.getTimestamp());
-        return new PublishedAnomaly(latest.applyTo(anomaly), published, longer, latest);
+        Duration longer = evidence == null ? null : evidence.plusMillis(latest.getUntil() - anomaly.getTimestamp());
+        return new PublishedAnomaly(AnomalyFigures.updated(anomaly, latest), published, longer, latest);
     }
 
     double excess() {
-        return AnomalyUpdate.excessOf(anomaly);
+        return AnomalyFigures.excessOf(anomaly);
     }
 
     String itemKey() {
@@ -52,7 +51,7 @@ record PublishedAnomaly(
     }
 
     AnomalyList.Entry describe(TimeScale scale) {
-        Instant until = update == null ? eventTime() : Instant.ofEpochMilli(update.until());
+        Instant until = update == null ? eventTime() : Instant.ofEpochMilli(update.getUntil());
         return new AnomalyList.Entry(
                 anomaly.getId(),
                 scale.toClockTime(eventTime()),
@@ -67,7 +66,7 @@ record PublishedAnomaly(
                 anomaly.getLower(),
                 anomaly.getUpper(),
                 excess(),
-                update == null ? null : update.ended(),
+                update == null ? null : update.getEnded(),
                 anomaly.getSeverity(),
                 anomaly.getPartOf(),
                 text());
@@ -77,7 +76,7 @@ record PublishedAnomaly(
         String period = evidence == null || evidence.toSeconds() < 1 ? "" : " in " + Words.duration(evidence);
         String observed = Words.count(Math.round(anomaly.getObserved()), "access")
                 + period
-                + (update == null || update.ended() ? "" : " so far");
+                + (update == null || update.getEnded() ? "" : " so far");
         String interval =
                 Words.number(Math.round(anomaly.getLower())) + " to " + Words.number(Math.round(anomaly.getUpper()));
         return "It had " + phrase(anomaly.getKind(), anomaly.getRegion()) + ": " + observed + ", where "
@@ -106,9 +105,9 @@ record PublishedAnomaly(
 
         @Override
         public Optional<PublishedAnomaly> valueOf(AccessAnomaly anomaly, ConsumerRecord<byte[], byte[]> record) {
-            OptionalLong start = EvidenceHeader.read(record.headers());
-            Duration evidence = start.isPresent() && start.getAsLong() <= anomaly.getTimestamp()
-                    ? Duration.ofMillis(anomaly.getTimestamp() - start.getAsLong())
+            Long start = anomaly.getEvidenceSince();
+            Duration evidence = start != null && start <= anomaly.getTimestamp()
+                    ? Duration.ofMillis(anomaly.getTimestamp() - start)
                     : null;
             return Optional.of(new PublishedAnomaly(anomaly, Instant.ofEpochMilli(record.timestamp()), evidence, null));
         }
@@ -125,16 +124,16 @@ record PublishedAnomaly(
     }
 
     /** Keeps the update of each anomaly that was published last. */
-    record LatestUpdatePerId() implements TopicView.Reduction<CustomerReport, AnomalyUpdate> {
-
+    record LatestUpdatePerId<T>(Function<T, Optional<AnomalyUpdate>> updateIn)
+            implements TopicView.Reduction<T, AnomalyUpdate> {
         @Override
-        public Optional<AnomalyUpdate> valueOf(CustomerReport carrier, ConsumerRecord<byte[], byte[]> record) {
-            return AnomalyUpdate.read(record.headers());
+        public Optional<AnomalyUpdate> valueOf(T decoded, ConsumerRecord<byte[], byte[]> record) {
+            return updateIn.apply(decoded);
         }
 
         @Override
         public String keyOf(AnomalyUpdate update) {
-            return update.id();
+            return update.getId();
         }
 
         /** The updates of one anomaly share a Kafka partition, and a job that recovers repeats all of them in order. */

@@ -2,7 +2,6 @@ package io.foreshard.operations.demand;
 
 import com.google.common.collect.Comparators;
 import io.foreshard.core.TimeScale;
-import io.foreshard.core.Topology;
 import io.foreshard.operations.kafka.TopicView;
 import io.foreshard.schemas.MobilityScore;
 import java.time.Instant;
@@ -27,8 +26,7 @@ record PublishedScore(ScoreRanking.Entry entry, Instant countedUntil, boolean en
     }
 
     /** Keeps the newest score of each item. */
-    record NewestPerItem(TimeScale scale, Topology topology)
-            implements TopicView.Reduction<MobilityScore, PublishedScore> {
+    record NewestPerItem(TimeScale scale) implements TopicView.Reduction<MobilityScore, PublishedScore> {
 
         @Override
         public Optional<PublishedScore> valueOf(MobilityScore score, ConsumerRecord<byte[], byte[]> record) {
@@ -42,7 +40,7 @@ record PublishedScore(ScoreRanking.Entry entry, Instant countedUntil, boolean en
                     score.getHomeRegion(),
                     score.getBestRegion(),
                     score.getDemandPerHour(),
-                    RaisedScores.reasonOf(score.getScore(), score, topology).orElse(null));
+                    score.getReason());
             boolean endsItem = score.getAccesses() == 0 && score.getForecasts().isEmpty();
             return Optional.of(
                     new PublishedScore(entry, scale.toClockTime(Instant.ofEpochMilli(score.getWindowEnd())), endsItem));

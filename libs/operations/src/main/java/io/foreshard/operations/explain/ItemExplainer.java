@@ -4,7 +4,6 @@ import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.controlplane.controls.ControlEntry;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
-import io.foreshard.core.Topology;
 import io.foreshard.core.migration.MigrationRecord;
 import io.foreshard.core.migration.MigrationState;
 import io.foreshard.core.migration.Trigger;
@@ -13,7 +12,6 @@ import io.foreshard.core.policy.PolicySet;
 import io.foreshard.operations.Words;
 import io.foreshard.operations.actions.Control;
 import io.foreshard.operations.actions.KnownPolicies;
-import io.foreshard.operations.demand.RaisedScores;
 import io.foreshard.operations.explain.Explanation.Stay;
 import io.foreshard.operations.moves.LiveMove;
 import io.foreshard.operations.moves.MovesUnderWay;
@@ -201,14 +199,12 @@ final class ItemExplainer {
                 .toList();
     }
 
-    /** The planner's score is older than the reported forecasts, and may fit a visit by chance. The analyzer's present score has to show one too. */
-    private Optional<String> reasonOf(double score, Optional<DemandReport> demand) {
-        Topology distances = RaisedScores.distancesOf(configuration);
+    /** The planner's score is older than the analyzer's, whose reason only holds for it while they agree. */
+    private static Optional<String> reasonOf(double score, Optional<DemandReport> demand) {
         return demand.flatMap(DemandReport::score)
                 .filter(present -> (present.getScore() == 0) == (score == 0))
-                .filter(present ->
-                        RaisedScores.reasonOf(score, present, distances).isPresent())
-                .flatMap(present -> RaisedScores.reasonOf(present.getScore(), present, distances));
+                .filter(present -> Math.abs(present.getScore() - score) < MIN_NOTED_CHANGE)
+                .map(MobilityScore::getReason);
     }
 
     /** Says why a score does not follow from the forecasts beside it, if they have changed since. */

@@ -1,5 +1,7 @@
 package io.foreshard.operations.status;
 
+import static java.util.Objects.requireNonNullElse;
+
 import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.configuration.KafkaConfiguration;
 import io.foreshard.operations.OperationException;
@@ -8,9 +10,11 @@ import io.foreshard.operations.Words;
 import io.foreshard.operations.kafka.JobQueries;
 import io.foreshard.operations.kafka.Offsets;
 import io.foreshard.operations.kafka.TopicReading;
+import io.foreshard.schemas.CustomerReport;
 import io.foreshard.schemas.ReportingJob;
 import io.foreshard.schemas.codec.Topic;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -55,24 +59,25 @@ public final class JobHealth {
 
     /** Returns the rows of the jobs, and those of the access logs, whose figures come with the analyzer's answer. */
     public synchronized List<Status.Part> check() {
-        List<JobQueries.JobReply> all = queries.probeAllSubmissions();
-        Map<ReportingJob, JobQueries.JobReply> replies = JobQueries.byKind(all);
+        List<CustomerReport> all = queries.probeAllSubmissions();
+        Map<ReportingJob, CustomerReport> replies = JobQueries.byKind(all);
         List<Status.Part> parts = new ArrayList<>();
         for (ReportingJob job : JobQueries.JOBS) {
-            JobQueries.JobReply reply = replies.get(job);
+            CustomerReport reply = replies.get(job);
             Status.Part part = warnIfRunsTwice(judge(job, reply != null, lagOf(job)), job, all);
             parts.add(job == ReportingJob.PLANNER && reply != null ? withMode(part, reply) : part);
         }
-        JobQueries.JobReply analyzer = replies.get(ReportingJob.ANALYZER);
+        CustomerReport analyzer = replies.get(ReportingJob.ANALYZER);
         parts.addAll(LogHealth.judge(servers.configuration(), analyzer));
         return parts;
     }
 
-    private static Status.Part warnIfRunsTwice(Status.Part part, ReportingJob job, List<JobQueries.JobReply> replies) {
+    private static Status.Part warnIfRunsTwice(Status.Part part, ReportingJob job, List<CustomerReport> replies) {
         List<String> submissions = replies.stream()
-                .filter(reply -> reply.report().getJob() == job)
-                .map(reply ->
-                        reply.submitted().map(time -> "at " + Words.time(time)).orElse("by an earlier release"))
+                .filter(reply -> reply.getJob() == job)
+                .map(reply -> reply.getSubmittedAt() == null
+                        ? "at an unknown time"
+                        : "at " + Words.time(Instant.ofEpochMilli(reply.getSubmittedAt())))
                 .sorted()
                 .toList();
         if (submissions.size() < 2) {
@@ -84,10 +89,10 @@ public final class JobHealth {
     }
 
     /** The mode comes from the planner's own reply, since the file may have changed after its start. */
-    private static Status.Part withMode(Status.Part planner, JobQueries.JobReply reply) {
-        Optional<String> mode = reply.options().flatMap(options -> options.valueOf("planner.mode"));
-        String text = mode.map(name -> "its mode is " + name + (name.equals("advise") ? ", so it moves nothing" : ""))
-                .orElse("its mode is not known, since its release does not report it");
+    private static Status.Part withMode(Status.Part planner, CustomerReport reply) {
+        String mode = reply.getOptions().get("planner.mode");
+        String text = "its mode is " + requireNonNullElse(mode, "not known")
+                + ("advise".equals(mode) ? ", so it moves nothing" : "");
         return new Status.Part(
                 planner.kind(),
                 planner.name(),
@@ -95,7 +100,7 @@ public final class JobHealth {
                 planner.text() + "; " + text,
                 planner.lagSeconds(),
                 null,
-                mode.orElse(null));
+                mode);
     }
 
     public Status.Part judge(ReportingJob job, boolean answers, Optional<Lag> lag) {

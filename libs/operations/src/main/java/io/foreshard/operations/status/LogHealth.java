@@ -3,13 +3,11 @@ package io.foreshard.operations.status;
 import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.core.Region;
 import io.foreshard.operations.Words;
-import io.foreshard.operations.kafka.JobQueries;
 import io.foreshard.operations.status.Status.Kind;
 import io.foreshard.operations.status.Status.Part;
 import io.foreshard.schemas.AccessLogReport;
 import io.foreshard.schemas.CustomerReport;
 import io.foreshard.schemas.RegionLog;
-import io.foreshard.schemas.codec.ExcludedHeader;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -28,11 +26,10 @@ import org.jspecify.annotations.Nullable;
  * Judges the access log of each region by the analyzer's figures. Everything is shown, but a region without traffic, a quiet night and a log that is an hour late
  * are normal, and cause no warning. The alerts in {@code alerts.yml} have the same thresholds for silence and rejections. Immutable.
  *
- * @param excluded the counts of the {@link ExcludedHeader}
  * @param now the analyzer's clock, which has measured the figures
  * @param maxDelay of accesses that can still move data
  */
-record LogHealth(AccessLogReport report, Map<String, Long> excluded, Instant now, Duration maxDelay) {
+record LogHealth(AccessLogReport report, Instant now, Duration maxDelay) {
 
     /** The name of the one row that stands for all logs while nothing is known. */
     static final String ALL = "access logs";
@@ -53,19 +50,17 @@ record LogHealth(AccessLogReport report, Map<String, Long> excluded, Instant now
 
     private static final int PERCENT = 100;
 
-    /** @param reply of the analyzer, absent if it has given none */
-    static List<Part> judge(ForeshardConfiguration configuration, JobQueries.@Nullable JobReply reply) {
-        if (reply == null) {
+    /** @param answer of the analyzer, absent if it has given none */
+    static List<Part> judge(ForeshardConfiguration configuration, @Nullable CustomerReport answer) {
+        if (answer == null || answer.getLogs() == null) {
             return List.of(StatusSurvey.unknown(Kind.ACCESS_LOG, ALL, "the analyzer did not answer"));
         }
-        CustomerReport answer = reply.report();
         // In a compressed replay, the bound passes in seconds of the clock.
         Duration bound = configuration
                 .timeScale()
                 .toClockDuration(configuration.analyzer().catchUpBound());
         LogHealth health = new LogHealth(
                 answer.getLogs(),
-                reply.excluded(),
                 Instant.ofEpochMilli(answer.getTimestamp()),
                 Collections.max(List.of(bound, TOLERATED_SILENCE)));
         return Stream.concat(
@@ -105,9 +100,8 @@ record LogHealth(AccessLogReport report, Map<String, Long> excluded, Instant now
             text.add(latest(figures, isBackfill(log)));
         }
         text.add(counts(log, figures));
-        Long excludedRecords = figures.excluded();
-        if (excludedRecords != null && excludedRecords > 0) {
-            text.add("accessLogs.only has excluded " + Words.count(excludedRecords, "further record"));
+        if (log.getExcluded() > 0) {
+            text.add("accessLogs.only has excluded " + Words.count(log.getExcluded(), "further record"));
         }
         text.addAll(warnings);
         Health health = warnings.isEmpty() ? Health.OK : Health.WARNING;
@@ -141,7 +135,7 @@ record LogHealth(AccessLogReport report, Map<String, Long> excluded, Instant now
                 log.getAccepted(),
                 reasons,
                 (double) rejected(log) / (double) Math.max(1, records(log)),
-                excluded.get(ExcludedHeader.keyOf(log)));
+                log.getExcluded());
     }
 
     /** Returns the number of records that the share of rejected ones refers to. */

@@ -90,7 +90,7 @@ public record Status(
      * @param accepted accesses in the last hour
      * @param rejected records in the last hour, by reason, the most frequent first
      * @param rejectedShare from 0 to 1, of the region's records in the last hour; without a region, of all records
-     * @param excluded the records of the last hour that {@code accessLogs.only} has left out of the other figures; absent if the analyzer does not count them
+     * @param excluded the records of the last hour that {@code accessLogs.only} has left out of the other figures
      */
     public record AccessLog(
             @Nullable String region,
@@ -100,7 +100,7 @@ public record Status(
             long accepted,
             Map<String, Long> rejected,
             double rejectedShare,
-            @Nullable Long excluded) {
+            long excluded) {
 
         public AccessLog {
             rejected = Collections.unmodifiableMap(new LinkedHashMap<>(rejected));

@@ -1,17 +1,15 @@
 package io.foreshard.operations.demand;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.foreshard.schemas.AccessAnomaly;
 import io.foreshard.schemas.AnomalyKind;
+import io.foreshard.schemas.AnomalyUpdate;
 import io.foreshard.schemas.Benefit;
 import io.foreshard.schemas.CustomerQuery;
 import io.foreshard.schemas.CustomerReport;
 import io.foreshard.schemas.MobilityScore;
 import io.foreshard.schemas.QueryKind;
 import io.foreshard.schemas.RegionAlarm;
-import io.foreshard.schemas.codec.AnomalyUpdate;
-import io.foreshard.schemas.codec.EvidenceHeader;
+import io.foreshard.schemas.ReportingJob;
 import io.foreshard.schemas.codec.RecordCodec;
 import io.foreshard.schemas.codec.RecordKeys;
 import io.foreshard.schemas.codec.Topic;
@@ -60,19 +58,31 @@ record AnalyzerTopics(Producer<byte[], byte[]> producer, String prefix) {
     }
 
     void anomalyWithEvidence(AccessAnomaly.Builder anomaly, Instant evidenceSince, Instant published) {
-        ProducerRecord<byte[], byte[]> record = recordOf(anomaly.build(), published);
-        EvidenceHeader.write(record.headers(), evidenceSince.toEpochMilli());
-        send(record);
+        anomaly(anomaly.setEvidenceSince(evidenceSince.toEpochMilli()), published);
     }
 
     void update(AnomalyUpdate update, Instant published) {
-        ProducerRecord<byte[], byte[]> record = recordOf(
+        send(recordOf(
+                Topic.ANOMALY_UPDATES,
+                update.getCustomerId(),
+                RecordCodec.of(AnomalyUpdate.class).encode(update),
+                published));
+    }
+
+    /** Writes the report that the decoder makes of an update from before its topic existed. */
+    void updateInReport(AnomalyUpdate update, Instant published) {
+        CustomerReport report = CustomerReport.newBuilder()
+                .setQueryId("any")
+                .setJob(ReportingJob.ANALYZER)
+                .setTimestamp(0)
+                .setEventTimeNow(0)
+                .setAnomalyUpdate(update)
+                .build();
+        send(recordOf(
                 Topic.CUSTOMER_REPORTS,
                 "any",
-                RecordCodec.of(CustomerReport.class).encode(update.carrier(0, 0)),
-                published);
-        record.headers().add(AnomalyUpdate.HEADER, update.format().getBytes(UTF_8));
-        send(record);
+                RecordCodec.of(CustomerReport.class).encode(report),
+                published));
     }
 
     void alarm(RegionAlarm.Builder alarm, Instant published) {

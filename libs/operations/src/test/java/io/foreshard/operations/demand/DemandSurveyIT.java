@@ -20,8 +20,8 @@ import io.foreshard.operations.kafka.TopicReading;
 import io.foreshard.operations.kafka.TopicView;
 import io.foreshard.runtime.Resources;
 import io.foreshard.schemas.AccessAnomaly;
+import io.foreshard.schemas.AnomalyUpdate;
 import io.foreshard.schemas.QueryKind;
-import io.foreshard.schemas.codec.AnomalyUpdate;
 import io.foreshard.schemas.codec.Topic;
 import io.foreshard.schemas.topics.TopicCreation;
 import io.foreshard.servers.Await;
@@ -95,6 +95,7 @@ class DemandSurveyIT {
         servers = resources.add(Samples.servers(document()));
         create(
                 Topic.ACCESS_ANOMALIES,
+                Topic.ANOMALY_UPDATES,
                 Topic.REGION_ALARMS,
                 Topic.MOBILITY_SCORES,
                 Topic.CUSTOMER_QUERIES,
@@ -154,8 +155,11 @@ class DemandSurveyIT {
         topics.anomalyWithEvidence(burst, ago(91), ago(90));
         topics.anomaly(spike("drop", ago(80)).setObserved(0).setExpected(900), ago(80));
         IntStream.range(0, 50).forEach(number -> topics.anomaly("later" + number, ago(10)));
-        topics.update(new AnomalyUpdate("without-first-report", 0, 1e6, 1, 0, 2, 99, true), ago(86));
-        topics.update(new AnomalyUpdate(burst.getId(), ago(86).toEpochMilli(), 9_000, 20, 9, 35, 99, false), ago(86));
+        topics.update(update("without-first-report", now, 1e6, true), ago(86));
+        topics.update(
+                new AnomalyUpdate(
+                        burst.getId(), "burst", "cart", ago(86).toEpochMilli(), 9_000.0, 20.0, 9.0, 35.0, 99.0, false),
+                ago(86));
         assertEquals(
                 "It had a spike from us: 9,000 accesses in 5 min so far, where 20.0 (9 to 35) were expected.",
                 survey.anomaliesOf("burst", null, Set.of(), Rank.LATEST, now)
@@ -163,7 +167,7 @@ class DemandSurveyIT {
                         .get(0)
                         .text());
 
-        topics.update(new AnomalyUpdate(burst.getId(), ago(81).toEpochMilli(), 20_000, 40, 25, 60, 99, true), ago(30));
+        topics.update(update(burst.getId(), ago(81), 20_000, true), ago(30));
         AnomalyList list = survey.anomalies(Rank.EXCESS, now);
 
         assertEquals(52, list.total());
@@ -174,12 +178,33 @@ class DemandSurveyIT {
         assertEquals(true, first.ended());
     }
 
+    private static AnomalyUpdate update(String id, Instant until, double observed, boolean ended) {
+        return new AnomalyUpdate(id, "burst", "cart", until.toEpochMilli(), observed, 40.0, 25.0, 60.0, 99.0, ended);
+    }
+
     @Test
-    void theOtherReportsOfItsTopicDoNotDisplaceAnUpdate() {
+    void anUpdateAmongTheReportsCountsUntilTheTopicOfUpdatesHasOne() {
+        AccessAnomaly.Builder over = spike("over", ago(90));
+        AccessAnomaly.Builder lasting = spike("lasting", ago(90));
+        topics.anomaly(over, ago(90));
+        topics.anomaly(lasting, ago(90));
+        topics.updateInReport(update(over.getId(), ago(80), 1_040, true), ago(80));
+        topics.updateInReport(update(lasting.getId(), ago(80), 540, false), ago(80));
+        topics.update(update(lasting.getId(), ago(70), 2_040, false), ago(70));
+
+        AnomalyList list = survey.anomalies(Rank.EXCESS, now);
+
+        assertEquals(
+                List.of(2_000.0, 1_000.0),
+                list.latest().stream().map(AnomalyList.Entry::excess).toList());
+    }
+
+    @Test
+    void theUpdatesOfOtherAnomaliesDoNotDisplaceAnUpdate() {
         AccessAnomaly.Builder burst = spike("burst", ago(90));
         topics.anomaly(burst, ago(90));
-        topics.update(new AnomalyUpdate(burst.getId(), ago(81).toEpochMilli(), 20_000, 40, 25, 60, 99, true), ago(80));
-        IntStream.range(0, 20).forEach(n -> topics.update(new AnomalyUpdate("other", 0, 1, 1, 0, 2, 9, true), ago(70)));
+        topics.update(update(burst.getId(), ago(81), 20_000, true), ago(80));
+        IntStream.range(0, 20).forEach(n -> topics.update(update("other", now, 1, true), ago(70)));
 
         AnomalyList list = new DemandSurvey(servers, new TopicView.Bounds(5, 100)).anomalies(Rank.EXCESS, now);
 

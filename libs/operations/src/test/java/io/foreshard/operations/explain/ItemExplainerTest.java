@@ -284,10 +284,9 @@ class ItemExplainerTest {
         return score;
     }
 
-    /** Two thirds are also the score of a visit with four accesses. */
     @Test
-    void anOlderScoreOfThePlannerIsNotTakenForAVisit() {
-        analyzerReportsAQuarter();
+    void anOlderScoreOfThePlannerDoesNotGetTheReasonOfThePresentOne() {
+        analyzerReportsAQuarter().put("reason", "raised by a visit");
         plannerReports("cart", "SCORE", null);
         requireNonNull(reports.get(ReportingJob.PLANNER)).getPlacements().get(0).put("score", 2 / 3.0);
 
@@ -295,7 +294,8 @@ class ItemExplainerTest {
 
         assertNull(item.scoreReason());
         assertTrue(
-                item.sentences().contains("That score is the last published one. By now it would be 0.25."),
+                item.sentences()
+                        .contains("That score is the last published one. By now it would be 0.25, raised by a visit."),
                 item::toString);
     }
 
@@ -305,6 +305,7 @@ class ItemExplainerTest {
         assertNull(explain().scoreReason());
 
         score.put("score", 10 / 12.0);
+        score.put("reason", "raised from 0.25 by a visit: the last 10 accesses came from us");
         Explanation.Item item = explain();
 
         String text = String.join(" ", item.sentences());

@@ -5,14 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.operations.OperationsJson;
 import io.foreshard.operations.Samples;
-import io.foreshard.operations.kafka.JobQueries;
 import io.foreshard.schemas.AccessLogReport;
 import io.foreshard.schemas.CustomerReport;
 import io.foreshard.schemas.RegionLog;
 import io.foreshard.schemas.ReportingJob;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -29,11 +27,11 @@ class LogHealthTest {
         long arrival = NOW - silentMinutes * MINUTE;
         long delay = delayMinutes * MINUTE;
         return new RegionLog(
-                region, silentMinutes > 60 ? 0 : accesses, Map.of(), arrival - delay, arrival, delay, accesses);
+                region, silentMinutes > 60 ? 0 : accesses, Map.of(), arrival - delay, arrival, delay, accesses, 0L);
     }
 
     private static RegionLog without(@Nullable String region, Map<String, Long> rejected) {
-        return new RegionLog(region, 0L, rejected, null, null, null, 0L);
+        return new RegionLog(region, 0L, rejected, null, null, null, 0L, 0L);
     }
 
     private static CustomerReport.Builder answer() {
@@ -44,18 +42,15 @@ class LogHealthTest {
                 .setEventTimeNow(NOW);
     }
 
-    private static JobQueries.JobReply reply(CustomerReport.Builder answer, Map<String, Long> excluded) {
-        return new JobQueries.JobReply(answer.build(), Optional.empty(), Optional.empty(), excluded);
-    }
-
     private static List<Status.Part> judge(RegionLog... logs) {
-        return judge(Map.of(), logs);
-    }
-
-    private static List<Status.Part> judge(Map<String, Long> excluded, RegionLog... logs) {
         return LogHealth.judge(
                 CONFIGURATION,
-                reply(answer().setLogs(new AccessLogReport(NOW - 300 * MINUTE, List.of(logs))), excluded));
+                answer().setLogs(new AccessLogReport(NOW - 300 * MINUTE, List.of(logs)))
+                        .build());
+    }
+
+    private static RegionLog excluding(long records, RegionLog log) {
+        return RegionLog.newBuilder(log).setExcluded(records).build();
     }
 
     private static List<String> rows(List<Status.Part> parts) {
@@ -116,7 +111,7 @@ class LogHealthTest {
                 rows(parts));
         assertEquals(
                 "{\"region\":\"eu\",\"latestAccess\":\"2026-03-01T12:00:00Z\",\"latestArrival\":\"2026-03-01T12:00:00Z\",\"delayMillis\":0,"
-                        + "\"accepted\":850,\"rejected\":{\"TOO_LATE\":130,\"MALFORMED_JSON\":20},\"rejectedShare\":0.15,\"excluded\":null}",
+                        + "\"accepted\":850,\"rejected\":{\"TOO_LATE\":130,\"MALFORMED_JSON\":20},\"rejectedShare\":0.15,\"excluded\":0}",
                 OperationsJson.tree(parts.get(0)).path("accessLog").toString());
 
         RegionLog busier = RegionLog.newBuilder(eu).setAccepted(2_850).build();
@@ -162,9 +157,8 @@ class LogHealthTest {
                         "OK log of us: latest access 0 s ago, delay 0 s; 5 records in the last hour, none rejected",
                         "OK log without region: none in the last hour; accessLogs.only has excluded 1 further record"),
                 rows(judge(
-                        Map.of("eu", 1_200L, "us", 0L, "_unknown", 1L),
-                        log("eu", 0, 0, 5),
+                        excluding(1_200, log("eu", 0, 0, 5)),
                         log("us", 0, 0, 5),
-                        without(null, Map.of()))));
+                        excluding(1, without(null, Map.of())))));
     }
 }

@@ -110,7 +110,7 @@ final class AnalysisRun {
     private void take(MobilityScore score, Selection selection, ResultFiles files) {
         scored++;
         if (!files.isEmpty()) {
-            files.write(ScoreRow.of(score, settings.topology()));
+            files.write(ScoreRow.of(score));
             ForecastRow.of(score).forEach(files::write);
         }
         if (selection.includes(score.getCustomerId())) {

@@ -203,7 +203,8 @@ public final class Analyze implements Callable<Integer> {
                         options.demandFloor()),
                 TimeScale.REAL,
                 new DefaultRule(topology.partitions().keySet(), 1),
-                configuration.planner().placement().moveCostRoundTrips());
+                configuration.planner().placement().moveCostRoundTrips(),
+                /* assumesHomes= */ false);
     }
 
     private Map<RowFormat, Path> folders() {

@@ -1,7 +1,7 @@
 package io.foreshard.whatif.analyze;
 
 import io.foreshard.schemas.AccessAnomaly;
-import io.foreshard.schemas.codec.AnomalyUpdate;
+import io.foreshard.schemas.codec.AnomalyFigures;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,13 +29,13 @@ record AnomalyRow(
         double excess,
         boolean ended) {
 
-    static AnomalyRow of(AccessAnomaly anomaly, long sinceMillis, long untilMillis, boolean ended) {
+    static AnomalyRow of(AccessAnomaly anomaly, long untilMillis, boolean ended) {
         return new AnomalyRow(
                 anomaly.getCustomerId(),
                 anomaly.getItemId(),
                 anomaly.getKind().name(),
                 anomaly.getRegion(),
-                RowValues.time(sinceMillis),
+                RowValues.time(anomaly.getEvidenceSince()),
                 RowValues.time(anomaly.getTimestamp()),
                 RowValues.rounded(anomaly.getObserved()),
                 RowValues.rounded(anomaly.getExpected()),
@@ -44,7 +44,7 @@ record AnomalyRow(
                 RowValues.rounded(anomaly.getSeverity()),
                 anomaly.getPartOf(),
                 RowValues.time(untilMillis),
-                RowValues.rounded(AnomalyUpdate.excessOf(anomaly)),
+                RowValues.rounded(AnomalyFigures.excessOf(anomaly)),
                 ended);
     }
 }

@@ -9,9 +9,10 @@ import io.foreshard.analysis.ItemResults.Omission;
 import io.foreshard.analysis.OperatorTime;
 import io.foreshard.schemas.AccessAnomaly;
 import io.foreshard.schemas.AccessRun;
+import io.foreshard.schemas.AnomalyUpdate;
 import io.foreshard.schemas.MobilityScore;
 import io.foreshard.schemas.RegionAlarm;
-import io.foreshard.schemas.codec.AnomalyUpdate;
+import io.foreshard.schemas.codec.AnomalyFigures;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -27,25 +28,25 @@ final class FoundAnomalies implements ItemResults {
     private final Map<String, Reported> reported = new HashMap<>();
     private final Map<String, AlarmRow> alarms = new LinkedHashMap<>();
 
-    private record Reported(AccessAnomaly first, long sinceMillis, int row) {}
+    private record Reported(AccessAnomaly first, int row) {}
 
     FoundAnomalies(AnalyzerSettings settings) {
         this.grouping = new AnomalyGrouping(settings);
     }
 
     @Override
-    public void anomaly(AccessAnomaly anomaly, long sinceMillis) {
+    public void anomaly(AccessAnomaly anomaly) {
         AccessAnomaly grouped = grouping.add(anomaly, this::keep);
-        reported.put(grouped.getId(), new Reported(grouped, sinceMillis, anomalies.size()));
-        anomalies.add(AnomalyRow.of(grouped, sinceMillis, grouped.getTimestamp(), /* ended= */ false));
+        reported.put(grouped.getId(), new Reported(grouped, anomalies.size()));
+        anomalies.add(AnomalyRow.of(grouped, grouped.getTimestamp(), /* ended= */ false));
     }
 
     @Override
     public void anomalyUpdate(AnomalyUpdate update) {
-        Reported known = requireNonNull(reported.get(update.id()));
+        Reported known = requireNonNull(reported.get(update.getId()));
         anomalies.set(
                 known.row,
-                AnomalyRow.of(update.applyTo(known.first), known.sinceMillis, update.until(), update.ended()));
+                AnomalyRow.of(AnomalyFigures.updated(known.first, update), update.getUntil(), update.getEnded()));
     }
 
     void advance(OperatorTime operatorTime) {
@@ -71,7 +72,7 @@ final class FoundAnomalies implements ItemResults {
     }
 
     @Override
-    public void score(MobilityScore score, List<Float> alignedMeans) {}
+    public void score(MobilityScore score) {}
 
     @Override
     public void run(AccessRun run) {}

@@ -39,7 +39,7 @@ record ItemChart(ScoreRow score, long startMillis, List<RegionCurve> regions, Li
         long start = size.startOf(last - windows + 1);
         Map<Region, int[]> counts = observed.perWindow(start, size, windows);
         return new ItemChart(
-                ScoreRow.of(score, settings.topology()),
+                ScoreRow.of(score),
                 start,
                 ForecastRow.of(score).stream()
                         .map(forecast -> curve(

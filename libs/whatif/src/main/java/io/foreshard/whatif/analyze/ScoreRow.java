@@ -1,7 +1,5 @@
 package io.foreshard.whatif.analyze;
 
-import io.foreshard.analysis.AnalyzerRecords;
-import io.foreshard.core.Topology;
 import io.foreshard.schemas.MobilityScore;
 import org.jspecify.annotations.Nullable;
 
@@ -25,7 +23,7 @@ record ScoreRow(
         long accesses,
         @Nullable String reason) {
 
-    static ScoreRow of(MobilityScore score, Topology topology) {
+    static ScoreRow of(MobilityScore score) {
         return new ScoreRow(
                 score.getCustomerId(),
                 score.getItemId(),
@@ -37,6 +35,6 @@ record ScoreRow(
                 score.getBestRegion(),
                 RowValues.rounded(score.getDemandPerHour()),
                 score.getAccesses(),
-                AnalyzerRecords.reasonOf(score, topology).orElse(null));
+                score.getReason());
     }
 }
