@@ -10,14 +10,12 @@ import io.foreshard.runtime.Ticker;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Duration;
-import java.util.Optional;
 import java.util.function.BooleanSupplier;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Erases the expired values of one partition of this region, and has it forget the keys that have ended, while that is this process's job (see {@link StoreUpkeep}). It passes through all records at a bounded rate, so it also
- * finds what earlier releases have written. It starts another pass only when the store has changed or a value that it has seen is due. Runs on one thread.
+ * Erases the expired values of one partition of this region, and has it forget the keys that have ended, while that is this process's job (see {@link StoreUpkeep}). It passes through all records at a bounded rate.
+ * It starts another pass only when the store has changed or a value that it has seen is due. Runs on one thread.
  */
 final class ExpirySweep {
 
@@ -41,7 +39,7 @@ final class ExpirySweep {
     private final AsyncPartitionStore store;
     private final BooleanSupplier isResponsible;
     private final int recordsPerSecond;
-    private final Supplier<Optional<Duration>> forgetAfter;
+    private final Duration forgetAfter;
     private final Counter erased;
     private final Counter forgotten;
     private String cursor = PartitionStore.ItemPage.START;
@@ -55,13 +53,13 @@ final class ExpirySweep {
 
     /**
      * @param recordsPerSecond 0 turns it off
-     * @param forgetAfter returns empty while the deployment forgets nothing
+     * @param forgetAfter how long the record of an ended key is kept
      */
     ExpirySweep(
             AsyncPartitionStore store,
             BooleanSupplier isResponsible,
             int recordsPerSecond,
-            Supplier<Optional<Duration>> forgetAfter,
+            Duration forgetAfter,
             MeterRegistry registry) {
         this.forgetAfter = forgetAfter;
         this.store = store;
@@ -121,7 +119,7 @@ final class ExpirySweep {
 
     /** The mark is read before the pass, so that a write behind the cursor causes another one. */
     private boolean beginPassIfDue(long nowNanos) {
-        String mark = store.changeMark() + " " + forgetAfter.get();
+        String mark = store.changeMark();
         if (!mark.equals(markOfPass) || nowNanos - dueAtNanos >= 0) {
             markOfPass = mark;
             dueAtNanos = nowNanos + MAX_REST.toNanos();
@@ -131,7 +129,7 @@ final class ExpirySweep {
     }
 
     private void sweepPage(long nowNanos) {
-        PartitionStore.Sweep sweep = store.sweep(cursor, recordsPerCall(), forgetAfter.get());
+        PartitionStore.Sweep sweep = store.sweep(cursor, recordsPerCall(), forgetAfter);
         erased.increment(sweep.erased());
         forgotten.increment(sweep.forgotten());
         cursor = sweep.next();

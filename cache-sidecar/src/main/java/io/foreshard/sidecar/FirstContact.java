@@ -2,6 +2,9 @@ package io.foreshard.sidecar;
 
 import com.google.common.base.Throwables;
 import io.foreshard.configuration.Endpoint;
+import io.foreshard.controlplane.client.ControlPlaneException;
+import io.foreshard.controlplane.client.EtcdClient;
+import io.foreshard.controlplane.client.StepRecord;
 import io.foreshard.controlplane.shardmap.ShardMapReader;
 import io.foreshard.core.DefaultRule;
 import io.foreshard.core.PartitionId;
@@ -80,6 +83,24 @@ final class FirstContact {
             askedAt = System.nanoTime();
         }
         return true;
+    }
+
+    /**
+     * Waits while etcd lacks a step of {@code foreshard init}. Returns false if etcd stops answering. The sidecar then starts as in any outage: it uses only
+     * stores that have their steps, and checks etcd when that is back.
+     */
+    static boolean awaitSteps(EtcdClient etcd) throws InterruptedException {
+        LimitedLog waiting = LimitedLog.oncePerOutage(LOG);
+        try {
+            while (new StepRecord(etcd).lacksStep()) {
+                waiting.warn("not starting, because etcd lacks a step of this release; run foreshard init");
+                TimeUnit.NANOSECONDS.sleep(ASK_EVERY.toNanos());
+            }
+            return true;
+        } catch (ControlPlaneException e) {
+            LOG.warn("starting without etcd: {}", e.getMessage());
+            return false;
+        }
     }
 
     private static Optional<DefaultRule> nearestRule(SidecarStores stores, Duration timeout)

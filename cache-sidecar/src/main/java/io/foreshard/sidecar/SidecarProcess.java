@@ -188,7 +188,8 @@ final class SidecarProcess implements Service {
         serveHealth();
         Duration timeout = FirstContact.timeout(topology, region);
         boolean etcdAnswers =
-                FirstContact.awaitRule(map, configuration.etcd().endpointsFrom(region), partitions, timeout);
+                FirstContact.awaitRule(map, configuration.etcd().endpointsFrom(region), partitions, timeout)
+                        && FirstContact.awaitSteps(etcd);
         SessionLease lease = resources.add(new SessionLease(etcd, leaseTime, LEASE_MARGIN).startInBackground());
         metrics.watch(region, lease);
         Set<PartitionId> reached =
@@ -246,7 +247,7 @@ final class SidecarProcess implements Service {
                 lease::isHeld,
                 trimming,
                 configuration.sidecar().expirySweepPerSecond(),
-                StoreUpkeep.followForgetting(etcd, mapSettings, resources),
+                mapSettings.keptAfterEnd(),
                 metrics.registry(),
                 clock);
         publishChanges(map.rule().orElseThrow(), reached, lease, upkeep);
@@ -424,7 +425,7 @@ final class SidecarProcess implements Service {
     /** Empty if etcd does not answer. */
     private Optional<Set<String>> registeredPolicies() {
         try {
-            return Optional.of(new PolicyRegister(etcd).names());
+            return Optional.of(Set.copyOf(new PolicyRegister(etcd).read().names()));
         } catch (ControlPlaneException e) {
             LOG.warn("new items wait until the placement policies were read: {}", e.getMessage());
             return Optional.empty();

@@ -1,12 +1,7 @@
 package io.foreshard.sidecar;
 
-import io.foreshard.configuration.ShardMapConfiguration;
-import io.foreshard.controlplane.client.EtcdClient;
-import io.foreshard.controlplane.client.WatchedKeys;
-import io.foreshard.controlplane.shardmap.ForgettingSwitch;
 import io.foreshard.partitions.AsyncPartitionStore;
 import io.foreshard.runtime.Leadership;
-import io.foreshard.runtime.Resources;
 import io.foreshard.runtime.Supervisor;
 import io.foreshard.runtime.Task;
 import io.foreshard.sidecar.changes.ChangePublisher;
@@ -15,9 +10,7 @@ import io.foreshard.sidecar.items.ChangeLogWatermarks;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Duration;
 import java.time.InstantSource;
-import java.util.Optional;
 import java.util.function.BooleanSupplier;
-import java.util.function.Supplier;
 
 /**
  * Starts the tasks that keep this region's partitions from growing. While a partition's heartbeats arrive, its elected publisher does that work, and the
@@ -25,7 +18,7 @@ import java.util.function.Supplier;
  *
  * @param holdsLease whether this process has a lease in etcd
  * @param sweepPerSecond how many records of a partition are checked for expired values
- * @param forgetAfter how long the record of an ended key is kept; empty while the deployment forgets nothing
+ * @param forgetAfter how long the record of an ended key is kept
  */
 record StoreUpkeep(
         Supervisor supervisor,
@@ -34,16 +27,9 @@ record StoreUpkeep(
         BooleanSupplier holdsLease,
         FallbackTrimmer.Limits limits,
         int sweepPerSecond,
-        Supplier<Optional<Duration>> forgetAfter,
+        Duration forgetAfter,
         MeterRegistry registry,
         InstantSource clock) {
-
-    /** Returns the value for {@code forgetAfter}, which follows the deployment's switch until the resources are closed. */
-    static Supplier<Optional<Duration>> followForgetting(
-            EtcdClient etcd, ShardMapConfiguration settings, Resources resources) {
-        WatchedKeys<Boolean> forgetting = resources.add(new ForgettingSwitch(etcd).watch());
-        return () -> forgetting.current().values().isEmpty() ? Optional.empty() : Optional.of(settings.keptAfterEnd());
-    }
 
     /** @param election is that of the store's publisher */
     void start(AsyncPartitionStore store, BooleanSupplier isInitialized, Leadership election) {

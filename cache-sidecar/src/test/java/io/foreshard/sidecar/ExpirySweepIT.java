@@ -27,7 +27,6 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -114,7 +113,7 @@ class ExpirySweepIT {
                         pages += method.getName().equals("sweep") ? 1 : 0;
                         return method.invoke(store, arguments);
                     });
-            sweep = new ExpirySweep(counting, () -> true, 5_000, Optional::empty, new SimpleMeterRegistry());
+            sweep = new ExpirySweep(counting, () -> true, 5_000, Duration.ofHours(1), new SimpleMeterRegistry());
         }
 
         boolean passesAfter(Duration pause) {

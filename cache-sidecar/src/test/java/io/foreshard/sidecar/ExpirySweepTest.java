@@ -10,7 +10,6 @@ import io.foreshard.partitions.AsyncPartitionStore;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -25,7 +24,7 @@ class ExpirySweepTest {
                 default -> throw new UnsupportedOperationException(method.getName());
             });
     private final ExpirySweep sweep =
-            new ExpirySweep(store, () -> true, 5_000, Optional::empty, new SimpleMeterRegistry());
+            new ExpirySweep(store, () -> true, 5_000, Duration.ofHours(1), new SimpleMeterRegistry());
     private Duration now = Duration.ZERO;
     private int expiredPerPage = 1;
     private int pages;

@@ -22,6 +22,7 @@ import io.foreshard.core.DefaultRule;
 import io.foreshard.core.keys.KeyRule;
 import io.foreshard.core.keys.KeyRules;
 import io.foreshard.core.policy.PolicyVersion;
+import io.foreshard.core.policy.StoredPolicies;
 import io.foreshard.core.store.StoreException;
 import io.foreshard.partitions.AsyncPartitionStore;
 import io.foreshard.runtime.Resources;
@@ -220,7 +221,7 @@ class KeyRuleAgreementIT {
 
     private static void setInEtcd(EtcdClient etcd, PlacementPolicy policy) {
         PolicyRegister register = new PolicyRegister(etcd);
-        PolicyRegister.Stored stored = register.read();
+        StoredPolicies stored = register.read();
         PolicyVersion next = stored.versions().change(policy.getId(), PolicyJson.text(policy), Instant.now());
         var unused = register.store(stored, stored.versions().with(List.of(next)), true);
     }

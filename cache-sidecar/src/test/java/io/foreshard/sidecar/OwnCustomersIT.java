@@ -264,17 +264,6 @@ class OwnCustomersIT {
     }
 
     @Test
-    @Order(5)
-    void a_key_that_release_0_1_has_taken_off_its_list_is_not_left_out() throws Exception {
-        try (RawConnection admin = new RawConnection(euRedis.port())) {
-            assertEquals(":1\r\n", admin.call("ZREM", "fs:l:ida", "abroad"));
-            assertEquals(":1\r\n", admin.call("HDEL", "fs:meta", "lists_complete"));
-        }
-        assertError("UNAVAILABLE", client.call("KEYS", "ida:*"));
-        assertEquals("*0\r\n", client.call("KEYS", "ida:other*"));
-    }
-
-    @Test
     @Order(6)
     void a_sidecar_that_starts_now_believes_only_the_store_that_cannot_have_gone_back() throws Exception {
         assertEquals(OK, client.call("SET", "gus:x", "1"));

@@ -6,6 +6,7 @@ import io.foreshard.controlplane.client.ConfiguredEtcd;
 import io.foreshard.controlplane.client.ControlPlaneException;
 import io.foreshard.controlplane.client.EtcdClient;
 import io.foreshard.controlplane.client.SessionLease;
+import io.foreshard.controlplane.client.StepRecord;
 import io.foreshard.controlplane.controls.ControlKeys;
 import io.foreshard.controlplane.controls.OperatorControls;
 import io.foreshard.controlplane.members.Election;
@@ -106,17 +107,24 @@ final class EtcdSession {
     }
 
     /**
-     * Waits for the default rule and a lease, joins the executors, and follows what changes from then on.
+     * Waits for the default rule, the steps of {@code foreshard init} and a lease, joins the executors, and follows what changes from then on.
      *
      * @param address of the HTTP API, for the list of members
      */
     void open(String address, Runnable onMembersChanged, Supervisor supervisor) throws InterruptedException {
-        rule = Optional.of(await("the default rule in etcd (foreshard init writes it)", plane.map()::rule));
+        rule = Optional.of(await("the default rule in etcd (foreshard init writes it)", this::ruleAfterAllSteps));
         await("a lease in etcd", () -> Optional.of(plane.lease().start()));
         join(address, onMembersChanged);
         resources.add(new ControlKeys(client).watch(changed -> controls = changed));
         supervisor.start(Task.every("default-rule", RULE_EVERY, this::refreshRule)
                 .failureMeans("the default rule may be outdated"));
+    }
+
+    /** The rule is read first, because an etcd without one lacks no step. */
+    private Optional<DefaultRule> ruleAfterAllSteps() {
+        Optional<DefaultRule> found = plane.map().rule();
+        new StepRecord(client).requireAll();
+        return found;
     }
 
     /** Locks are held by name, and two executors of one name would share them: the other one has to be gone. */

@@ -2,8 +2,6 @@ package io.foreshard.executor;
 
 import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.controlplane.client.EtcdCheck;
-import io.foreshard.controlplane.members.Membership;
-import io.foreshard.controlplane.members.ProtocolLevel;
 import io.foreshard.controlplane.recovery.StoreRollbacks;
 import io.foreshard.core.Region;
 import io.foreshard.core.access.Staleness;
@@ -136,8 +134,7 @@ final class MigrationEngine {
 
     /** From now on, checks the running migrations against the policies, and parks their cooldowns. */
     void complyWith(PolicyCompliance compliance) {
-        var parking = new Parking(
-                session.plane(), runner, () -> Membership.allSupport(session.client(), ProtocolLevel.CUSTOMER_MOVES));
+        var parking = new Parking(session.plane(), runner);
         Task.Round comply = () -> {
             runner.comply(compliance);
             parking.run();

@@ -11,7 +11,6 @@ import io.foreshard.controlplane.client.Ops;
 import io.foreshard.controlplane.controls.ControlKeys;
 import io.foreshard.controlplane.homes.EvacuationRegister;
 import io.foreshard.controlplane.recovery.MapSurvey;
-import io.foreshard.controlplane.shardmap.ForgettingSwitch;
 import io.foreshard.core.DefaultRule;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
@@ -59,7 +58,6 @@ class EndedKeysIT {
     EndedKeysIT() throws Exception {
         TestServers.createTopics(configuration);
         client.initialize();
-        new ForgettingSwitch(client.etcd()).turnOn();
     }
 
     @AfterEach

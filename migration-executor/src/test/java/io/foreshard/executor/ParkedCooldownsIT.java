@@ -168,7 +168,7 @@ class ParkedCooldownsIT {
     @Test
     @Order(Integer.MAX_VALUE)
     void the_old_copies_of_an_executor_that_is_gone_are_deleted_when_they_are_due() throws Exception {
-        // An executor of an earlier release does not see the parked record, and begins to move this item back.
+        // Stored data may have a migration that moves this item back beside its parked record.
         ItemId returning = new ItemId("returning", "cart");
         MigrationRequest overtaken = moveAndPark(returning);
         Fence later = new Fence(client.home(returning).epoch() + 1, 1);

@@ -14,7 +14,6 @@ import io.foreshard.configuration.policies.PoliciesInForce;
 import io.foreshard.configuration.policies.PolicyJson;
 import io.foreshard.controlplane.client.ConfiguredEtcd;
 import io.foreshard.controlplane.client.EtcdClient;
-import io.foreshard.controlplane.client.Json;
 import io.foreshard.controlplane.client.Ops;
 import io.foreshard.controlplane.client.SessionLease;
 import io.foreshard.controlplane.controls.ListeningAddress;
@@ -138,13 +137,7 @@ class PolicyCommandIT {
                 "in force: slow: customers at-2: cooldown 1h, regions and pin of wider policies\nkeeps at for customers at-*: only in eu-west\n",
                 succeed("policy", "set", "slow", "--customers", "at-2", "--cooldown", "1h"));
         assertFalse(allowsCopiesInAmerica("at-2:x"));
-        assertEquals(
-                "[\"eu-west\"]",
-                new ObjectMapper()
-                        .readTree(succeed("policy", "show", "slow", "--json"))
-                        .get("allowedRegions")
-                        .toString(),
-                "for processes that do not know of inheritance");
+
         succeed("policy", "set", "slow", "--customers", "at-2", "--pin", "eu-1");
         assertFalse(allowsCopiesInAmerica("at-2:x"));
 
@@ -266,34 +259,6 @@ class PolicyCommandIT {
     }
 
     @Test
-    void a_policy_that_kafka_lost_before_the_upgrade_stops_a_process_until_it_is_removed() throws Exception {
-        List<Set<OperatorPolicy>> applied = new ArrayList<>();
-        try (EtcdClient client = etcd();
-                SessionLease lease = lease(client);
-                PolicyFollower follower = follower(client, lease, applied)) {
-            new PolicyRegister(client).add("lost");
-            rawTopic.publish(PlacementPolicy.newBuilder()
-                    .setId("lost")
-                    .setCustomerPattern("a".repeat(1025))
-                    .build());
-            follower.followTopic();
-            follower.followEtcd();
-            assertEquals(List.of(), applied);
-            assertFalse(follower.hasAcknowledged());
-            assertTrue(run("policy", "list").err().contains("policy 'lost' was set and is not in Kafka any more"));
-            Outcome audit = run("policy", "violations");
-            assertEquals(3, audit.code());
-            assertTrue(audit.err().contains("UNKNOWN policy 'lost'"), audit.err());
-            assertTrue(run("check").out().contains("FAILED  policies: [lost]"));
-
-            succeed("policy", "remove", "lost");
-            follower.followEtcd();
-            assertEquals(List.of(Set.of()), applied);
-        }
-        assertFalse(run("policy", "list").err().contains("'lost'"));
-    }
-
-    @Test
     void what_a_program_publishes_replaces_and_removes_a_policy_of_the_command() throws Exception {
         succeed("policy", "set", "own", "--customers", "own-*", "--regions", "eu-west");
         PlacementPolicy policy = PlacementPolicy.newBuilder()
@@ -317,12 +282,12 @@ class PolicyCommandIT {
             follower.followTopic();
             follower.followEtcd();
             assertEquals(List.of(Set.of(PoliciesInForce.toPolicy(policy)), Set.of()), applied);
-            assertEquals(Set.of(), new PolicyRegister(client).names());
+            assertEquals(List.of(), new PolicyRegister(client).read().names());
         }
     }
 
     @Test
-    void a_sidecar_of_an_earlier_release_and_one_that_has_vanished_on_another_host_are_missing() {
+    void a_sidecar_that_has_confirmed_nothing_and_one_that_has_vanished_on_another_host_are_missing() {
         try (EtcdClient client = etcd();
                 SessionLease lease = lease(client)) {
             KeyRuleRegister members = new KeyRuleRegister(client);
@@ -362,7 +327,7 @@ class PolicyCommandIT {
                             .getCustomerPattern());
 
             EtcdClient etcd = reached.etcd();
-            assertSnapshotHidesNoLostPolicy(etcd, readLease.read().policies());
+            assertSnapshotHidesNoMissingStep(etcd, readLease.read().policies());
             assertSidecarThatJoinsDuringReadLeaseIsMissing(etcd, store);
 
             servers.ap.stop();
@@ -376,23 +341,24 @@ class PolicyCommandIT {
         }
     }
 
-    /** A release up to 0.3 records only the name of a policy in etcd. */
-    private void assertSnapshotHidesNoLostPolicy(EtcdClient etcd, PolicyVersions snapshot) {
-        String name = etcd.keys().policies() + "gone";
-        etcd.change("name a policy", List.of(), Ops.put(name, Json.of("id", "gone")));
+    /** Only that step finds a policy of which etcd has nothing but the name. */
+    private void assertSnapshotHidesNoMissingStep(EtcdClient etcd, PolicyVersions snapshot) {
+        etcd.change("forget the steps", List.of(), Ops.delete(etcd.keys().initStep()));
         try (SessionLease lease = lease(etcd);
                 PolicyFollower follower = follower(etcd, lease, new ArrayList<>())) {
             follower.assume(snapshot);
             follower.followTopic();
             follower.followEtcd();
-            assertTrue(follower.lacksPolicies());
+
+            assertFalse(follower.knowledge().isTrusted(() -> true));
             assertFalse(follower.hasAcknowledged());
-        } finally {
-            etcd.change("remove the name", List.of(), Ops.delete(name));
+
+            succeed("init");
+            follower.followEtcd();
+            assertTrue(follower.knowledge().isTrusted(() -> true));
         }
     }
 
-    /** Release 0.4 exited with 0 while a store was unreachable. */
     private void assertOnlyStrictChangeFails(String line) {
         Outcome usual = run("policy", "set", "late", "--customers", "a*", "--exclude", "--timeout", "0");
         assertEquals(0, usual.code(), usual::toString);

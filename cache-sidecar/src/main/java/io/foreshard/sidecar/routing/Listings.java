@@ -110,7 +110,7 @@ public final class Listings implements AutoCloseable {
     /** A customer's home has a record of every item that the customer has ever had. Those that it does not hold are looked up at their own homes. */
     private CompletableFuture<Set<ItemId>> addKnown(
             PartitionStore home, String customer, Predicate<ItemId> wanted, Set<ItemId> found) {
-        home.completeKnown();
+
         list(home, customer).stream()
                 .filter(listed -> !COPIES.contains(listed.role()))
                 .map(Listed::item)

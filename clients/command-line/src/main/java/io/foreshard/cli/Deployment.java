@@ -6,7 +6,9 @@ import io.foreshard.configuration.NeededServers;
 import io.foreshard.configuration.PartitionConfiguration;
 import io.foreshard.configuration.document.ConfigurationDocument;
 import io.foreshard.controlplane.client.ConfiguredEtcd;
+import io.foreshard.controlplane.client.ControlPlaneException;
 import io.foreshard.controlplane.client.EtcdClient;
+import io.foreshard.controlplane.client.StepRecord;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.Region;
@@ -74,8 +76,17 @@ public final class Deployment {
         return from.isEmpty() ? configuration().controlPlaneRegions().get(0) : knownRegion(from);
     }
 
+    /** Fails unless etcd answers and has all steps of {@code foreshard init}. The caller closes the client. */
     public EtcdClient etcd() {
-        return EtcdClient.connect(ConfiguredEtcd.options(configuration().etcd(), region()));
+        EtcdClient client =
+                EtcdClient.connect(ConfiguredEtcd.options(configuration().etcd(), region()));
+        try {
+            new StepRecord(client).requireAll();
+            return client;
+        } catch (ControlPlaneException e) {
+            client.close();
+            throw e;
+        }
     }
 
     public Map<String, Object> kafka() {

@@ -24,7 +24,6 @@ import io.foreshard.cli.setup.Checkup;
 import io.foreshard.cli.setup.EpochsCommand;
 import io.foreshard.cli.setup.MapCommand;
 import io.foreshard.cli.setup.ReloadCommand;
-import io.foreshard.cli.setup.StartForgettingCommand;
 import io.foreshard.cli.tables.AdoptCommand;
 import io.foreshard.cli.tables.TablesCommand;
 import io.foreshard.runtime.Service;
@@ -76,7 +75,6 @@ import picocli.CommandLine.Model.CommandSpec;
             DrainCommand.class,
             ControlCommands.Limit.class,
             ReloadCommand.class,
-            StartForgettingCommand.class,
             EpochsCommand.class,
             LedgerCommand.class,
             ScoresCommand.class,

@@ -64,8 +64,8 @@ enum Bug {
     LATE_DISOWN_OBEYED,
     /** A process that is late writes entries although its reservation is gone. */
     LATE_ENTRIES_WRITTEN,
-    /** A process of an earlier release completes a handover as if the customer had no items. */
-    HANDOVER_READ_BY_OLD_RELEASE,
+    /** A process completes a handover as if the customer had no items. */
+    HANDOVER_READ_AS_ASSIGNMENT,
     /** A first write whose customer is not placed in time goes to the home by the rule, although a policy forbids that. */
     LATE_FIRST_HOME_IGNORES_POLICY,
     /** A policy is checked for a customer's first item only. */
@@ -74,10 +74,7 @@ enum Bug {
     POLICY_MOVES_NOTHING,
     /** A conditional write takes effect whatever the version is. */
     VERSION_NOT_COMPARED,
-    /** A cooldown is parked although the item has a parked one already, which is then forgotten. */
-    PARKING_OVERWRITES_PARKED,
-    /** A parked cooldown is resumed although an executor of an earlier release has begun another migration of the item. */
-    RESUME_OVERWRITES_RECORD,
+
     /** The old copy is deleted after the cooldown without a look at the new home. */
     COOLDOWN_DELETES_UNCONFIRMED,
     /** An abort drops the target's copy without a look at the home. */
@@ -142,10 +139,7 @@ enum Bug {
     EMPTIED_STORE_PASSES,
     /** A sidecar stops renewing its read lease when it has read etcd, and not when etcd has its acknowledgement. */
     LOAN_ENDS_BEFORE_RECEIPT,
-    /** A sidecar that goes by a snapshot overlooks that etcd names a policy which it does not have. */
-    SNAPSHOT_HIDES_LOST_POLICY,
-    /** A process overlooks the same if the topic has answered before etcd. */
-    LOSS_UNNOTICED_IF_TOPIC_IS_FIRST,
+
     /** A repair does not see the old copies. */
     REPAIR_IGNORES_OLD_COPIES,
     /** A key that was forgotten begins with version 1 again. */

@@ -65,7 +65,7 @@ final class Cluster {
         this.planner = new Planner(this);
         this.residency = new Residency(this, values().get(0).customerId());
         this.executors = IntStream.rangeClosed(1, dice.chance(0.7) ? 2 : 3)
-                .mapToObj(i -> new ModelExecutor(this, skewedNode("executor-" + i), i != 2 || !world.hasEarlierRelease))
+                .mapToObj(i -> new ModelExecutor(this, skewedNode("executor-" + i)))
                 .toList();
         this.feeds = stores.stream().map(store -> new ChangeFeed(this, store)).toList();
         addClients(dice);

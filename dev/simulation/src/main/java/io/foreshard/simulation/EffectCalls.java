@@ -217,15 +217,11 @@ final class EffectCalls extends Actor {
         boolean isHandedOver = at.phase() == Phase.FREEZING
                 && outcome.record().role() == Role.INHERIT
                 && by.store.item(attempt.item).effective().role() == Role.RELEASED;
-        // An executor of an earlier release has begun to move the item back while this record was parked.
-        boolean isOvertaken = world.hasEarlierRelease
-                && at.phase() == Phase.DELETING
-                && outcome.record().fence().epoch() > at.epoch();
+
         if (!outcome.done()
                 && attempt.awaits(at.ticket())
                 && isCurrent
                 && !world.hasRolledBack
-                && !isOvertaken
                 && !isOutdated
                 && !isHandedOver) {
             throw new Violation(

@@ -57,7 +57,7 @@ final class EtcdRecords extends Actor {
     private Signal create(MigrationRecord record, View before) {
         long epoch = 1
                 + (world.has(Bug.EPOCH_REUSED_AFTER_ABORT) ? record.sourceHome().epoch() : etcd.revision());
-        return executor.visibleRecord(item).isEmpty()
+        return executor.anyRecord(item).isEmpty()
                         && !cluster.retirements.excludes(item)
                         && etcd.transact(before.mapUnchanged(), put(record, epoch))
                 ? persisted()
@@ -131,7 +131,7 @@ final class EtcdRecords extends Actor {
     }
 
     private View viewWithParked() {
-        return new View(cluster.map.home(item), cluster.map.unchanged(item), executor.visibleRecord(item));
+        return new View(cluster.map.home(item), cluster.map.unchanged(item), executor.anyRecord(item));
     }
 
     /** @param revision 0 for no record */

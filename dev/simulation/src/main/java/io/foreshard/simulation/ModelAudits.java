@@ -22,8 +22,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Several processes run the shipped {@link StoreAdmission} for one restored store, with their steps in any order. Some serve it already, some lose etcd, some
- * are of an earlier release, and the store may be restored once more meanwhile. Mutable; belongs to one thread.
+ * Several processes run the shipped {@link StoreAdmission} for one restored store, with their steps in any order. Some serve it already, some lose etcd,
+ * and the store may be restored once more meanwhile. Mutable; belongs to one thread.
  */
 final class ModelAudits {
 
@@ -118,10 +118,7 @@ final class ModelAudits {
     /** Does what the phases of the admission name, one call per step, and keeps the gate of one process. */
     private final class Guard {
 
-        /** An earlier release closes the store, and never asks whether its audit has become pointless. */
-        private final boolean isEarlierRelease = world.dice.chance(0.2);
-
-        private final StoreAdmission admission = new StoreAdmission(!isEarlierRelease && world.dice.chance(0.8));
+        private final StoreAdmission admission = new StoreAdmission(world.dice.chance(0.8));
         private GuardState state = GuardState.INITIAL;
         private GateState gate = GateState.initial(partition);
         private long failingReadings = world.dice.chance(0.5) ? 2 : 0;
@@ -210,9 +207,7 @@ final class ModelAudits {
         }
 
         private boolean shouldContinue() {
-            if (!isEarlierRelease) {
-                report(new GuardSignal.Proved(proof()));
-            }
+            report(new GuardSignal.Proved(proof()));
             boolean continues = state.phase() == GuardState.Phase.AUDITING;
             isWarned |= continues && isRollbackNoted && gate.isOpen();
             if (admission.watchesForRollback(state, gate) && readNote()) {

@@ -24,23 +24,21 @@ final class ModelExecutor extends Actor {
     private static final long POLL_MICROS = 250_000;
 
     final Map<ItemId, Attempt> running = new LinkedHashMap<>();
-    private final boolean knowsParking;
+
     private final Set<ItemId> claiming = new TreeSet<>();
     private ExecutorLease lease = new ExecutorLease(cluster, node, this::onLeaseLost);
 
-    /** @param knowsParking false for an executor of an earlier release */
-    ModelExecutor(Cluster cluster, Node node, boolean knowsParking) {
+    ModelExecutor(Cluster cluster, Node node) {
         super(cluster, node);
-        this.knowsParking = knowsParking;
     }
 
     long leaseId() {
         return lease.id();
     }
 
-    /** The item's record, active or parked, as far as this executor's release can see it. */
-    Optional<StoredRecord> visibleRecord(ItemId item) {
-        return cluster.record(item).or(() -> cluster.parked(item).filter(parked -> knowsParking));
+    /** The item's record, active or parked. */
+    Optional<StoredRecord> anyRecord(ItemId item) {
+        return cluster.record(item).or(() -> cluster.parked(item));
     }
 
     boolean hasLease() {
@@ -54,7 +52,7 @@ final class ModelExecutor extends Actor {
         lease.beat();
         afterBetween(0, POLL_MICROS, this::poll);
         new Recovery(this).start();
-        if (world.parks && knowsParking) {
+        if (world.parks) {
             new Parking(this).start();
         }
     }
@@ -121,7 +119,7 @@ final class ModelExecutor extends Actor {
     /** The record of a move in its cooldown makes room for its reverse, no matter which executor holds the lock; the request comes again. */
     private void makeRoom(Request request, String reversed) {
         ItemId item = request.item();
-        askEtcd("read record", () -> visibleRecord(item), found -> {
+        askEtcd("read record", () -> anyRecord(item), found -> {
             Optional<StoredRecord> cooling =
                     found.filter(stored -> stored.record().state() == MigrationState.COOLDOWN
                             && stored.record().migrationId().equals(reversed));

@@ -90,7 +90,7 @@ final class ModelHomeEffects {
     }
 
     private Reservation asRead(Reservation stored) {
-        if (world.has(Bug.HANDOVER_READ_BY_OLD_RELEASE) && world.dice.chance(0.5)) {
+        if (world.has(Bug.HANDOVER_READ_AS_ASSIGNMENT) && world.dice.chance(0.5)) {
             return new Reservation(
                     stored.customerId(),
                     stored.present(),

@@ -354,13 +354,12 @@ public final class ModelPartitionStore implements PartitionStore {
 
     /** Looks at all records in one call. */
     @Override
-    public synchronized Sweep sweep(String cursor, int limit, Optional<Duration> forgetAfter) {
+    public synchronized Sweep sweep(String cursor, int limit, Duration forgetAfter) {
         int erased = 0;
         int forgotten = 0;
         for (ModelItem held : List.copyOf(items.values())) {
             erased += held.eraseIfExpired(clock.millis()) ? 1 : 0;
-            forgotten +=
-                    forgetAfter.filter(after -> forgetIfDue(held.id, after)).isPresent() ? 1 : 0;
+            forgotten += forgetIfDue(held.id, forgetAfter) ? 1 : 0;
         }
         return new Sweep(erased, forgotten, ItemPage.END, Optional.of(Duration.ZERO));
     }
@@ -381,11 +380,6 @@ public final class ModelPartitionStore implements PartitionStore {
             log.append(ChangeLogPage.Kind.FREEZE, item, inherited.epoch(), held.version());
         }
         return true;
-    }
-
-    @Override
-    public void allowForgetting() {
-        // No earlier release can open a store in memory.
     }
 
     @Override

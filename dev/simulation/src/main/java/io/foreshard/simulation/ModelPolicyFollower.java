@@ -15,7 +15,6 @@ import io.foreshard.core.recovery.PolicySnapshotHead;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.Set;
 import java.util.function.Consumer;
 
 /**
@@ -38,7 +37,7 @@ final class ModelPolicyFollower {
     // The invariants go by the following record of what has happened, so that they do not depend on the knowledge that
     // they check.
     private boolean hasHeardTopic;
-    private Optional<Set<String>> firstNamesOfEtcd = Optional.empty();
+    private boolean hasHeardEtcd;
     private Optional<PolicySnapshotHead> obeyedSnapshot = Optional.empty();
     private long readLeaseRoundCoversUntil;
 
@@ -74,7 +73,7 @@ final class ModelPolicyFollower {
      * or stalls.
      */
     boolean mustObeyChanges() {
-        boolean hasHeardServer = hasHeardTopic || firstNamesOfEtcd.isPresent();
+        boolean hasHeardServer = hasHeardTopic || hasHeardEtcd;
         return servers.processAck.isPresent() || !hasHeardServer || servers.now < readLeaseRoundCoversUntil;
     }
 
@@ -83,27 +82,11 @@ final class ModelPolicyFollower {
         return obeyedSnapshot.filter(head -> hasValidReadLease());
     }
 
-    /** A name that etcd gets later may precede its record in the topic, so only those of the first answer have to be known. */
-    void requireNoHiddenLoss() {
-        if (obeyedSnapshot.isPresent()) {
-            trustedPolicies().ifPresent(policies -> requireAllNames(policies, "a snapshot hides no lost policy"));
-        }
-    }
-
-    private void requireAllNames(PolicyVersions policies, String invariant) {
-        List<String> lacking = policies.unknownOf(firstNamesOfEtcd.orElse(Set.of()));
-        if (!lacking.isEmpty()) {
-            throw new Violation(invariant, "etcd has named " + lacking);
-        }
-    }
-
     private boolean hasValidReadLease() {
         return servers.now < readLeaseValidUntil;
     }
 
     private final class EtcdTask extends Stepper {
-
-        private boolean hidesLoss;
 
         EtcdTask() {
             super(ModelPolicyFollower.this.servers);
@@ -127,7 +110,7 @@ final class ModelPolicyFollower {
         private void acknowledge(long revision) {
             if (revision == servers.stored.revision() && !servers.processAck.equals(OptionalLong.of(revision))) {
                 servers.log(() -> "the process confirms revision " + revision);
-                requireAllNames(knowledge.policies().orElseThrow(), "a process that lacks a policy confirms nothing");
+
                 servers.processAck = OptionalLong.of(revision);
                 knowledge = knowledge.afterSigning();
             }
@@ -142,15 +125,11 @@ final class ModelPolicyFollower {
         }
 
         private void take(StoredPolicies read) {
-            if (firstNamesOfEtcd.isEmpty()) {
+            if (!hasHeardEtcd) {
                 servers.log(() -> "the process reaches etcd");
-                firstNamesOfEtcd = Optional.of(read.names());
-                hidesLoss = hasHeardTopic
-                        ? world.has(Bug.LOSS_UNNOTICED_IF_TOPIC_IS_FIRST)
-                        : obeyedSnapshot.isPresent() && world.has(Bug.SNAPSHOT_HIDES_LOST_POLICY);
             }
-            knowledge = knowledge.afterEtcdRead(
-                    hidesLoss ? new StoredPolicies(read.versions(), Set.of(), read.revision(), read.complete()) : read);
+            hasHeardEtcd = true;
+            knowledge = knowledge.afterEtcdRead(read);
             if (world.has(Bug.LOAN_ENDS_BEFORE_RECEIPT)) {
                 knowledge = knowledge.afterSigning();
             }

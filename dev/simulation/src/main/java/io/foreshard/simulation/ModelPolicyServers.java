@@ -12,11 +12,9 @@ import io.foreshard.core.policy.StoredPolicies;
 import io.foreshard.core.recovery.SnapshotAck;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -62,13 +60,8 @@ final class ModelPolicyServers {
     StoredPolicies store(PolicyVersions versions, boolean complete) {
         List<PolicyVersion> newer = versions.newerThan(stored.versions());
         if (!newer.isEmpty() || (complete && !stored.complete())) {
-            Set<String> names = new HashSet<>(stored.names());
-            newer.forEach(version -> names.remove(version.name()));
-            newer.stream()
-                    .filter(version -> version.content().isPresent())
-                    .forEach(version -> names.add(version.name()));
             stored = new StoredPolicies(
-                    stored.versions().with(newer), names, stored.revision() + 1, complete || stored.complete());
+                    stored.versions().with(newer), stored.revision() + 1, complete || stored.complete(), false);
             log(() -> "etcd has revision " + stored.revision() + " with " + newer);
         }
         return stored;
@@ -95,14 +88,11 @@ final class ModelPolicyServers {
         versions.forEach(version -> topic.add(content -> content.add(version)));
     }
 
-    /** A release up to 0.3 publishes a record without a version, and gives etcd only the name. */
-    void setAsEarlierRelease(String name) {
+    /** A program publishes a record without a version. */
+    void publishAsProgram(String name) {
         var position = new PolicyVersion.Position(topic.size(), millis());
-        topic.add(content -> content.add(name, "earlier", position));
-        Set<String> names = new HashSet<>(stored.names());
-        names.add(name);
-        stored = new StoredPolicies(stored.versions(), names, stored.revision(), stored.complete());
-        log(() -> "an earlier release sets the policy " + name);
+        topic.add(content -> content.add(name, "published", position));
+        log(() -> "a program publishes the policy " + name);
     }
 
     void loseTopic() {

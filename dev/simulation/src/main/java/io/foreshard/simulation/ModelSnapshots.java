@@ -60,7 +60,6 @@ final class ModelSnapshots {
             confirm();
             requirePoliciesObeyed();
             requireSameKeyRules();
-            follower.requireNoHiddenLoss();
         }
     }
 
@@ -71,10 +70,7 @@ final class ModelSnapshots {
             servers.keyRuleRevision++;
             servers.log(() -> "etcd has the key rules " + servers.keyRuleFingerprint());
         } else if (dice.chance(0.0008)) {
-            servers.setAsEarlierRelease("earlier-" + servers.now);
-            if (dice.chance(0.7)) {
-                servers.loseTopic();
-            }
+            servers.publishAsProgram("program-" + servers.now);
         } else if (dice.chance(0.0005)) {
             servers.loseTopic();
         } else if (dice.chance(0.003)) {
@@ -84,13 +80,13 @@ final class ModelSnapshots {
         }
     }
 
-    /** An operator sets or removes a policy, and begins with those that are lost. The command writes the topic first, and may end after that. */
+    /** An operator sets or removes a policy. The command writes the topic first, and may end after that. */
     private void changePolicy() {
         PublishedPolicies published = servers.readTopic();
         PolicyVersions before = servers.stored.versions().importing(published);
-        List<String> lost = before.unknownOf(servers.stored.names());
+
         PolicyVersion next = before.change(
-                dice.pick(lost.isEmpty() ? NAMES : lost),
+                dice.pick(NAMES),
                 dice.chance(0.8) ? "set at " + servers.now : null,
                 Instant.ofEpochMilli(servers.millis()));
         PolicyVersions after = before.with(List.of(next));

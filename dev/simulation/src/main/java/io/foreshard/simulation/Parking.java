@@ -63,14 +63,10 @@ final class Parking extends Actor {
 
     private boolean park(Migration at) {
         String item = at.record().item().key();
-        long parkedBefore = world.has(Bug.PARKING_OVERWRITES_PARKED)
-                ? etcd.unchanged(PREFIX + item).modified()
-                : 0;
+
         boolean parked = etcd.get(ModelExecutor.LOCKS + item, String.class).equals(Optional.of(node.name))
                 && etcd.transact(
-                        List.of(
-                                new Compare(EtcdRecords.PREFIX + item, at.revision()),
-                                new Compare(PREFIX + item, parkedBefore)),
+                        List.of(new Compare(EtcdRecords.PREFIX + item, at.revision()), new Compare(PREFIX + item, 0)),
                         Write.delete(EtcdRecords.PREFIX + item),
                         Write.delete(ModelExecutor.LOCKS + item),
                         Write.put(PREFIX + item, new StoredRecord(at.record(), at.epoch(), etcd.revision() + 1)));
@@ -97,15 +93,13 @@ final class Parking extends Actor {
 
     private Optional<StoredRecord> claim(StoredRecord parked, long lease) {
         String item = parked.record().item().key();
-        long active = world.has(Bug.RESUME_OVERWRITES_RECORD)
-                ? etcd.unchanged(EtcdRecords.PREFIX + item).modified()
-                : 0;
+
         var claimed = new StoredRecord(parked.record().claimedBy(node.name), parked.epoch(), etcd.revision() + 1);
         boolean done = etcd.isAlive(lease)
                 && etcd.transact(
                         List.of(
                                 new Compare(PREFIX + item, parked.revision()),
-                                new Compare(EtcdRecords.PREFIX + item, active)),
+                                new Compare(EtcdRecords.PREFIX + item, 0)),
                         Write.delete(PREFIX + item),
                         new Write(ModelExecutor.LOCKS + item, Optional.of(node.name), lease),
                         Write.put(EtcdRecords.PREFIX + item, claimed));

@@ -52,7 +52,7 @@ final class Sidecar extends Actor {
     private final ModelLookUps lookUps = new ModelLookUps(cluster, node);
     private long traces;
 
-    /** Where it creates new customers. One of an earlier release leaves that to the rule. */
+    /** Where it creates new customers. One without local first homes leaves that to the rule. */
     private final Optional<PartitionId> local =
             dice.chance(0.8) ? Optional.of(dice.pick(cluster.stores).id()) : Optional.empty();
 

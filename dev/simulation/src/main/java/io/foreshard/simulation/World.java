@@ -19,9 +19,6 @@ final class World {
     /** Two of three seeds park their cooldowns. The others stand for cooldowns that are too short for that. */
     final boolean parks;
 
-    /** In half of the seeds that park, one executor is of an earlier release and does not know of parked records. */
-    final boolean hasEarlierRelease;
-
     /** Two of five seeds end with a {@link ItemRollback}. */
     final boolean endsWithItemRollback;
 
@@ -60,7 +57,7 @@ final class World {
         this.seed = seed;
         this.hasPolicies = seed % 4 == 0;
         this.parks = seed % 3 != 1;
-        this.hasEarlierRelease = seed % 3 == 2;
+
         this.endsWithItemRollback = seed % 5 < 2;
         this.endsWithStoreRollback =
                 seed % 5 == 2 && bug.map(WholeStoreRollback.BUGS::contains).orElse(true);

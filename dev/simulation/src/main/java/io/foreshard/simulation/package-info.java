@@ -7,7 +7,7 @@
  * <p>Besides moves, the seeds mix further scenarios. Under {@code HomeChanger}, only one store may accept a first write. Under {@code Residency}, no sidecar
  * may knowingly break the policy, and no value may stay misplaced. Under {@code ModelSnapshots}, a sidecar without etcd must never go by older policies than
  * are in force, nor overlook a lost one.
- * Under {@code Parking}, every old copy must be deleted, also beside an executor of an earlier release. {@code ItemRollback} and {@code WholeStoreRollback} end
+ * Under {@code Parking}, every old copy must be deleted. {@code ItemRollback} and {@code WholeStoreRollback} end
  * a seed with a store that has gone back or a lost etcd, which ends the other guarantees.
  *
  * <p>This package is internal and may change in any release.

@@ -8,6 +8,7 @@ import io.foreshard.controlplane.client.ConfiguredEtcd;
 import io.foreshard.controlplane.client.ControlPlaneException;
 import io.foreshard.controlplane.client.EtcdClient;
 import io.foreshard.controlplane.client.EtcdOptions;
+import io.foreshard.controlplane.client.StepRecord;
 import io.foreshard.core.DefaultRule;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.Region;
@@ -84,6 +85,7 @@ public final class Servers implements AutoCloseable {
 
     private volatile Resources openStores = resources.add(new Resources());
     private volatile Map<String, PartitionId> tableGroups = Map.of();
+    private volatile boolean mustCheckSteps = true;
     private @Nullable EtcdClient etcd;
     private @Nullable Admin admin;
     private volatile @Nullable ControlPlaneException etcdFailure;
@@ -121,7 +123,23 @@ public final class Servers implements AutoCloseable {
                 .orElse("");
     }
 
-    public synchronized EtcdClient etcd() {
+    /** Lets {@link #etcd} pass without the steps, for the commands that {@code foreshard init} may need first, and for itself. */
+    public Servers toleratingMissingSteps() {
+        mustCheckSteps = false;
+        return this;
+    }
+
+    /** @throws ControlPlaneException until etcd has shown once that it lacks no step of {@code foreshard init} */
+    public EtcdClient etcd() {
+        EtcdClient client = openEtcd();
+        if (mustCheckSteps) {
+            new StepRecord(client).requireAll();
+            mustCheckSteps = false;
+        }
+        return client;
+    }
+
+    private synchronized EtcdClient openEtcd() {
         if (etcd == null) {
             EtcdOptions options = ConfiguredEtcd.options(configuration.etcd(), from);
             Duration timeout = Collections.max(List.of(options.callTimeout(), TIMEOUT));

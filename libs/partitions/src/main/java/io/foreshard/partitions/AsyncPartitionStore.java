@@ -114,6 +114,8 @@ public interface AsyncPartitionStore extends PartitionStore {
 
     Stamps stamps();
 
+    StoreConversion conversion();
+
     Trimming trimming();
 
     /**

@@ -35,7 +35,7 @@ public interface OwnerRecords {
     /**
      * Returns all records of these customers, and leaves out those that have none.
      *
-     * @param customers each with the items that the map names, since a Redis store of release 0.1 does not list those that have left
+     * @param customers each with the items that the map names, since the lists of a Redis store that lacks a step may omit those that have left
      */
     Map<String, StoreRecords> read(Map<String, Set<ItemId>> customers);
 

@@ -10,10 +10,16 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps a process from using a store that it has reason to doubt. Every new connection shows its proof here, and every call passes here after it has got its
- * connection, which costs it one read of a field. The gate closes by itself, and only {@link #admit} opens it. It travels in the {@link PartitionOptions},
+ * connection, which costs it two reads of fields. The gate closes by itself, and only {@link #admit} opens it. It travels in the {@link PartitionOptions},
  * so all pools of a process for one partition share it. {@link GateState} has its rules. Thread-safe.
+ *
+ * <p>A store that lacks a step of {@code foreshard init} is refused whatever that state says. It is audited and fenced like any other meanwhile, so
+ * that an old backup gives no customer a second home.
  */
 public final class StoreGate {
+
+    /** Continues a sentence that begins with the partition. */
+    public static final String LACKS_STEP = "lacks a step of this release; run foreshard init";
 
     private static final String IN_AUDIT = "has restarted or was replaced, and is being compared with the shard map";
 
@@ -24,6 +30,7 @@ public final class StoreGate {
     private volatile @Nullable Closed closed;
     private volatile @Nullable Thread examiner;
     private volatile GateState state;
+    private volatile boolean lacksStep;
 
     /** The cause of the failure of a call that the gate has stopped. Nothing was sent. */
     public static final class Closed extends Exception {
@@ -91,6 +98,7 @@ public final class StoreGate {
 
     private synchronized boolean closeIfInDoubt(StoreProof proof) {
         long changesBefore = state.changes();
+        lacksStep = proof.lacksStep();
         state = state.observing(proof);
         if (state.changes() == changesBefore) {
             return false;
@@ -110,7 +118,7 @@ public final class StoreGate {
         if (beforeUse != null) {
             beforeUse.run();
         }
-        Closed reason = closed;
+        Closed reason = reason();
         if (reason != null && !isExaminingThread()) {
             throw options.failure(
                     reason.needsOperator ? StoreException.Code.BROKEN : StoreException.Code.OVERLOADED,
@@ -166,6 +174,7 @@ public final class StoreGate {
     public synchronized void admit(StoreProof proof, long changesBefore) {
         state = state.admitting(proof, changesBefore);
         if (state.isOpen()) {
+            lacksStep = proof.lacksStep();
             closed = null;
         }
     }
@@ -175,11 +184,22 @@ public final class StoreGate {
         return state.admitted();
     }
 
+    /** Returns whether the latest proof has shown that the store lacks a step of {@code foreshard init}. */
+    public boolean lacksStep() {
+        return lacksStep;
+    }
+
     public GateState state() {
         return state;
     }
 
     public Optional<Closed> closed() {
-        return Optional.ofNullable(closed);
+        return Optional.ofNullable(reason());
+    }
+
+    /** Reads the fields in the reverse order of {@link #admit}, so that no call slips through. */
+    private @Nullable Closed reason() {
+        Closed reason = closed;
+        return reason == null && lacksStep ? new Closed(LACKS_STEP, true) : reason;
     }
 }

@@ -44,6 +44,23 @@ class StoreGateTest {
     }
 
     @Test
+    void aStoreThatLacksAStepIsAuditedAndThenStaysClosedUntilItHasIt() {
+        StoreProof converted = proof("first", "first", 5);
+        StoreProof old = new StoreProof(converted.partition(), "", "first", converted.stamp(), true);
+
+        gate.observe(old);
+        assertThrows(StoreException.class, gate::requireOpen);
+        gate.examine(gate::requireOpen);
+        gate.admit(old, gate.changes());
+
+        StoreException refusal = assertThrows(StoreException.class, gate::requireOpen);
+        assertEquals(StoreException.Code.BROKEN, refusal.code());
+        assertTrue(String.valueOf(refusal.getMessage()).endsWith("run foreshard init"), refusal.getMessage());
+        gate.admit(converted, gate.changes());
+        assertTrue(gate.closed().isEmpty());
+    }
+
+    @Test
     void allPoolsGiveUpTheirConnectionsWhenOneReachesAnotherServer() {
         List<String> evicted = new ArrayList<>();
         Runnable closedPool = () -> evicted.add("closed");

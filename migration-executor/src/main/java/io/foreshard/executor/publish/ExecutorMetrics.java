@@ -153,11 +153,11 @@ public final class ExecutorMetrics {
                 now -> now.draining().size());
         String text = "Pauses, holds and drains that operators have set";
         counts.forEach((kind, count) -> gauge("controls", text, () -> count.applyAsInt(controls.get()), "kind", kind));
-        PauseAge age = new PauseAge(clock);
+
         gauge(
                 "pause.age.seconds",
                 "How long the oldest pause of an operator has lasted; 0 without one",
-                () -> age.ofOldest(controls.get().pauses()).toSeconds());
+                () -> controls.get().ageOfOldestPause(clock.instant()).toSeconds());
     }
 
     /** Shows what holds migrations back: how often each limit did, and the copies per second that go into each partition, +Inf if none are held back. */

@@ -3,7 +3,6 @@ package io.foreshard.executor.publish;
 import io.foreshard.configuration.KafkaConfiguration;
 import io.foreshard.controlplane.client.EtcdClient;
 import io.foreshard.controlplane.members.Election;
-import io.foreshard.controlplane.shardmap.ForgettingSwitch;
 import io.foreshard.controlplane.shardmap.ShardMap;
 import io.foreshard.controlplane.shardmap.ShardMapFeed;
 import io.foreshard.core.Region;
@@ -103,10 +102,10 @@ public final class ShardMapPublisher {
 
     /** Returns whether that is done. Until then no revision is stored, so a successor lists the map again. Only retirements leave the removals to this class. */
     private boolean publishLostRemovals() {
-        return !new ForgettingSwitch(client).isOn() || new LostRemovals(new ShardMap(client), topic, this::send).run();
+        return new LostRemovals(new ShardMap(client), topic, this::send).run();
     }
 
-    /** The record of a removal has its revision, and earlier releases act only on that. The tombstone after it lets Kafka forget the key, which names an item that was retired or erased. */
+    /** The record of a removal has its revision, by which its readers order it. The tombstone after it lets Kafka forget the key, which names an item that was retired or erased. */
     private CompletableFuture<?> send(ShardMapChange change) {
         byte[] key = RecordKeys.of(change);
         CompletableFuture<?> sent = outbox.send(Topic.SHARD_MAP, key, codec.encode(change));

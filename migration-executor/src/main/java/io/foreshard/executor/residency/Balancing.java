@@ -3,8 +3,6 @@ package io.foreshard.executor.residency;
 import io.foreshard.configuration.PartitionConfiguration;
 import io.foreshard.controlplane.client.ControlPlaneException;
 import io.foreshard.controlplane.client.EtcdClient;
-import io.foreshard.controlplane.members.Membership;
-import io.foreshard.controlplane.members.ProtocolLevel;
 import io.foreshard.controlplane.migrations.MigrationRecordStore;
 import io.foreshard.controlplane.migrations.ParkedRecords;
 import io.foreshard.controlplane.shardmap.ShardMap;
@@ -103,7 +101,7 @@ final class Balancing {
         // The old copies of the last round count in the size until they are deleted, and for a moment longer.
         boolean awaited = awaitsOldCopies;
         awaitsOldCopies = hasOldCopies();
-        if (awaited || awaitsOldCopies || !Membership.allSupport(etcd, ProtocolLevel.CUSTOMER_MOVES)) {
+        if (awaited || awaitsOldCopies) {
             return;
         }
         RelocationTargets measured = measureRegion();

@@ -4,8 +4,6 @@ import io.foreshard.controlplane.client.EtcdClient;
 import io.foreshard.controlplane.homes.EvacuationRegister;
 import io.foreshard.controlplane.homes.EvacuationRegister.Progress;
 import io.foreshard.controlplane.homes.EvacuationRegister.Residents;
-import io.foreshard.controlplane.members.Membership;
-import io.foreshard.controlplane.members.ProtocolLevel;
 import io.foreshard.controlplane.shardmap.ShardMap;
 import io.foreshard.core.DefaultRule;
 import io.foreshard.core.ItemId;
@@ -94,14 +92,11 @@ final class Evacuation {
         boolean wasEmpty = isEmpty;
         isEmpty = false;
         try {
-            if (Membership.allSupport(etcd, ProtocolLevel.CUSTOMER_MOVES)) {
-                forgetEndedKeysOnce();
-                new RuleHandover(etcd, destinations.stores().byPartition(), partition, elected)
-                        .perform(this::ruleWithout);
-                moved = isWanted() && moveResidents();
-            } else {
-                waitFor("an executor of an earlier release is running");
-            }
+
+            forgetEndedKeysOnce();
+            new RuleHandover(etcd, destinations.stores().byPartition(), partition, elected).perform(this::ruleWithout);
+            moved = isWanted() && moveResidents();
+
         } catch (StoreException e) {
             failure.add(e);
             waitFor(String.valueOf(e.getMessage()));

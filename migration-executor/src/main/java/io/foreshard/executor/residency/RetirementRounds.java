@@ -3,10 +3,7 @@ package io.foreshard.executor.residency;
 import com.google.common.collect.Comparators;
 import io.foreshard.controlplane.client.EtcdClient;
 import io.foreshard.controlplane.homes.EvacuationRegister;
-import io.foreshard.controlplane.members.Membership;
-import io.foreshard.controlplane.members.ProtocolLevel;
 import io.foreshard.controlplane.recovery.StoreRollbacks;
-import io.foreshard.controlplane.shardmap.ForgettingSwitch;
 import io.foreshard.controlplane.shardmap.ShardMap;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.recovery.StoreVerdict;
@@ -27,7 +24,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.ReentrantLock;
 
@@ -119,7 +115,7 @@ public final class RetirementRounds {
     private void takePass() {
         failure.clear();
         try {
-            if (!new ForgettingSwitch(etcd).isOn() || passThroughAll()) {
+            if (passThroughAll()) {
                 postpone();
             }
         } catch (StoreException e) {
@@ -149,10 +145,9 @@ public final class RetirementRounds {
                 && !destinations.controls().get().allPaused();
     }
 
-    /** After a restore, a record that looks needless may be what a repair needs. An executor of an earlier release would ignore the marks. */
+    /** After a restore, a record that looks needless may be what a repair needs. */
     private boolean isSafe() {
-        return Membership.allSupport(etcd, ProtocolLevel.FORGETTING)
-                && new EvacuationRegister(etcd).handovers().isEmpty()
+        return new EvacuationRegister(etcd).handovers().isEmpty()
                 && destinations.configuration().partitions().values().stream()
                         .allMatch(partition -> Examination.of(etcd, partition, store(partition.id()))
                                                 .verdict()
@@ -161,13 +156,12 @@ public final class RetirementRounds {
     }
 
     /**
-     * Has a partition that is about to be evacuated forget all keys that have ended, however recently. Those that release 0.5 has left do not show when they
-     * ended, and would all be moved.
+     * Has a partition that is about to be evacuated forget all keys that have ended, however recently. They would otherwise all be moved.
      */
     void forgetEndedKeysOf(PartitionId leaving) throws InterruptedException {
         running.lockInterruptibly();
         try {
-            if (isWanted() && new ForgettingSwitch(etcd).isOn() && isSafe()) {
+            if (isWanted() && isSafe()) {
                 // PostgreSQL forgets an expired value in the pass after the one that has erased it.
                 sweep(store(leaving));
                 sweep(store(leaving));
@@ -181,8 +175,7 @@ public final class RetirementRounds {
     private void sweep(AsyncPartitionStore store) {
         String cursor = ItemPage.START;
         do {
-            cursor = store.sweep(cursor, RECORDS_PER_CALL, Optional.of(Duration.ZERO))
-                    .next();
+            cursor = store.sweep(cursor, RECORDS_PER_CALL, Duration.ZERO).next();
             CurrentTask.reportProgress();
         } while (!cursor.equals(ItemPage.END) && isWanted());
     }

@@ -10,8 +10,7 @@
  * {@code core.relocation}, where {@code Targets} gives it the partitions that {@code PartitionChooser} and the policies accept.
  *
  * <p>Finally write its observer in this package, and let {@code PartitionRebalancer} or an elected task of its own in {@code StartUp} run it. The observer
- * passes its results to a {@code RelocationRunner}. If it moves whole customers, it first checks the executors' {@code ProtocolLevel}, as {@code Balancing}
- * does.
+ * passes its results to a {@code RelocationRunner}.
  *
  * <p>This package is internal and may change in any release.
  */

@@ -7,7 +7,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.BooleanSupplier;
 
 /**
  * Parks the migrations of this executor that only wait for the end of their cooldown, so that they cost it nothing however many there are. The
@@ -22,13 +21,10 @@ public final class Parking {
 
     private final ControlPlane plane;
     private final MigrationRunner runner;
-    private final BooleanSupplier supported;
 
-    /** @param supported asks etcd whether all running executors know of parked records */
-    public Parking(ControlPlane plane, MigrationRunner runner, BooleanSupplier supported) {
+    public Parking(ControlPlane plane, MigrationRunner runner) {
         this.plane = plane;
         this.runner = runner;
-        this.supported = supported;
     }
 
     /** Parks all that may be parked. Call it about once per second, after the cooldowns that a policy forbids have been ended. */
@@ -36,9 +32,7 @@ public final class Parking {
         Instant coolingAfter = runner.cooledIfSince().plus(MIN_WAIT);
         List<RunningMigration> waiting =
                 runner.held().stream().filter(own -> own.mayPark(coolingAfter)).toList();
-        if (!waiting.isEmpty() && supported.getAsBoolean()) {
-            Lists.partition(waiting, ParkedRecords.MAX_BATCH).forEach(batch -> park(batch, coolingAfter));
-        }
+        Lists.partition(waiting, ParkedRecords.MAX_BATCH).forEach(batch -> park(batch, coolingAfter));
     }
 
     private void park(List<RunningMigration> batch, Instant coolingAfter) {

@@ -38,7 +38,7 @@ class ExecutorMetricsTest {
     }
 
     @Test
-    void theAgeIsThatOfTheOldestPauseAndOneWithoutATimeCountsFromTheFirstScrape() {
+    void theAgeIsThatOfTheOldestPauseThatHasATime() {
         AtomicReference<Instant> now = new AtomicReference<>(Instant.ofEpochSecond(1_000));
         List<ControlEntry> pauses = new ArrayList<>();
         ExecutorMetrics metrics = new ExecutorMetrics();
@@ -51,10 +51,10 @@ class ExecutorMetricsTest {
         pauses.add(pause(Optional.empty()));
         pauses.add(pause(Optional.of(Instant.ofEpochSecond(2_000))));
         assertScraped(metrics, "pause_age_seconds 0.0");
-        now.set(Instant.ofEpochSecond(1_060));
+        now.set(Instant.ofEpochSecond(2_060));
         assertScraped(metrics, "pause_age_seconds 60.0");
 
-        pauses.add(pause(Optional.of(Instant.ofEpochSecond(760))));
+        pauses.add(pause(Optional.of(Instant.ofEpochSecond(1_760))));
         assertScraped(metrics, "pause_age_seconds 300.0");
         assertScraped(metrics, "controls{kind=\"pause\"} 3.0");
 

@@ -7,8 +7,6 @@ import io.foreshard.cli.policy.PolicyRecords;
 import io.foreshard.configuration.PartitionConfiguration;
 import io.foreshard.controlplane.client.EtcdClient;
 import io.foreshard.controlplane.homes.ErasureRegister;
-import io.foreshard.controlplane.members.Membership;
-import io.foreshard.controlplane.members.ProtocolLevel;
 import io.foreshard.controlplane.shardmap.ShardMap;
 import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
@@ -122,23 +120,16 @@ public final class MigrateCommand extends RequestCommand {
         }
         homes.values().removeIf(home -> home.partition().equals(target));
         Home home = map.homeOfCustomer(customer);
-        boolean asWhole = Membership.allSupport(client, ProtocolLevel.CUSTOMER_MOVES);
-        if (homes.isEmpty() && (!asWhole || home.partition().equals(target))) {
+        if (homes.isEmpty() && home.partition().equals(target)) {
             throw new CommandFailure("all items of " + customer + " are already at " + target);
         }
         if (dryRun) {
             int code = dryRun(client, homes, target);
-            out().println(VisibleText.of(all) + ": new items would then be created in "
-                    + (asWhole ? target : home.partition()));
+            out().println(VisibleText.of(all) + ": new items would then be created in " + target);
             return code;
         }
-        if (!asWhole) {
-            err().println("an executor of an earlier release is running, so only the items that exist now are moved");
-        }
-        List<MigrationRequest> requests =
-                asWhole ? List.of(requests().of(all, home, target)) : requests().ofGroup(homes, target);
-        String group = asWhole ? requests.get(0).getId() : requests.get(0).getGroup();
-        return request(client, requests, homes.size() + " migrations, group " + group);
+        MigrationRequest whole = requests().of(all, home, target);
+        return request(client, List.of(whole), homes.size() + " migrations, group " + whole.getId());
     }
 
     /** The home of each item that its home partition holds; copies and shadows elsewhere are left out. */

@@ -109,7 +109,7 @@ abstract class RequestCommand extends DeploymentCommand {
     /** The executors would refuse these requests too, but one that is busy or stopped does not say so before this command has ended. */
     private void requireAllowed(EtcdClient client, List<MigrationRequest> requests) {
         if (requests.get(0).getTrigger() != RequestTrigger.OPERATOR
-                || new PolicyRegister(client).names().isEmpty()) {
+                || new PolicyRegister(client).read().names().isEmpty()) {
             return;
         }
         PolicySet policies;

@@ -56,7 +56,7 @@ abstract class ChangeCommand extends DeploymentCommand {
         if (timeoutSeconds < 0 || timeoutSeconds > MAX_TIMEOUT_SECONDS) {
             throw wrongUse("--timeout " + timeoutSeconds + ": expected 0 to " + MAX_TIMEOUT_SECONDS);
         }
-        try (Servers servers = deployment.servers()) {
+        try (Servers servers = deployment.servers().toleratingMissingSteps()) {
             KnownPolicies policies = new KnownPolicies(servers);
             PolicyRecords.Content before = new PolicyRecords.Content(policies.read());
             if (!before.known().unread().isEmpty()) {

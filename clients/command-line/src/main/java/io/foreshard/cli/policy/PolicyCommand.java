@@ -91,7 +91,8 @@ public final class PolicyCommand extends CommandGroup {
         @Override
         protected int run() throws InterruptedException {
             Change change = change(name, before -> {
-                if (!before.known().lost().contains(name)) {
+                // Only foreshard init knows the names of lost policies, and fails until each is set or removed.
+                if (!before.known().lacksStep()) {
                     var unused = before.require(name);
                 }
                 return Optional.empty();

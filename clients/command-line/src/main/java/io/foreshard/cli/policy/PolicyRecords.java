@@ -81,7 +81,7 @@ public final class PolicyRecords {
         }
     }
 
-    /** Kafka deletes the records of other topics after some days, and the planner and earlier releases would miss the policies. */
+    /** Kafka deletes the records of other topics after some days, and the planner would miss the policies. */
     void requireCompaction() {
         ConfigResource resource = new ConfigResource(ConfigResource.Type.TOPIC, topic);
         try (Admin admin = Admin.create(deployment.kafka())) {

@@ -3,7 +3,6 @@ package io.foreshard.cli.policy;
 import io.foreshard.configuration.DurationText;
 import io.foreshard.configuration.policies.PoliciesInForce;
 import io.foreshard.core.Region;
-import io.foreshard.core.Topology;
 import io.foreshard.core.policy.OperatorPolicy;
 import io.foreshard.core.policy.PolicySet;
 import io.foreshard.runtime.VisibleText;
@@ -82,7 +81,7 @@ final class SetCommand extends ChangeCommand {
             throw wrongUse(violation);
         });
         Change change = change(
-                name, before -> Optional.of(exempt ? policy : keepingWiderResidency(policy, before.toPolicySet())));
+                name, before -> Optional.of(exempt ? policy : keepingWiderRegions(policy, before.toPolicySet())));
         PolicyRecords.Content after = change.after();
         PlacementPolicy published = after.require(name);
         out().println((change.missing().isEmpty() ? "in force: " : "stored, but not confirmed: ")
@@ -100,31 +99,22 @@ final class SetCommand extends ChangeCommand {
         return conclude(change);
     }
 
-    /**
-     * A policy that inherits also stores what it inherits now, for processes of earlier releases. A pin keeps the wider regions if it lies in them,
-     * since it says nothing about caches and shadows.
-     */
-    private PlacementPolicy keepingWiderResidency(PlacementPolicy policy, PolicySet others) {
+    /** A pin keeps the regions of the wider policy if it lies in them, since it says nothing about caches and shadows. */
+    private PlacementPolicy keepingWiderRegions(PlacementPolicy policy, PolicySet others) {
         OperatorPolicy own = PoliciesInForce.toPolicy(policy);
-        Optional<OperatorPolicy> wider = others.covering(own);
-        if (regions != null || wider.isEmpty()) {
+        Optional<Region> pinned =
+                own.pinnedPartition().flatMap(deployment.configuration().toTopology()::regionOf);
+        if (regions != null || pinned.isEmpty()) {
             return policy;
         }
-        PlacementPolicy.Builder kept = PlacementPolicy.newBuilder(policy);
-        Topology topology = deployment.configuration().toTopology();
-        if (own.pinnedPartition()
-                .flatMap(topology::regionOf)
-                .map(wider.get()::allowsRegion)
-                .orElse(true)) {
-            wider.get()
-                    .allowedRegions()
-                    .ifPresent(allowed -> kept.setAllowedRegions(
-                            allowed.stream().map(Region::name).sorted().toList()));
-        }
-        if (own.inheritsResidency()) {
-            wider.get().pinnedPartition().ifPresent(partition -> kept.setPinnedPartition(partition.name()));
-        }
-        return kept.build();
+        return others.covering(own)
+                .flatMap(OperatorPolicy::allowedRegions)
+                .filter(allowed -> allowed.contains(pinned.get()))
+                .map(allowed -> PlacementPolicy.newBuilder(policy)
+                        .setAllowedRegions(
+                                allowed.stream().map(Region::name).sorted().toList())
+                        .build())
+                .orElse(policy);
     }
 
     /** Whoever adds a cooldown to a policy under its own name may not expect that this ends its regions. */

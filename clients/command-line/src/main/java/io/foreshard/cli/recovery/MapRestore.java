@@ -16,7 +16,7 @@ public final class MapRestore {
     private MapRestore() {}
 
     public static void run(Deployment deployment, PrintWriter out, PrintWriter err) {
-        try (Servers servers = deployment.servers()) {
+        try (Servers servers = deployment.servers().toleratingMissingSteps()) {
             Set<PartitionId> partitions = servers.configuration().partitions().keySet();
             RepairRun repairRun = new RepairRun(
                     servers.configuration(),

@@ -74,7 +74,7 @@ public final class ReconcileCommand extends DeploymentCommand {
         if (!repair && (yes || discardStale)) {
             throw wrongUse("--yes and --discard-stale need --repair");
         }
-        try (Servers servers = deployment.servers()) {
+        try (Servers servers = deployment.servers().toleratingMissingSteps()) {
             Set<PartitionId> gone = lost.stream().map(PartitionId::new).collect(Collectors.toSet());
             gone.forEach(partition -> requireSilent(servers, partition));
             Map<PartitionId, AsyncPartitionStore> stores = Maps.toMap(

@@ -16,6 +16,7 @@ import io.foreshard.controlplane.client.EtcdCheck;
 import io.foreshard.controlplane.client.EtcdClient;
 import io.foreshard.controlplane.client.MemberComparison;
 import io.foreshard.core.DefaultRule;
+import io.foreshard.core.PartitionId;
 import io.foreshard.core.recovery.StoreVerdict;
 import io.foreshard.core.store.PartitionStore;
 import io.foreshard.logs.AccessRecords;
@@ -23,6 +24,7 @@ import io.foreshard.operations.NoAnswer;
 import io.foreshard.operations.Servers;
 import io.foreshard.operations.actions.KnownPolicies;
 import io.foreshard.operations.status.ServerChecks;
+import io.foreshard.operations.steps.InitSteps;
 import io.foreshard.partitions.AsyncPartitionStore;
 import io.foreshard.runtime.VisibleText;
 import io.foreshard.schemas.codec.Topic;
@@ -37,6 +39,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
@@ -58,12 +61,16 @@ public abstract class Checkup extends DeploymentCommand {
     private final boolean create;
     private int failures;
     private @Nullable DefaultRule rule;
+    private final Map<PartitionId, AsyncPartitionStore> initialized = new TreeMap<>();
 
     Checkup(boolean create) {
         this.create = create;
     }
 
-    @Command(name = "init", description = "Creates topics, the default rule and every store, and checks every server.")
+    @Command(
+            name = "init",
+            description =
+                    "Creates topics, the default rule and every store, converts stored data for this release, and checks every server.")
     public static final class Init extends Checkup {
         Init() {
             super(true);
@@ -91,12 +98,15 @@ public abstract class Checkup extends DeploymentCommand {
         try (Servers servers = deployment.servers()) {
             if (create) {
                 // Scripts run init right after they have started the servers.
-                servers.waitAfterRefusals(
-                        text -> err().printf("waiting %s%n", text).flush());
+                servers.toleratingMissingSteps().waitAfterRefusals(this::printWait);
             }
             checkAll(servers, new ServerChecks(servers));
         }
         return failures == 0 ? 0 : 1;
+    }
+
+    private void printWait(String what) {
+        err().printf("waiting %s%n", what).flush();
     }
 
     private void checkAll(Servers servers, ServerChecks checks) {
@@ -129,7 +139,7 @@ public abstract class Checkup extends DeploymentCommand {
     private void checkStorage(Servers servers, ServerChecks checks) {
         ForeshardConfiguration configuration = deployment.configuration();
         RuleSetup setup = new RuleSetup(servers, out());
-        attempt("etcd", () -> etcd(servers.etcd(), checks, setup));
+        attempt("etcd", () -> etcd(checks, setup));
         if (failures == 0) {
             policies(new KnownPolicies(servers));
         }
@@ -140,7 +150,20 @@ public abstract class Checkup extends DeploymentCommand {
                             ? initialize(partition, setup, checks)
                             : servers.askUnverified(partition.id(), store -> check(partition, store, checks)));
         }
+        if (rule != null) {
+            takeSteps(servers);
+        }
         configuration.caches().forEach((region, cache) -> attempt("cache of " + region, () -> servers.askCache(cache)));
+    }
+
+    /** Prints nothing if no step is missing. */
+    private void takeSteps(Servers servers) {
+        try {
+            new InitSteps(servers, initialized, this::printWait)
+                    .take(change -> out().printf("CHANGED %s%n", change).flush());
+        } catch (RuntimeException e) {
+            fail("steps", e);
+        }
     }
 
     /** Prints nothing if etcd and the topic agree. The processes take policies over too, so {@code init} does not depend on the rights for that. */
@@ -149,10 +172,7 @@ public abstract class Checkup extends DeploymentCommand {
             KnownPolicies.Gaps gaps = create ? policies.repair() : policies.gaps();
             printGap("etcd", gaps.inEtcd());
             printGap("kafka", gaps.inTopic());
-            if (!gaps.inBoth().isEmpty()) {
-                throw new CommandFailure(
-                        VisibleText.of(gaps.inBoth() + " were set and are lost: set or remove each of them again"));
-            }
+
         } catch (RuntimeException e) {
             if (create) {
                 out().println("WARNING policies: " + e.getMessage());
@@ -192,11 +212,12 @@ public abstract class Checkup extends DeploymentCommand {
         return customer == null ? "only Foreshard's own records are read" : "the customer is in " + customer;
     }
 
-    private String etcd(EtcdClient client, ServerChecks checks, RuleSetup setup) {
+    private String etcd(ServerChecks checks, RuleSetup setup) {
         if (create) {
             rule = setup.ofEtcd();
         }
         String found = checks.etcd();
+        EtcdClient client = setup.servers().etcd();
         EtcdCheck check = new EtcdCheck(client);
         Stream.concat(check.warnings().stream(), create ? Stream.empty() : check.versionWarnings().stream())
                 .forEach(warning -> out().println("WARNING etcd: " + warning));
@@ -232,6 +253,7 @@ public abstract class Checkup extends DeploymentCommand {
             examination.requireUsable();
         }
         setup.initialize(store, rule);
+        initialized.put(partition.id(), store);
         if (examination.verdict() != StoreVerdict.CURRENT && examination.verdict() != StoreVerdict.RESTARTED) {
             out().println("WARNING partition " + store.id()
                     + ": it is older or newer than etcd assumes; run foreshard reconcile");

@@ -21,7 +21,7 @@ record RestartNotes(ForeshardConfiguration configuration) {
 
     private static final String NO_VALUE = "no value";
 
-    private static final String NOT_REPORTED = "An earlier release does not report its options";
+    private static final String NOT_REPORTED = "They are not reported in a form that this release can read";
 
     List<String> ofJob(ReportingJob job, Optional<StartOptions> running) {
         return compare("the " + JobQueries.nameOf(job), StartOptions.of(job, configuration), running);

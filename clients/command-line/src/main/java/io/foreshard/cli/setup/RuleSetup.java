@@ -1,7 +1,6 @@
 package io.foreshard.cli.setup;
 
 import io.foreshard.cli.CommandFailure;
-import io.foreshard.controlplane.shardmap.ForgettingSwitch;
 import io.foreshard.controlplane.shardmap.ShardMap;
 import io.foreshard.core.DefaultRule;
 import io.foreshard.core.PartitionId;
@@ -53,8 +52,7 @@ record RuleSetup(Servers servers, PrintWriter out) {
             throw new CommandFailure("holds no default rule, and gets no new one while a store may hold the true one: "
                     + (failures.isEmpty() ? "list all partitions in the configuration" : String.join("; ", failures)));
         }
-        // No store has a rule, so the deployment is new, and no process of an earlier release runs in it.
-        new ForgettingSwitch(servers.etcd()).turnOn();
+        // No store has a rule, so the deployment is new.
         return map.initializeRule(partitions);
     }
 
@@ -71,9 +69,7 @@ record RuleSetup(Servers servers, PrintWriter out) {
                     + " evacuation has not reached the store yet, and a running executor passes it on");
         }
         store.initialize(ofEtcd);
-        if (new ForgettingSwitch(servers.etcd()).isOn()) {
-            store.allowForgetting();
-        }
+
         other.filter(held -> !held.names(RuleHandover.NOWHERE))
                 .ifPresent(held -> out.println("WARNING partition " + store.id() + ": it " + difference(held, ofEtcd)
                         + "; etcd is older than the store, or is not the etcd of these stores"));

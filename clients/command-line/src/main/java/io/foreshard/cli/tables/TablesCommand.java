@@ -26,7 +26,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicBoolean;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -204,7 +203,7 @@ public final class TablesCommand extends CommandGroup {
 
         private void notePolicies() {
             try (EtcdClient client = deployment.etcd()) {
-                Set<String> policies = new TreeSet<>(new PolicyRegister(client).names());
+                List<String> policies = new PolicyRegister(client).read().names();
                 if (!policies.isEmpty()) {
                     out().println(
                                     VisibleText.of(

@@ -82,7 +82,7 @@ class RestartNotesTest {
                         "No changed option needs a restart of executor a.",
                         "Restart executor b to apply:",
                         "  executor.concurrency: 9 (running with 8)",
-                        "The options of executor c could not be compared. An earlier release does not report its options."),
+                        "The options of executor c could not be compared. They are not reported in a form that this release can read."),
                 new RestartNotes(after)
                         .ofExecutors(List.of(
                                 new RunningService("a", Optional.of(StartOptions.ofExecutor(after))),

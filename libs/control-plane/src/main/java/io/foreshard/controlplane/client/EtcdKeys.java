@@ -20,7 +20,7 @@ import java.util.stream.IntStream;
  * load the map in parts. The methods say who writes each key, and explain those that are only bookkeeping. The others have these values:
  *
  * <ul>
- *   <li>{@code /map/rule} has the partitions of the default rule. It is in version 2 once the stores forget keys.
+ *   <li>{@code /map/rule} has the partitions of the default rule.
  *   <li>{@code /map/BUCKET/i/CUSTOMER:ITEM} has an item's home, epoch, previous home and migration.
  *   <li>{@code /map/BUCKET/c/CUSTOMER} has the home of a customer's new items, and {@code /assign/BUCKET/CUSTOMER} one that is being changed.
  *   <li>{@code /customer-move/CUSTOMER} has the request to move a whole customer.
@@ -29,8 +29,8 @@ import java.util.stream.IntStream;
  *       {@code /retiring/CUSTOMER[:ITEM]} name its keys and its customers.
  *   <li>{@code /stamps} has the deployment's id, each store's address and latest stamp, and the partitions that were given up.
  *   <li>{@code /setback/PARTITION} says when the store was found to have gone back, until the repair.
- *   <li>{@code /policy-version/NAME} has a policy with its version, and after its removal the version alone. {@code /policy/NAME} notes that the topic
- *       must have this policy.
+ *   <li>{@code /policy-version/NAME} has a policy with its version, and after its removal the version alone. {@code /policy/NAME} repeats the name
+ *       for the processes of release 0.6.
  *   <li>{@code /snapshot-receipt/PARTITION} has the revision of the policies and the key rules in that store's snapshot.
  *   <li>{@code /policy-receipt/LEASE} has the revision of the policies that a process obeys. {@code /policy-receipt/sidecar/HOST/ADDRESS/PORT} keeps it
  *       while a sidecar is cut off.
@@ -43,7 +43,7 @@ import java.util.stream.IntStream;
  *       {@code cache-invalidator-REGION}. {@code /publisher/NAME} says what an elected publisher has published.
  *   <li>The keys below {@code /ctl/pause/}, {@code /ctl/hold/}, {@code /ctl/cancel/}, {@code /ctl/drain/} and {@code /ctl/evacuate/} have the reason, who
  *       has set them and when. A cancellation also names its migration.
- *   <li>{@code /ctl/pause/named/NAME} is a named pause. The pauses that it sets for earlier releases have the field {@code standIn}.
+ *   <li>{@code /ctl/pause/named/NAME} is a named pause. The further pauses that release 0.6 sets with it have the field {@code standIn}.
  *   <li>{@code /ctl/limit/NAME} has a value with its reason, who has set it and when. {@code /ctl/epoch-floor} has only a value.
  *   <li>{@code /evacuation/PARTITION} has the customers that are left, the time that is left, and the obstacles.
  * </ul>
@@ -189,7 +189,12 @@ public record EtcdKeys(String prefix) {
         return policyAcks() + "sidecar/";
     }
 
-    /** Is present once the stores forget keys that have ended. {@code foreshard init} writes it for a new deployment, and {@code start-forgetting} for others. */
+    /** {@code foreshard init} records here the number of the last step that it has taken. */
+    public String initStep() {
+        return prefix + "/init-step";
+    }
+
+    /** {@code foreshard init} writes this empty key, without which the processes of release 0.6 forget no keys. */
     public String forgetting() {
         return prefix + "/forgetting";
     }

@@ -1,19 +1,21 @@
 package io.foreshard.controlplane.controls;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.etcd.jetcd.KeyValue;
 import io.foreshard.controlplane.client.ControlPlaneException;
 import io.foreshard.controlplane.client.Json;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.Predicate;
 
 /**
  * One pause, hold, drain or limit, with what other operators want to know about it. Immutable.
  *
  * @param subject the region, item, partition or limit; empty for the pause of everything
  * @param name only a pause of everything may have one
- * @param by empty if an earlier release has set it
- * @param since empty if an earlier release has set it
+ * @param by empty if the stored value does not show it
+ * @param since empty if the stored value does not show it
  * @param value only a limit has one
  */
 public record ControlEntry(
@@ -37,6 +39,15 @@ public record ControlEntry(
 
         public boolean isPause() {
             return this == PAUSE_ALL || this == PAUSE_REGION || this == PAUSE_ITEM;
+        }
+    }
+
+    /** Returns whether a stored value can be read and meets the condition. */
+    public static boolean meets(KeyValue stored, Predicate<JsonNode> condition) {
+        try {
+            return Json.read(stored, condition::test);
+        } catch (ControlPlaneException unreadable) {
+            return false;
         }
     }
 

@@ -75,7 +75,7 @@ public final class ControlKeys {
         this(client, "");
     }
 
-    /** @param author is stored, with the time, in everything that is set; earlier releases ignore both */
+    /** @param author is stored, with the time, in everything that is set */
     public ControlKeys(EtcdClient client, String author) {
         this.client = client;
         this.author = author;
@@ -87,13 +87,9 @@ public final class ControlKeys {
         put(PauseKeys.ALL, signed(Json.object().put("reason", reason)));
     }
 
-    /**
-     * Pauses everything under a name, and returns whether it has, which it does not if too many names are in force.
-     *
-     * @param regions all of the deployment, for the sake of earlier releases
-     */
-    public boolean pause(PauseName name, String reason, List<Region> regions) {
-        return pauses.begin(name, withSignature(Json.object().put("reason", reason)), regions);
+    /** Pauses everything under a name, and returns whether it has, which it does not if too many names are in force. */
+    public boolean pause(PauseName name, String reason) {
+        return pauses.begin(name, withSignature(Json.object().put("reason", reason)));
     }
 
     public void pause(Region region, String reason) {
@@ -153,7 +149,7 @@ public final class ControlKeys {
                 Ops.delete(prefix + EtcdKeys.EVACUATE + partition));
     }
 
-    /** Drains a partition, and has the executors move everything out of it. Those of earlier releases see a drain only. */
+    /** Drains a partition, and has the executors move everything out of it. */
     public void evacuate(PartitionId partition, String reason) {
         ByteSequence value = signed(Json.object().put("reason", reason));
         client.change(
@@ -173,7 +169,7 @@ public final class ControlKeys {
 
     /** Ends the pause of everything that has no name. */
     public void resumeAll() {
-        pauses.endUnnamed(PauseKeys.ALL);
+        delete(PauseKeys.ALL);
     }
 
     /** Returns whether there was such a pause. */
@@ -181,8 +177,13 @@ public final class ControlKeys {
         return pauses.end(name);
     }
 
+    /** Deletes the further pauses that release 0.6 sets with a named one. */
+    public void deleteStandIns() {
+        pauses.deleteStandIns();
+    }
+
     public void resume(Region region) {
-        pauses.endUnnamed(PauseKeys.REGION + region);
+        delete(PauseKeys.REGION + region);
     }
 
     public void resume(ItemId item) {
@@ -217,7 +218,7 @@ public final class ControlKeys {
 
     /** Returns the pauses, holds, drains and limits, ordered by kind, subject and name. */
     public List<ControlEntry> entries() {
-        return entries(PauseKeys.withoutStandIns(list()), kind -> true);
+        return entries(list(), kind -> true);
     }
 
     private static List<ControlEntry> entries(Map<String, KeyValue> values, Predicate<ControlEntry.Kind> isWanted) {
@@ -259,8 +260,7 @@ public final class ControlKeys {
                 snapshot -> listener.accept(controls(snapshot.values(), snapshot.inDoubt())));
     }
 
-    private static OperatorControls controls(Map<String, KeyValue> all, boolean inDoubt) {
-        Map<String, KeyValue> values = PauseKeys.withoutStandIns(all);
+    private static OperatorControls controls(Map<String, KeyValue> values, boolean inDoubt) {
         Map<Region, String> regions = new HashMap<>();
         Map<ItemId, String> items = new HashMap<>();
         Map<ItemId, String> held = new HashMap<>();
@@ -289,7 +289,7 @@ public final class ControlKeys {
                 LOG.warn("operator setting {} is left out: {}", name, e.getMessage());
             }
         });
-        evacuating.retainAll(draining); // the command line of an earlier release ends the drain only
+        evacuating.retainAll(draining); // an evacuation counts only as long as its drain does
         List<ControlEntry> pauses = entries(values, ControlEntry.Kind::isPause);
         boolean allPaused = pauses.stream().anyMatch(pause -> pause.kind() == ControlEntry.Kind.PAUSE_ALL);
         return new OperatorControls(

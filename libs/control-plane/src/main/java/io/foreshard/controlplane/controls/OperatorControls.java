@@ -3,11 +3,14 @@ package io.foreshard.controlplane.controls;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.Region;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.BinaryOperator;
 
 /**
  * What the operators have set: pauses, holds, cancellations and live limits. Immutable.
@@ -81,6 +84,14 @@ public record OperatorControls(
     /** Whether no migration of this item between these regions may begin or freeze. */
     public boolean isPaused(ItemId item, Region source, Region target) {
         return allPaused || items.containsKey(item) || regions.containsKey(source) || regions.containsKey(target);
+    }
+
+    /** Returns zero without a pause, and for one that a clock which is ahead has dated. */
+    public Duration ageOfOldestPause(Instant now) {
+        Instant oldest = pauses.stream()
+                .flatMap(pause -> pause.since().stream())
+                .reduce(now, BinaryOperator.minBy(Instant::compareTo));
+        return Duration.between(oldest, now);
     }
 
     /** Whether the item waits at READY for an operator. */

@@ -10,19 +10,18 @@ import io.foreshard.controlplane.client.EtcdClient;
 import io.foreshard.controlplane.client.EtcdKeys;
 import io.foreshard.controlplane.client.Json;
 import io.foreshard.controlplane.client.Ops;
-import io.foreshard.core.Region;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 
 /**
- * Changes the keys of pauses so that earlier releases obey a named pause too, although they ignore its key. While any named pause is in force, the keys
- * that they know hold a <i>stand-in</i>, unless an operator's own pause is there. The regions get stand-ins as well as the key for everything, because a
- * plain {@code resume} of an earlier release deletes that key. Each change is one transaction. Thread-safe; calls block.
+ * Begins and ends named pauses. Thread-safe; calls block.
+ *
+ * <p>A command line or console of release 0.6 also sets the pause of everything and of each region with a name, and marks these as <i>stand-ins</i>. No
+ * executor needs them, but each obeys them like any pause, so the end of a name deletes them.
  */
 final class PauseKeys {
 
@@ -36,9 +35,6 @@ final class PauseKeys {
 
     private static final String STAND_IN = "standIn";
 
-    /** etcd takes 128 operations in a transaction. */
-    private static final int MAX_STAND_INS = 120;
-
     private static final int MAX_ATTEMPTS = 50;
 
     private final EtcdClient client;
@@ -50,7 +46,7 @@ final class PauseKeys {
     }
 
     /** Returns false if too many pauses have a name. One that is replaced keeps its start, since moves have been stopped from then on. */
-    boolean begin(PauseName name, ObjectNode value, List<Region> regions) {
+    boolean begin(PauseName name, ObjectNode value) {
         String key = NAMED + name;
         return change("begin the pause " + name, change -> {
             KeyValue earlier = change.stored.get(key);
@@ -65,11 +61,7 @@ final class PauseKeys {
             }
             change.put(key, Json.bytes(dated));
             change.put(NAMES_CHANGE, Json.bytes(Json.object()));
-            Stream.concat(Stream.of(ALL), regions.stream().map(region -> REGION + region))
-                    .distinct()
-                    .limit(MAX_STAND_INS)
-                    .filter(known -> !change.stored.containsKey(known))
-                    .forEach(known -> change.put(known, standIn()));
+
             return true;
         });
     }
@@ -77,7 +69,7 @@ final class PauseKeys {
     /** Returns whether there was such a pause. */
     boolean end(PauseName name) {
         String key = NAMED + name;
-        return change("end the pause " + name, change -> {
+        boolean hasEnded = change("end the pause " + name, change -> {
             if (!change.stored.containsKey(key)) {
                 return false;
             }
@@ -86,52 +78,22 @@ final class PauseKeys {
                 change.put(NAMES_CHANGE, Json.bytes(Json.object()));
             } else {
                 change.delete(NAMES_CHANGE);
-                change.stored.entrySet().stream()
-                        .filter(entry -> isStandIn(entry.getValue()))
-                        .forEach(entry -> change.delete(entry.getKey()));
             }
             return true;
         });
+        // This comes last, because release 0.6 may write a stand-in for as long as a name is in force.
+        deleteStandIns();
+        return hasEnded;
     }
 
-    /** Ends the pause without a name that has this key, which is that of everything or of a region. */
-    void endUnnamed(String key) {
-        change("delete " + prefix + key, change -> {
-            if (change.names() == 0) {
-                change.delete(key);
-            } else {
-                change.put(key, standIn());
+    /** A pause that an operator has set in the place of a stand-in stays. */
+    void deleteStandIns() {
+        for (KeyValue pause : client.list(prefix + "pause/")) {
+            if (ControlEntry.meets(pause, node -> node.path(STAND_IN).asBoolean())) {
+                String key = EtcdKeys.text(pause.getKey());
+                var unused = client.change(
+                        "delete " + key, List.of(Ops.unchanged(key, pause.getModRevision())), Ops.delete(key));
             }
-            return true;
-        });
-    }
-
-    /** Returns the keys without the stand-ins. One that has lost its named pauses stays, because earlier releases still obey it. */
-    static Map<String, KeyValue> withoutStandIns(Map<String, KeyValue> stored) {
-        if (stored.keySet().stream().noneMatch(key -> key.startsWith(NAMED))) {
-            return stored;
-        }
-        Map<String, KeyValue> own = new HashMap<>(stored);
-        own.entrySet()
-                .removeIf(entry -> (entry.getKey().equals(ALL) || entry.getKey().startsWith(REGION))
-                        && isStandIn(entry.getValue()));
-        return own;
-    }
-
-    private static ByteSequence standIn() {
-        return Json.bytes(Json.object()
-                .put(
-                        "reason",
-                        "a named pause is in force, which the command line of release 0.5 or later lists and ends")
-                .put("since", System.currentTimeMillis())
-                .put(STAND_IN, true));
-    }
-
-    private static boolean isStandIn(KeyValue stored) {
-        try {
-            return Json.read(stored, node -> node.path(STAND_IN).asBoolean());
-        } catch (ControlPlaneException e) {
-            return false; // a pause holds even if it cannot be read
         }
     }
 

@@ -116,15 +116,14 @@ public final class PolicyAcks {
         return new Roll(List.copyOf(leased.values()), lapsed, List.copyOf(unacknowledged.values()));
     }
 
-    /** Returns the processes by their leases. A sidecar of release 0.1 or 0.2 shows only while it publishes a change log. */
+    /** Returns the processes by their leases. */
     private Map<Long, String> members() {
         Map<Long, String> members = new TreeMap<>();
         client.list(keys.members())
                 .forEach(entry -> members.put(entry.getLease(), "executor " + Json.text(entry, "id")));
         client.list(keys.sidecars())
                 .forEach(entry -> members.put(entry.getLease(), "sidecar " + Json.text(entry, "id")));
-        client.list(keys.election("change-publisher-"))
-                .forEach(entry -> members.putIfAbsent(entry.getLease(), "sidecar " + Json.text(entry, "leader")));
+
         return members;
     }
 

@@ -10,18 +10,15 @@ import io.foreshard.controlplane.client.EtcdClient;
 import io.foreshard.controlplane.client.EtcdKeys;
 import io.foreshard.controlplane.client.Json;
 import io.foreshard.controlplane.client.Ops;
+import io.foreshard.controlplane.client.StepRecord;
 import io.foreshard.core.policy.PolicyVersion;
 import io.foreshard.core.policy.PolicyVersions;
+import io.foreshard.core.policy.StoredPolicies;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
-import java.util.stream.Collectors;
 
-/**
- * The placement policies in etcd. Earlier releases keep only the names here and overwrite those keys, so the versions have keys of their own. Thread-safe;
- * calls block.
- */
+/** The placement policies in etcd. Thread-safe; calls block. */
 public final class PolicyRegister {
 
     /** etcd takes 128 operations in a transaction, and a policy needs two. */
@@ -32,52 +29,28 @@ public final class PolicyRegister {
     private final EtcdClient client;
     private final EtcdKeys keys;
 
-    /**
-     * What etcd holds.
-     *
-     * @param names of the policies that any release has set
-     * @param revision of etcd at the latest change, or 0; the versions are at least as new
-     * @param complete whether the policies of the topic have been taken over
-     */
-    public record Stored(PolicyVersions versions, Set<String> names, long revision, boolean complete) {
-
-        public static final Stored NOTHING = new Stored(PolicyVersions.NONE, Set.of(), 0, false);
-    }
-
     public PolicyRegister(EtcdClient client) {
         this.client = client;
         this.keys = client.keys();
     }
 
-    public Set<String> names() {
-        return client.list(keys.policies()).stream()
-                .map(entry ->
-                        EtcdKeys.text(entry.getKey()).substring(keys.policies().length()))
-                .collect(Collectors.toUnmodifiableSet());
-    }
-
-    /** Registers a name without a version, as earlier releases do. */
-    public void add(String name) {
-        client.change("register policy " + name, List.of(), putName(name));
-    }
-
-    /** Returns the revision of {@link Stored}, with one small read. */
+    /** Returns the revision of {@link StoredPolicies}, with one small read. */
     public long revision() {
         return client.find(keys.policyRevision()).map(KeyValue::getModRevision).orElse(0L);
     }
 
-    /** Reads the versions last, so that they cover the revision and the names. */
-    public Stored read() {
+    /** Reads the versions last, so that they cover the revision and the steps. */
+    public StoredPolicies read() {
+        boolean lacksStep = new StepRecord(client).lacksStep();
         Optional<KeyValue> head = client.find(keys.policyRevision());
-        Set<String> names = names();
         List<PolicyVersion> versions =
                 client.list(keys.policyVersions()).stream().map(this::decode).toList();
-        return new Stored(
+        return new StoredPolicies(
                 PolicyVersions.NONE.with(versions),
-                names,
                 head.map(KeyValue::getModRevision).orElse(0L),
                 head.map(entry -> Json.read(entry, node -> node.path("complete").asBoolean()))
-                        .orElse(false));
+                        .orElse(false),
+                lacksStep);
     }
 
     /**
@@ -86,8 +59,8 @@ public final class PolicyRegister {
      * @param seen an earlier result of {@link #read}; if it lacks nothing, etcd is not asked
      * @param complete whether the versions include those of the topic
      */
-    public Stored store(Stored seen, PolicyVersions versions, boolean complete) {
-        Stored stored = seen;
+    public StoredPolicies store(StoredPolicies seen, PolicyVersions versions, boolean complete) {
+        StoredPolicies stored = seen;
         int conflicts = 0;
         while (conflicts < MAX_ATTEMPTS) {
             List<PolicyVersion> newer = versions.newerThan(stored.versions());
@@ -121,6 +94,7 @@ public final class PolicyRegister {
                 .isSucceeded();
     }
 
+    /** A sidecar of release 0.6 that finds no name allows every home until it has read the policies. */
     private Op putName(String name) {
         return Ops.put(keys.policies() + name, Json.bytes(Json.object()));
     }

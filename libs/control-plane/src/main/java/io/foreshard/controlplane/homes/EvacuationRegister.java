@@ -10,7 +10,6 @@ import io.foreshard.controlplane.client.EtcdKeys;
 import io.foreshard.controlplane.client.Json;
 import io.foreshard.controlplane.client.Ops;
 import io.foreshard.controlplane.shardmap.EpochBase;
-import io.foreshard.controlplane.shardmap.ForgettingSwitch;
 import io.foreshard.controlplane.shardmap.MapCodec;
 import io.foreshard.controlplane.shardmap.ShardMap;
 import io.foreshard.core.DefaultRule;
@@ -136,7 +135,7 @@ public final class EvacuationRegister {
                                         Ops.unchanged(keys.rule(), stored.getModRevision()),
                                         base.unchanged(),
                                         RetirementRegister.unchanged(keys, since)),
-                                Ops.put(keys.rule(), new ForgettingSwitch(client).encodeRule(next, raised)),
+                                Ops.put(keys.rule(), MapCodec.encodeRule(next, raised)),
                                 Ops.put(base.key(), Json.of("base", raised)))
                         .isSucceeded())
                 .orElse(false);

@@ -26,7 +26,7 @@ final class ReservationCodec {
         return Json.bytes(Json.object().put("home", next.name()).put("base", base));
     }
 
-    /** The value for a handover has no field {@code home}. Earlier releases therefore refuse to complete it, which they would do without its items. */
+    /** The value for a handover has no field {@code home}. It keeps the home that it began with. */
     private static ByteSequence encodeHandover(Home present, PartitionId next, long base, String name) {
         return Json.bytes(Json.object()
                 .put("handover", name)

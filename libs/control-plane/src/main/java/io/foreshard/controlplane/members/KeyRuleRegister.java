@@ -59,22 +59,16 @@ public final class KeyRuleRegister {
                 .orElseGet(() -> new Registered(KeyRules.NONE, 0));
     }
 
-    /** The names of the running sidecars. Those of earlier releases do not join, and are recognized by the change logs that they publish. */
+    /** The names of the running sidecars. */
     public Set<String> sidecars() {
         return new TreeSet<>(runningSidecars());
     }
 
     /** Returns the same with one entry per process. Sidecars in different containers can have the same name. */
     public List<String> runningSidecars() {
-        List<String> names = new ArrayList<>();
-        client.list(client.keys().sidecars()).forEach(stored -> names.add(Json.text(stored, "id")));
-        for (KeyValue stored : client.list(client.keys().election("change-publisher-"))) {
-            String leader = Json.text(stored, "leader");
-            if (!names.contains(leader)) {
-                names.add(leader);
-            }
-        }
-        return names;
+        return client.list(client.keys().sidecars()).stream()
+                .map(stored -> Json.text(stored, "id"))
+                .toList();
     }
 
     /** Counts the running sidecars by the name of their region. A sidecar's name is its region, a hyphen and its process id. */
@@ -84,16 +78,6 @@ public final class KeyRuleRegister {
             counts.merge(name.substring(0, Math.max(0, name.lastIndexOf('-'))), 1, Integer::sum);
         }
         return counts;
-    }
-
-    /** Returns those of {@link #runningSidecars} that have a lower level than this, or declare none. */
-    public List<String> sidecarsBelow(ProtocolLevel needed) {
-        List<String> names = new ArrayList<>(runningSidecars());
-        client.list(client.keys().sidecars()).stream()
-                .filter(stored ->
-                        Json.read(stored, node -> node.path(Membership.LEVEL).asLong()) >= needed.number())
-                .forEach(stored -> names.remove(Json.text(stored, "id")));
-        return names;
     }
 
     /**
@@ -145,7 +129,7 @@ public final class KeyRuleRegister {
         ObjectNode value = Json.object()
                 .put("id", sidecar)
                 .put(RunningService.OPTIONS, options.encode())
-                .put(Membership.LEVEL, ProtocolLevel.CURRENT.number());
+                .put(Membership.LEVEL, Membership.PROTOCOL_LEVEL);
         return Ops.putUnderLease(client.keys().sidecars() + Long.toHexString(leaseId), Json.bytes(value), leaseId);
     }
 

@@ -1,10 +1,8 @@
 package io.foreshard.controlplane.members;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.etcd.jetcd.KeyValue;
 import io.etcd.jetcd.op.Op;
-import io.foreshard.controlplane.client.ControlPlaneException;
 import io.foreshard.controlplane.client.EtcdClient;
 import io.foreshard.controlplane.client.Json;
 import io.foreshard.controlplane.client.Ops;
@@ -22,10 +20,11 @@ import org.slf4j.LoggerFactory;
  */
 public final class Membership implements AutoCloseable {
 
-    static final String LEVEL = "protocolLevel";
+    /** The field in which executors and sidecars declare {@link #PROTOCOL_LEVEL}. */
+    public static final String LEVEL = "protocolLevel";
 
-    /** Release 0.3 reads and writes this flag instead of a level. */
-    private static final String MOVES_CUSTOMERS = "movesCustomers";
+    /** An executor of release 0.6 stops evacuations, parking and retirements beside a member with a lower level, or with none. */
+    public static final int PROTOCOL_LEVEL = 3;
 
     private static final Logger LOG = LoggerFactory.getLogger(Membership.class);
 
@@ -66,48 +65,13 @@ public final class Membership implements AutoCloseable {
                 .toList();
     }
 
-    /**
-     * Whether no executor that is alive now has a lower level than this.
-     *
-     * @throws ControlPlaneException if etcd does not answer, or the key of a member cannot be read
-     */
-    public static boolean allSupport(EtcdClient client, ProtocolLevel needed) {
-        return listBelow(client, needed).isEmpty();
-    }
-
-    /** Returns the ids of the executors that are alive now, and have a lower level than this. */
-    public static List<String> listBelow(EtcdClient client, ProtocolLevel needed) {
-        return client.list(client.keys().members()).stream()
-                .filter(member -> Json.read(member, Membership::levelOf) < needed.number())
-                .map(member -> Json.text(member, "id"))
-                .toList();
-    }
-
-    /** Returns the ids of the executors that delete old copies although moves are paused: those before release 0.4, the first to declare a level. */
-    public static List<String> listDeletingDuringPauses(EtcdClient client) {
-        return client.list(client.keys().members()).stream()
-                .filter(member -> !Json.read(member, node -> node.has(LEVEL)))
-                .map(member -> decode(member).id())
-                .toList();
-    }
-
-    /** Returns a number, because a later release may declare a level that this one has no name for. */
-    private static long levelOf(JsonNode member) {
-        if (member.has(LEVEL)) {
-            return Json.number(member, LEVEL);
-        }
-        return (member.path(MOVES_CUSTOMERS).asBoolean() ? ProtocolLevel.CUSTOMER_MOVES : ProtocolLevel.ITEM_MOVES)
-                .number();
-    }
-
     static ObjectNode encode(Member self) {
         return Json.object()
                 .put("id", self.id())
                 .put("address", self.address())
                 .put("since", self.since())
                 .put(RunningService.OPTIONS, self.options())
-                .put(LEVEL, ProtocolLevel.CURRENT.number())
-                .put(MOVES_CUSTOMERS, true);
+                .put(LEVEL, PROTOCOL_LEVEL);
     }
 
     private static Member decode(KeyValue stored) {

@@ -10,7 +10,7 @@ import java.util.Optional;
 /**
  * An executor or a sidecar that holds a lease. Immutable.
  *
- * @param options what it was started with; empty if it is of release 0.4 or earlier
+ * @param options what it was started with; empty if they cannot be read
  */
 public record RunningService(String name, Optional<StartOptions> options) {
 

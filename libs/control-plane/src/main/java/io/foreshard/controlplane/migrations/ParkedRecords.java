@@ -59,7 +59,7 @@ public final class ParkedRecords {
 
     /**
      * Parks migrations and gives their locks back. The answer says for each whether that has happened. It has not if the record was changed, if the lock is
-     * not this process's, or if an executor of an earlier release has moved the item although it had a parked record.
+     * not this process's, or if the item has a parked record already.
      */
     public CompletableFuture<List<Boolean>> park(List<ParkedRecord> batch, LockClaims claims) {
         return changeEach(
@@ -72,7 +72,7 @@ public final class ParkedRecords {
 
     /**
      * Parks a migration, whoever holds it, so that its reverse can replace it. Nothing happens if the record has changed. If the item has another parked
-     * record, because an executor of an earlier release has moved it, nothing happens either, and the answer is false.
+     * record, nothing happens either, and the answer is false.
      */
     public CompletableFuture<Boolean> parkForReverse(StoredRecord cooling) {
         ItemId item = cooling.record().item();
@@ -103,8 +103,7 @@ public final class ParkedRecords {
     }
 
     /**
-     * Makes parked migrations ordinary ones again, with a raised claim and under this process's lock. One stays parked if its item has another record, which
-     * an executor of an earlier release has created.
+     * Makes parked migrations ordinary ones again, with a raised claim and under this process's lock. One stays parked if its item has another record.
      *
      * @param executor the holder of the new claims
      * @return those that are this process's now, as they are stored

@@ -172,7 +172,7 @@ public record MapSurvey(EtcdClient client, DefaultRule rule, Optional<String> gr
                 isBeingErased ? MapRecords.Change.ERASURE : ofHome);
     }
 
-    /** An executor of an earlier release may have begun a migration beside a parked one. The active one comes last, and counts. */
+    /** Stored data may have a migration beside a parked one. The active one comes last, and counts. */
     private List<String> migrationPrefixes(String customer) {
         return List.of(keys().parkedRecordsOf(customer), keys().recordsOf(customer));
     }

@@ -22,8 +22,7 @@ import java.util.TreeMap;
 /** Keys and values of the shard map. */
 public record MapCodec(EtcdKeys keys) {
 
-    /** Releases up to 0.5 refuse a rule of this version, see {@link ForgettingSwitch}. */
-    private static final int FORGETTING_RULE_VERSION = 2;
+    private static final int RULE_VERSION = 2;
 
     public static ByteSequence encode(MapEntry entry) {
         ObjectNode node = Json.object()
@@ -51,17 +50,12 @@ public record MapCodec(EtcdKeys keys) {
 
     /** The rule's epoch follows from the base and the revision. */
     public static ByteSequence encodeRule(DefaultRule rule, long epochBase) {
-        return encodeRule(rule, epochBase, /* isForgetting= */ false);
+        return withHomes(Json.object(RULE_VERSION).put("base", epochBase), rule);
     }
 
-    static ByteSequence encodeRule(DefaultRule rule, long epochBase, boolean isForgetting) {
-        ObjectNode node = isForgetting ? Json.object(FORGETTING_RULE_VERSION) : Json.object();
-        return withHomes(node.put("base", epochBase), rule);
-    }
-
-    /** Encodes the present rule for a deployment that starts to forget. It names its epoch, which the write must not change. */
-    static ByteSequence reencodeRule(DefaultRule rule) {
-        return withHomes(Json.object(FORGETTING_RULE_VERSION).put("epoch", rule.epoch()), rule);
+    /** Encodes the present rule for a write that must not change its epoch. */
+    public static ByteSequence encodeRuleAtItsEpoch(DefaultRule rule) {
+        return withHomes(Json.object(RULE_VERSION).put("epoch", rule.epoch()), rule);
     }
 
     private static ByteSequence withHomes(ObjectNode node, DefaultRule rule) {
@@ -75,7 +69,7 @@ public record MapCodec(EtcdKeys keys) {
     }
 
     public static DefaultRule rule(KeyValue stored) {
-        return Json.read(stored, FORGETTING_RULE_VERSION, node -> {
+        return Json.read(stored, RULE_VERSION, node -> {
             List<PartitionId> partitions = new ArrayList<>();
             node.path("partitions").forEach(name -> partitions.add(new PartitionId(name.asText())));
             Map<String, PartitionId> groups = new TreeMap<>();

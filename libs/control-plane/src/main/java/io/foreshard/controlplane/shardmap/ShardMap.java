@@ -12,6 +12,7 @@ import io.foreshard.controlplane.client.EtcdClient;
 import io.foreshard.controlplane.client.EtcdKeys;
 import io.foreshard.controlplane.client.Ops;
 import io.foreshard.controlplane.client.PagedRange;
+import io.foreshard.controlplane.client.StepRecord;
 import io.foreshard.core.DefaultRule;
 import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
@@ -54,9 +55,11 @@ public final class ShardMap {
         return client.find(keys.rule()).map(MapCodec::rule);
     }
 
-    /** Creates the default rule unless there is one; answers the one in force. */
+    /** Creates the default rule of a new deployment, which needs no step of {@code foreshard init}, unless there is a rule. Returns the one in force. */
     public DefaultRule initializeRule(Collection<PartitionId> partitions) {
-        return changeRule(0, new DefaultRule(partitions, 1)).or(this::rule).orElseThrow(this::noRule);
+        return changeRule(0, new DefaultRule(partitions, 1), new StepRecord(client).ofNewDeployment())
+                .or(this::rule)
+                .orElseThrow(this::noRule);
     }
 
     /**
@@ -76,7 +79,7 @@ public final class ShardMap {
                 "restore the default rule",
                 List.of(Ops.unchanged(
                         keys.rule(), present.map(KeyValue::getModRevision).orElse(0L))),
-                Ops.put(keys.rule(), new ForgettingSwitch(client).encodeRule(held, base)));
+                Ops.put(keys.rule(), MapCodec.encodeRule(held, base)));
         return rule().orElseThrow(this::noRule);
     }
 
@@ -88,7 +91,7 @@ public final class ShardMap {
     public Optional<DefaultRule> changeRule(DefaultRule next) {
         KeyValue stored = client.find(keys.rule()).orElseThrow(this::noRule);
         return MapCodec.rule(stored).epoch() == next.epoch()
-                ? changeRule(stored.getModRevision(), next)
+                ? changeRule(stored.getModRevision(), next, List.of())
                 : Optional.empty();
     }
 
@@ -219,12 +222,14 @@ public final class ShardMap {
                 .orElseGet(() -> rule().orElseThrow(this::noRule).homeOf(customerId));
     }
 
-    private Optional<DefaultRule> changeRule(long expectedRevision, DefaultRule next) {
+    private Optional<DefaultRule> changeRule(long expectedRevision, DefaultRule next, List<Op> further) {
         EpochBase base = EpochBase.read(client);
+        List<Op> writes = new ArrayList<>(further);
+        writes.add(Ops.put(keys.rule(), MapCodec.encodeRule(next, base.value())));
         TxnResponse answer = client.change(
                 "change the default rule",
                 List.of(Ops.unchanged(keys.rule(), expectedRevision), base.unchanged()),
-                Ops.put(keys.rule(), new ForgettingSwitch(client).encodeRule(next, base.value())));
+                writes.toArray(Op[]::new));
         return answer.isSucceeded()
                 ? Optional.of(new DefaultRule(
                         next.partitions(), answer.getHeader().getRevision() + base.value(), next.tableGroups()))

@@ -19,18 +19,19 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
-/** Named pauses beside the processes of releases 0.1 to 0.4, which put, delete and obey single keys. */
+/** Named pauses also beside a command line of release 0.6. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class PauseKeysIT {
 
     private static final Region EU = new Region("eu");
-    private static final List<Region> REGIONS = List.of(EU, new Region("us"));
+
+    private static final ByteSequence STAND_IN =
+            EtcdKeys.bytes("{\"v\":1,\"reason\":\"a named pause is in force\",\"since\":1000,\"standIn\":true}");
     private static final PauseName BACKUP = new PauseName("backup");
     private static final PauseName INCIDENT = new PauseName("incident");
 
@@ -65,8 +66,8 @@ class PauseKeysIT {
 
     @Test
     void movesContinueOnlyWhenNoPauseIsLeftAndNoKeyStays() {
-        keys.pause(BACKUP, "", REGIONS);
-        keys.pause(INCIDENT, "", REGIONS);
+        keys.pause(BACKUP, "");
+        keys.pause(INCIDENT, "");
         keys.pauseAll("disks");
         assertEquals(List.of("PAUSE_ALL", "PAUSE_ALL backup", "PAUSE_ALL incident"), listed());
         assertEquals(Map.of(), keys.read().regions());
@@ -77,7 +78,6 @@ class PauseKeysIT {
         keys.resume(EU);
         assertEquals(List.of("PAUSE_ALL incident"), listed());
         assertTrue(keys.read().allPaused());
-        assertTrue(stored().containsAll(List.of("pause/all", "pause/region/eu", "pause/region/us")));
 
         keys.resume(INCIDENT);
         assertFalse(keys.read().allPaused());
@@ -85,38 +85,36 @@ class PauseKeysIT {
     }
 
     @Test
-    void thePausesOfEarlierReleasesOutlastANamedOneWhicheverCameFirst() {
-        put("pause/all", Json.of("reason", "before"));
-        keys.pause(BACKUP, "", REGIONS);
-        put("pause/region/eu", Json.of("reason", "meanwhile"));
-        keys.resume(BACKUP);
+    void theStandInsOfRelease06EndWithTheNameAndAnOperatorsOwnPauseStays() {
+        keys.pause(BACKUP, "");
+        put("pause/all", STAND_IN);
+        put("pause/region/eu", STAND_IN);
+        put("pause/region/us", STAND_IN);
+        keys.pause(EU, "meanwhile");
 
-        assertEquals(List.of("pause/all", "pause/region/eu"), stored());
-        assertTrue(keys.read().allPaused());
+        assertTrue(keys.resume(BACKUP));
+
+        assertEquals(List.of("pause/region/eu"), stored());
+        assertFalse(keys.read().allPaused());
         assertEquals(Map.of(EU, "meanwhile"), keys.read().regions());
     }
 
     @Test
-    void aPlainResumeOfAnEarlierReleaseLetsNoExecutorContinue() {
-        keys.pause(INCIDENT, "", REGIONS);
-        put("pause/all", Json.of("reason", "backup"));
-        delete("pause/all");
+    void anEndThatWasInterruptedCanBeRepeated() {
+        put("pause/all", STAND_IN);
 
-        assertTrue(keys.read().allPaused());
-        assertTrue(stored().containsAll(List.of("pause/region/eu", "pause/region/us")));
-        keys.resume(INCIDENT);
+        assertFalse(keys.resume(BACKUP));
+
         assertEquals(List.of(), stored());
     }
 
     @Test
-    void whatCannotBeReadOrHasLostItsNameStillHoldsAndCanBeEnded() {
+    void whatCannotBeReadStillHoldsAndCanBeEnded() {
         put("pause/named/backup", EtcdKeys.bytes("damaged"));
-        assertTrue(keys.read().allPaused());
+        put("pause/all", EtcdKeys.bytes("damaged"));
         assertTrue(keys.resume(BACKUP));
-
-        keys.pause(BACKUP, "", REGIONS);
-        delete("pause/named/backup");
         assertTrue(keys.read().allPaused());
+
         keys.resumeAll();
         assertFalse(keys.read().allPaused());
     }
@@ -124,7 +122,7 @@ class PauseKeysIT {
     @Test
     void aPauseThatIsRepeatedKeepsItsAge() {
         put("pause/named/backup", Json.of("since", 1_000));
-        keys.pause(BACKUP, "again", REGIONS);
+        keys.pause(BACKUP, "again");
 
         ControlEntry pause = keys.read().pauses().get(0);
         assertEquals("again", pause.reason());
@@ -134,24 +132,11 @@ class PauseKeysIT {
     @Test
     void theNumberOfNamesIsBounded() {
         for (int i = 0; i < PauseName.MAX_IN_FORCE; i++) {
-            assertTrue(keys.pause(new PauseName("p" + i), "", REGIONS));
+            assertTrue(keys.pause(new PauseName("p" + i), ""));
         }
-        assertFalse(keys.pause(BACKUP, "", REGIONS));
-        assertTrue(keys.pause(new PauseName("p0"), "", REGIONS));
+        assertFalse(keys.pause(BACKUP, ""));
+        assertTrue(keys.pause(new PauseName("p0"), ""));
         assertEquals(PauseName.MAX_IN_FORCE, listed().size());
-    }
-
-    @Test
-    void aPauseThatBeginsWhileTheLastOneEndsKeepsItsStandIns() {
-        for (int round = 0; round < 20; round++) {
-            keys.pause(BACKUP, "", REGIONS);
-            CompletableFuture<Boolean> end = CompletableFuture.supplyAsync(() -> keys.resume(BACKUP));
-            keys.pause(INCIDENT, "", REGIONS);
-            assertTrue(end.join());
-            assertTrue(stored().contains("pause/all"), "round " + round);
-            keys.resume(INCIDENT);
-            assertEquals(List.of(), stored());
-        }
     }
 
     private List<String> listed() {

@@ -10,8 +10,8 @@ import io.foreshard.controlplane.client.Fixtures;
 import io.foreshard.controlplane.client.SessionLease;
 import io.foreshard.controlplane.controls.PolicyAcks.Ack;
 import io.foreshard.controlplane.controls.PolicyAcks.Participant;
-import io.foreshard.controlplane.controls.PolicyRegister.Stored;
 import io.foreshard.core.policy.PolicyVersions;
+import io.foreshard.core.policy.StoredPolicies;
 import io.foreshard.runtime.Resources;
 import io.foreshard.schemas.PlacementPolicy;
 import io.foreshard.servers.EtcdServer;
@@ -48,12 +48,14 @@ class PolicyRegisterIT {
     @Test
     void more_policies_than_fit_into_a_transaction_are_stored_and_a_late_writer_undoes_no_removal() {
         PolicyVersions all = policies(130);
-        Stored first = register.store(Stored.NOTHING, all, true);
-        assertEquals(new Stored(all, all.byName().keySet(), register.revision(), true), first);
+        StoredPolicies first = register.store(StoredPolicies.NOTHING, all, true);
+        assertEquals(new StoredPolicies(all, register.revision(), true, false), first);
+        assertEquals(130, client.list(client.keys().policies()).size(), "sidecars of release 0.6 go by the names");
 
-        Stored second = register.store(first, all.with(List.of(all.change("ü 1", null, Instant.EPOCH))), true);
+        StoredPolicies second = register.store(first, all.with(List.of(all.change("ü 1", null, Instant.EPOCH))), true);
         assertFalse(second.names().contains("ü 1"));
-        assertEquals(second, register.store(Stored.NOTHING, all, false));
+        assertEquals(129, client.list(client.keys().policies()).size());
+        assertEquals(second, register.store(StoredPolicies.NOTHING, all, false));
     }
 
     @Test
@@ -61,7 +63,8 @@ class PolicyRegisterIT {
         PolicyAcks acks = new PolicyAcks(client);
         SessionLease lease = resources.add(new SessionLease(client, Duration.ofMinutes(1), Duration.ZERO).start());
         Participant sidecar = new Participant("us-7", new ListeningAddress("web-1", "127.0.0.1", etcd.port()));
-        long revision = register.store(Stored.NOTHING, policies(1), true).revision();
+        long revision =
+                register.store(StoredPolicies.NOTHING, policies(1), true).revision();
         Ack ack = new Ack(sidecar, lease.require(), revision, Set.of());
 
         assertFalse(acks.acknowledge(new Ack(sidecar, lease.require(), revision - 1, Set.of())));

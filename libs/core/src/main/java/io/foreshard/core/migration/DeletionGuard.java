@@ -56,8 +56,8 @@ public final class DeletionGuard {
     }
 
     /**
-     * Returns whether the copy is kept because the home that was asked does not own the item. That need not be a loss, since an executor of an earlier release
-     * may have moved the item further. The caller then looks into the shard map, and asks again if that names a later home.
+     * Returns whether the copy is kept because the home that was asked does not own the item. That need not be a loss, since the item
+     * may have got another home meanwhile. The caller then looks into the shard map, and asks again if that names a later home.
      */
     public static boolean lacksHome(Effect.Delete deletion, Evidence evidence) {
         return isAtRisk(evidence.copy()) && !confirms(evidence, deletion);

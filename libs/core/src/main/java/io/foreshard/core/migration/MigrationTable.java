@@ -133,7 +133,7 @@ public final class MigrationTable {
         compareAndSwap(RETIRING, COOLING, Cause.PROCEEDED);
         enter(COOLING, WOKEN, COOLED, DELETING, Cause.COOLED_DOWN);
         enter(COOLING, EVICT, ALWAYS, DELETING, Cause.COOLED_DOWN);
-        // An executor of an earlier release does not see a parked record, and may have moved the item back.
+        // A later attempt has reached the source, so the copy there is no longer this migration's to delete.
         enter(DELETING, REJECTED, LATER_ATTEMPT, FINISHING, Cause.PROCEEDED);
         insist(DELETING, FINISHING);
         remove(FINISHING, COMPLETED);

@@ -31,7 +31,7 @@ public final class PolicyKnowledge {
         POLICIES_APPLY,
         /** The policies have included all those of etcd or of the topic, so they do not rest on a snapshot alone. */
         CONFIRMED_BY_SERVER,
-        /** The process has known every policy that etcd names. A later name may precede its record in the topic, and is no loss. */
+        /** The process has known every policy of an etcd that had all steps, so it misses none if etcd returns to an earlier state. */
         MATCHED_ETCD,
         ACKNOWLEDGED,
         USES_READ_LEASE
@@ -42,7 +42,6 @@ public final class PolicyKnowledge {
     private final PolicyVersions fromServers;
     private final PolicyVersions newest;
     private final Set<Milestone> reached;
-    private final List<String> lacking;
 
     private PolicyKnowledge(
             boolean isExecutor,
@@ -55,10 +54,9 @@ public final class PolicyKnowledge {
         this.fromServers = fromServers;
         this.newest = newest;
         this.reached = milestones;
-        if (fromServers.unknownOf(stored.names()).isEmpty()) {
-            reached.addAll(milestonesWithAllNames());
+        if (!stored.lacksStep()) {
+            reached.addAll(milestonesWithAllSteps());
         }
-        this.lacking = has(Milestone.MATCHED_ETCD) ? List.of() : newest.unknownOf(stored.names());
     }
 
     public static PolicyKnowledge ofSidecar() {
@@ -78,8 +76,8 @@ public final class PolicyKnowledge {
                 EnumSet.noneOf(Milestone.class));
     }
 
-    /** Returns what follows once the servers have given a version for each name that etcd has shown so far. */
-    private Set<Milestone> milestonesWithAllNames() {
+    /** Returns what follows unless etcd has shown that it lacks a step. */
+    private Set<Milestone> milestonesWithAllSteps() {
         Set<Milestone> following = EnumSet.noneOf(Milestone.class);
         boolean hasWholeList = stored.complete() || has(Milestone.TOPIC_READ);
         if (hasWholeList) {
@@ -178,14 +176,9 @@ public final class PolicyKnowledge {
         return has(Milestone.TOPIC_READ);
     }
 
-    /** Returns whether etcd names a policy that neither a server nor a snapshot has given since the start. */
+    /** Returns whether a policy may be lost, which only {@code foreshard init} can rule out. A sidecar that has started without etcd learns that late. */
     public boolean lacksPolicies() {
-        return !lacking.isEmpty();
-    }
-
-    /** Returns the lacking policies that the topic does not have either, and that an operator therefore has to set again. */
-    public List<String> lostPolicies() {
-        return hasReadTopic() ? lacking : List.of();
+        return stored.lacksStep() && !has(Milestone.MATCHED_ETCD);
     }
 
     private PolicyKnowledge learning(StoredPolicies read, PolicyVersions versions, Set<Milestone> milestones) {

@@ -7,7 +7,6 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -59,11 +58,6 @@ public record PolicyVersions(Map<String, PolicyVersion> byName) {
         return byName.values().stream()
                 .filter(version -> version.isNewerThan(others.of(version.name())))
                 .toList();
-    }
-
-    /** Returns those of the names that have no version here, in order. */
-    public List<String> unknownOf(Set<String> names) {
-        return names.stream().filter(name -> !byName.containsKey(name)).sorted().toList();
     }
 
     private PolicyVersion of(String name) {

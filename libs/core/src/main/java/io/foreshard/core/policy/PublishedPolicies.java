@@ -24,7 +24,7 @@ public final class PublishedPolicies {
     }
 
     /**
-     * Takes a record of a program or of an earlier release.
+     * Takes a record without a version, as programs publish it.
      *
      * @param content absent for a removal
      */
@@ -33,7 +33,7 @@ public final class PublishedPolicies {
         latestContent.put(name, Optional.ofNullable(content));
     }
 
-    /** Returns the versions that a reader would miss if it went by the last record of each name, as the planner and earlier releases do. */
+    /** Returns the versions that a reader would miss if it went by the last record of each name, as the planner does. */
     public List<PolicyVersion> lacking(PolicyVersions known) {
         return known.byName().values().stream()
                 .filter(version -> !version.content().equals(latestContent.get(version.name())))

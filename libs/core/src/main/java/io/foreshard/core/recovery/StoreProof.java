@@ -9,9 +9,20 @@ import java.util.Optional;
  * @param partition is empty if the store was never initialized
  * @param database differs between a database and one that was made from its dump; it is empty for Redis, which cannot show that
  * @param incarnation changes with every start of the server, and so with every failover
+ * @param lacksStep whether {@code foreshard init} has yet to convert the store, as after the restore of an old backup
  */
 public record StoreProof(
-        Optional<PartitionId> partition, String database, String incarnation, Optional<StoreStamp> stamp) {
+        Optional<PartitionId> partition,
+        String database,
+        String incarnation,
+        Optional<StoreStamp> stamp,
+        boolean lacksStep) {
+
+    /** Creates the proof of a store that needs no conversion. */
+    public StoreProof(
+            Optional<PartitionId> partition, String database, String incarnation, Optional<StoreStamp> stamp) {
+        this(partition, database, incarnation, stamp, false);
+    }
 
     /** While this stays the same, the store cannot have been replaced. */
     public String server() {

@@ -93,7 +93,7 @@ public record CustomerSteps(
     }
 
     /**
-     * Returns whether another migration of an item gives way to a request, as a cooldown or a probation does. An executor of an earlier release may refuse instead,
+     * Returns whether another migration of an item gives way to a request, as a cooldown or a probation does. The request may be refused all the same,
      * so the deadline ends the tries.
      */
     public boolean givesWay(MigrationRecord other, boolean isCleanUpBlocked, Instant now) {

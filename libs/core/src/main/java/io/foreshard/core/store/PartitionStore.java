@@ -229,12 +229,6 @@ public interface PartitionStore extends AutoCloseable {
         throw cannotHandOver();
     }
 
-    /**
-     * Makes {@link #listKnown} complete for a caller that cannot add the items of the shard map. A Redis store that an earlier release has created searches all
-     * its keys for that, once.
-     */
-    default void completeKnown() {}
-
     /** All pages of {@link #listKnown(String, Optional, int)}. */
     default List<ItemId> listKnown(String customerId) {
         List<ItemId> all = new ArrayList<>();
@@ -289,27 +283,14 @@ public interface PartitionStore extends AutoCloseable {
      * two contents. The owner record and the remembered operations stay. Nothing is logged, since a cached copy expires by its own time. Copies and frozen items
      * are left alone: only an item's home makes versions.
      *
+     * <p>It also removes the records of keys that have ended, by the {@link ForgettingRules}. The time of a deletion counts from the first sweep that sees it.
+     * Each removal leaves a FREEZE entry in the change log, since the key may be created at another home next.
+     *
      * @param cursor {@link ItemPage#START}, then the one that the call before returned
      * @param limit records to look at, 1 to {@link #MAX_WRITES}
+     * @param forgetAfter how long the record of an ended key is kept
      */
-    default Sweep eraseExpired(String cursor, int limit) {
-        return sweep(cursor, limit, Optional.empty());
-    }
-
-    /**
-     * Does what {@link #eraseExpired} does, and also removes the records of keys that have ended, by the {@link ForgettingRules}. The time of a deletion
-     * counts from the first sweep that sees it. Each removal leaves a FREEZE entry in the change log, since the key may be created at another home next.
-     *
-     * @param forgetAfter empty while the deployment forgets nothing. Otherwise the call includes {@link #allowForgetting}
-     */
-    Sweep sweep(String cursor, int limit, Optional<Duration> forgetAfter);
-
-    /**
-     * Raises the store's schema version for good, so that releases up to 0.5 refuse it. They know neither version floors nor pins. Idempotent.
-     *
-     * @throws StoreException BROKEN if the store lacks the SQL of this release
-     */
-    void allowForgetting();
+    Sweep sweep(String cursor, int limit, Duration forgetAfter);
 
     RecordRemoval removal();
 

@@ -9,15 +9,14 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class PolicyKnowledgeTest {
 
     private static final PolicyVersions OLD = setting(PolicyVersions.NONE, "eu", "old");
     private static final PolicyVersions NEW = setting(OLD, "eu", "new");
-    private static final StoredPolicies COMPLETE = new StoredPolicies(NEW, Set.of("eu"), 7, true);
-    private static final StoredPolicies NAMING_LOST = new StoredPolicies(NEW, Set.of("eu", "gone"), 7, true);
+    private static final StoredPolicies COMPLETE = new StoredPolicies(NEW, 7, true, false);
+    private static final StoredPolicies UNCONVERTED = new StoredPolicies(NEW, 7, true, true);
     private static final PolicyKnowledge SIDECAR = PolicyKnowledge.ofSidecar();
     private static final PolicyKnowledge LEASING = SIDECAR.relyingOnReadLease().afterSnapshotRead(OLD);
 
@@ -93,37 +92,28 @@ class PolicyKnowledgeTest {
     }
 
     @Test
-    void aLostPolicyIsNoticedWhicheverServerAnswersFirst() {
+    void aMissingStepIsNoticedWhicheverServerAnswersFirst() {
         for (PolicyKnowledge knowledge : List.of(
-                LEASING.afterEtcdRead(NAMING_LOST).afterTopicRead(NEW),
-                LEASING.afterTopicRead(NEW).afterEtcdRead(NAMING_LOST))) {
-            assertEquals(List.of("gone"), knowledge.lostPolicies());
+                LEASING.afterEtcdRead(UNCONVERTED).afterTopicRead(NEW),
+                LEASING.afterTopicRead(NEW).afterEtcdRead(UNCONVERTED))) {
+            assertTrue(knowledge.lacksPolicies());
             assertFalse(knowledge.isTrusted(() -> true));
             assertEquals(OptionalLong.empty(), knowledge.revisionToSign());
-            assertTrue(knowledge.afterTopicRead(setting(NEW, "gone", "again")).isTrusted(() -> false));
+            assertTrue(knowledge.afterEtcdRead(COMPLETE).isTrusted(() -> false));
         }
     }
 
     @Test
-    void aSidecarThatHasStartedFromTheTopicAloneStopsCreatingOnceEtcdNamesALostPolicy() {
+    void aSidecarThatHasStartedFromTheTopicAloneStopsCreatingOnceEtcdLacksAStep() {
         PolicyKnowledge started = SIDECAR.afterEtcdFailure().afterTopicRead(NEW);
 
         assertTrue(started.isTrusted(() -> false));
-        assertFalse(started.afterEtcdRead(NAMING_LOST).isTrusted(() -> true));
+        assertFalse(started.afterEtcdRead(UNCONVERTED).isTrusted(() -> true));
     }
 
     @Test
-    void aSnapshotStandsInForTheTopicOnlyIfItHasEveryName() {
-        PolicyKnowledge waiting = SIDECAR.afterEtcdRead(NAMING_LOST);
-
-        assertEquals(List.of(), waiting.lostPolicies());
-        assertFalse(waiting.afterSnapshotRead(NEW).isTrusted(() -> true));
-        assertTrue(waiting.afterSnapshotRead(setting(NEW, "gone", "kept")).isTrusted(() -> false));
-    }
-
-    @Test
-    void aLaterNameMayPrecedeItsRecord() {
-        PolicyKnowledge knowledge = LEASING.afterEtcdRead(COMPLETE).afterEtcdRead(NAMING_LOST);
+    void aProcessThatKnowsAllPoliciesContinuesWhenEtcdReturnsToAnOldBackup() {
+        PolicyKnowledge knowledge = LEASING.afterEtcdRead(COMPLETE).afterEtcdRead(UNCONVERTED);
 
         assertFalse(knowledge.lacksPolicies());
         assertTrue(knowledge.isTrusted(() -> false));

@@ -33,7 +33,7 @@ class SnapshotProtocolTest {
     private StoreVerdict verdict = StoreVerdict.CURRENT;
     private Optional<PolicySnapshotHead> head = Optional.of(EARLIER);
     private Optional<SnapshotAck> ack = Optional.of(ackOf(6));
-    private StoredPolicies stored = new StoredPolicies(PolicyVersions.NONE, Set.of(), 7, true);
+    private StoredPolicies stored = new StoredPolicies(PolicyVersions.NONE, 7, true, false);
     private SnapshotSignal.KeyRulesRead keyRules = new SnapshotSignal.KeyRulesRead("rules", 3);
     private Duration remainingLease = Duration.ofSeconds(4);
     private Set<Phase> conflicts = Set.of();
@@ -127,7 +127,7 @@ class SnapshotProtocolTest {
 
     @Test
     void nothingIsCopiedWhileEtcdLacksAPolicy() {
-        stored = new StoredPolicies(PolicyVersions.NONE, Set.of("gone"), 7, true);
+        stored = new StoredPolicies(PolicyVersions.NONE, 7, true, true);
         assertPass(Phase.INTERRUPTED);
 
         stored = StoredPolicies.NOTHING;

@@ -14,6 +14,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.store.Mutation.Expiry;
 import io.foreshard.core.store.Mutation.HashPut;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -26,7 +27,7 @@ interface ExpiryContract extends StoreFixture {
     private static void eraseAll(PartitionStore store) {
         String cursor = PartitionStore.ItemPage.START;
         do {
-            cursor = store.eraseExpired(cursor, 50).next();
+            cursor = store.sweep(cursor, 50, Duration.ofHours(1)).next();
         } while (!cursor.equals(PartitionStore.ItemPage.END));
     }
 

@@ -53,12 +53,12 @@ public abstract class ForgettingContractTest implements StoreFixture {
     @Test
     void aRecordStaysForItsTimeAndWhileAWriteMayBeRepeated() throws InterruptedException {
         ItemId item = ended();
-        sweep(Optional.of(Duration.ZERO));
+        sweep(Duration.ZERO);
         assertEquals(List.of(item), known(item), "it has operation ids");
 
         endRetryWindows();
-        sweep(Optional.of(Duration.ofHours(1)));
-        sweep(Optional.empty());
+        sweep(Duration.ofHours(1));
+
         assertEquals(List.of(item), known(item));
 
         forget();
@@ -68,10 +68,10 @@ public abstract class ForgettingContractTest implements StoreFixture {
     @Test
     void theTimeOfAnEarlierEndDoesNotCountForTheNextLife() throws InterruptedException {
         ItemId item = ended();
-        sweep(Optional.of(Duration.ofHours(1)));
+        sweep(Duration.ofHours(1));
         Thread.sleep(20);
         write(here(), item, 1, new Mutation.Add(1));
-        sweep(Optional.of(Duration.ZERO));
+        sweep(Duration.ZERO);
         ReadOutcome.Answered alive = answered(here().read(item, 1));
         assertEquals(Optional.of(text("1")), alive.value());
         assertTrue(alive.expiresAtMillis().isEmpty());
@@ -169,7 +169,7 @@ public abstract class ForgettingContractTest implements StoreFixture {
         });
         while (!writer.isDone()) {
             here().trim(0);
-            sweep(Optional.of(Duration.ZERO));
+            sweep(Duration.ZERO);
         }
         writer.get();
     }
@@ -206,8 +206,8 @@ public abstract class ForgettingContractTest implements StoreFixture {
     /** The first pass erases values and notes ends, and the second finds them due. */
     protected final void forget() throws InterruptedException {
         endRetryWindows();
-        sweep(Optional.of(Duration.ZERO));
-        sweep(Optional.of(Duration.ZERO));
+        sweep(Duration.ZERO);
+        sweep(Duration.ZERO);
     }
 
     private void endRetryWindows() throws InterruptedException {
@@ -215,7 +215,7 @@ public abstract class ForgettingContractTest implements StoreFixture {
         here().trim(0);
     }
 
-    private void sweep(Optional<Duration> forgetAfter) {
+    private void sweep(Duration forgetAfter) {
         String cursor = PartitionStore.ItemPage.START;
         do {
             cursor = here().sweep(cursor, 10, forgetAfter).next();

@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param subject the region, the item as {@code customer:item}, the partition or the limit; empty if it applies to everything
  * @param name absent unless it is a pause of everything that has one
- * @param by absent if an earlier release has set it
- * @param since absent if an earlier release has set it
+ * @param by absent if the stored value does not show it
+ * @param since absent if the stored value does not show it
  * @param text all of this as one sentence
  * @param warning absent unless it is a pause that may have been forgotten; it does not count for the health, since a pause is no failure
  */

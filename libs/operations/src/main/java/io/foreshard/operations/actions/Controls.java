@@ -50,7 +50,7 @@ public record Controls(List<Control> all) {
                 warning(entry, now).orElse(null));
     }
 
-    /** Releases 0.1 and 0.2 stored no time, so a pause of theirs may be of any age. */
+    /** A pause whose value cannot be read may be of any age. */
     private static Optional<String> warning(ControlEntry entry, Instant now) {
         Optional<Duration> age = entry.since().map(since -> Duration.between(since, now));
         if (!entry.kind().isPause()

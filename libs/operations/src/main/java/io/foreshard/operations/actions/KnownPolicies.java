@@ -9,6 +9,7 @@ import io.foreshard.core.policy.PolicySet;
 import io.foreshard.core.policy.PolicyVersion;
 import io.foreshard.core.policy.PolicyVersions;
 import io.foreshard.core.policy.PublishedPolicies;
+import io.foreshard.core.policy.StoredPolicies;
 import io.foreshard.operations.OperationException;
 import io.foreshard.operations.Servers;
 import io.foreshard.runtime.VisibleText;
@@ -19,7 +20,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
-import java.util.stream.Stream;
 import org.apache.kafka.common.KafkaException;
 import org.jspecify.annotations.Nullable;
 
@@ -34,11 +34,11 @@ public final class KnownPolicies {
      *
      * @param byId the policies that are set, by name
      * @param unreadable a line for each record that no process can use
-     * @param lost names that an earlier release has registered, and whose policies neither server has
+     * @param lacksStep whether {@code foreshard init} has yet to convert etcd, and may report policies that are lost
      * @param unread why one of the two servers was not read
      */
     public record Content(
-            SortedMap<String, PlacementPolicy> byId, List<String> unreadable, List<String> lost, List<String> unread) {
+            SortedMap<String, PlacementPolicy> byId, List<String> unreadable, boolean lacksStep, List<String> unread) {
 
         /** Returns the policies as the processes apply them. */
         public PolicySet toPolicySet() {
@@ -50,30 +50,24 @@ public final class KnownPolicies {
 
         /** Returns a line for each reason why there may be other policies than these. */
         public List<String> doubts() {
-            return Stream.concat(
-                            lost.stream()
-                                    .map(name -> "policy '" + name
-                                            + "' was set and is not in Kafka any more: set or remove it again"),
-                            unread.stream().map(why -> "there may be newer policies: " + why))
+            return unread.stream()
+                    .map(why -> "there may be newer policies: " + why)
                     .map(VisibleText::of)
                     .toList();
         }
     }
 
     /** The names of the policies whose newest version a server lacks. */
-    public record Gaps(List<String> inEtcd, List<String> inTopic, List<String> inBoth) {}
+    public record Gaps(List<String> inEtcd, List<String> inTopic) {}
 
-    private record Copies(PolicyRegister.Stored stored, PublishedPolicies published) {
+    private record Copies(StoredPolicies stored, PublishedPolicies published) {
 
         PolicyVersions newest() {
             return stored.versions().importing(published);
         }
 
         Gaps gaps() {
-            return new Gaps(
-                    names(newest().newerThan(stored.versions())),
-                    names(published.lacking(newest())),
-                    newest().unknownOf(stored.names()));
+            return new Gaps(names(newest().newerThan(stored.versions())), names(published.lacking(newest())));
         }
 
         private static List<String> names(List<PolicyVersion> versions) {
@@ -89,7 +83,7 @@ public final class KnownPolicies {
     /** @throws OperationException if neither server can give all policies */
     public Content read() {
         List<String> unread = new ArrayList<>();
-        PolicyRegister.Stored stored = PolicyRegister.Stored.NOTHING;
+        StoredPolicies stored = StoredPolicies.NOTHING;
         try {
             stored = register().read();
         } catch (ControlPlaneException e) {
@@ -105,13 +99,11 @@ public final class KnownPolicies {
             }
         }
         PolicyVersions newest = stored.versions().importing(published.policies());
-        return new Content(
-                PolicyJson.parseAll(newest), published.unreadable(), newest.unknownOf(stored.names()), unread);
+        return new Content(PolicyJson.parseAll(newest), published.unreadable(), stored.lacksStep(), unread);
     }
 
     /**
-     * Sets a policy in both servers, or removes it if it is absent. The topic comes first, so that a process of an earlier release never waits for a name that
-     * was not published.
+     * Sets a policy in both servers, or removes it if it is absent. The topic comes first, so that the planner has every version that etcd has.
      *
      * @return the revision that the processes have to obey
      */
@@ -143,7 +135,7 @@ public final class KnownPolicies {
     }
 
     private Copies readBoth() {
-        PolicyRegister.Stored stored = register().read();
+        StoredPolicies stored = register().read();
         return new Copies(stored, readTopic().policies());
     }
 

@@ -12,10 +12,6 @@ import io.foreshard.schemas.MigrationRequest;
 import io.foreshard.workflows.residency.MoveRequests;
 import java.time.Duration;
 import java.time.InstantSource;
-import java.util.List;
-import java.util.Map;
-import java.util.UUID;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Makes an operator's requests for moves, which go to the same topic as the planner's and are cut over as soon as they are copied. Immutable.
@@ -34,15 +30,7 @@ public record OperatorRequests(ForeshardConfiguration configuration, String reas
     }
 
     public MigrationRequest of(ItemId item, Home home, PartitionId target) {
-        return request(item, home, target, null);
-    }
-
-    /** Returns requests for several items of one customer, as one group. */
-    public List<MigrationRequest> ofGroup(Map<ItemId, Home> items, PartitionId target) {
-        String group = "operator-" + UUID.randomUUID();
-        return items.entrySet().stream()
-                .map(one -> request(one.getKey(), one.getValue(), target, group))
-                .toList();
+        return request(item, home, target);
     }
 
     /**
@@ -63,10 +51,9 @@ public record OperatorRequests(ForeshardConfiguration configuration, String reas
         return of(item, entry.home(), back);
     }
 
-    private MigrationRequest request(ItemId item, Home home, PartitionId target, @Nullable String group) {
+    private MigrationRequest request(ItemId item, Home home, PartitionId target) {
         return new MoveRequests(configuration.timeScale(), InstantSource.system(), DEADLINE)
                 .of(Trigger.OPERATOR, item, home, target, reason)
-                .setGroup(group)
                 .build();
     }
 }

@@ -3,7 +3,6 @@ package io.foreshard.operations.actions;
 import io.foreshard.controlplane.controls.ControlEntry;
 import io.foreshard.controlplane.controls.ControlKeys;
 import io.foreshard.controlplane.controls.PauseName;
-import io.foreshard.controlplane.members.Membership;
 import io.foreshard.operations.OperationException;
 import io.foreshard.operations.Servers;
 import java.time.Instant;
@@ -18,18 +17,13 @@ public record PauseActions(Servers servers) {
         Optional<Control> earlier = pauses().stream()
                 .filter(pause -> name.text().equals(pause.name()))
                 .findFirst();
-        List<String> deleting = Membership.listDeletingDuringPauses(servers.etcd());
-        if (!new ControlKeys(servers.etcd(), author.name())
-                .pause(name, author.reason(), servers.configuration().regions())) {
+
+        if (!new ControlKeys(servers.etcd(), author.name()).pause(name, author.reason())) {
             throw OperationException.refused(PauseName.MAX_IN_FORCE
                     + " pauses have a name already, which is the limit; foreshard status lists them");
         }
         return "migrations are paused: everything, under the name " + name
-                + earlier.map(Control::describeReplacement).orElse("")
-                + (deleting.isEmpty()
-                        ? ""
-                        : "; warning: executors before release 0.4 still delete old copies: "
-                                + String.join(", ", deleting));
+                + earlier.map(Control::describeReplacement).orElse("");
     }
 
     /** A name that is not in force is no error, so that a script can end its pause without knowing how far it came. */

@@ -11,6 +11,7 @@ import io.foreshard.controlplane.controls.PolicyRegister;
 import io.foreshard.controlplane.shardmap.ShardMap;
 import io.foreshard.core.policy.AllowedHomes;
 import io.foreshard.core.policy.PolicySet;
+import io.foreshard.core.policy.StoredPolicies;
 import io.foreshard.core.store.StoreException;
 import io.foreshard.operations.Servers;
 import io.foreshard.runtime.ClosedPorts;
@@ -121,8 +122,8 @@ public final class PolicyConfirmation {
     private static List<String> missingProcesses(Roll roll, long revision) {
         List<String> missing = new ArrayList<>();
         roll.unacknowledged()
-                .forEach(process -> missing.add(process
-                        + " has confirmed no policies: it is starting, cannot read them, or is of an earlier release"));
+                .forEach(process ->
+                        missing.add(process + " has confirmed no policies: it is starting, or cannot read them"));
         missing.addAll(lagging(roll, revision));
         return missing;
     }
@@ -195,10 +196,9 @@ public final class PolicyConfirmation {
 
     private List<String> write(List<TableGroupFence> fences) {
         PolicyRegister register = new PolicyRegister(servers.etcd());
-        PolicyRegister.Stored stored = register.read();
-        List<String> lost = stored.versions().unknownOf(stored.names());
-        if (!lost.isEmpty()) {
-            return List.of("the fences of table groups are not written while the policies " + lost + " are lost");
+        StoredPolicies stored = register.read();
+        if (stored.lacksStep()) {
+            return List.of("the fences of table groups are not written until foreshard init has taken its steps");
         }
         PolicySet policies = new PolicySet();
         policies.replaceAll(PolicyJson.parseAll(stored.versions()).values().stream()

@@ -10,12 +10,14 @@ import io.foreshard.controlplane.shardmap.ShardMap;
 import io.foreshard.core.DefaultRule;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.recovery.KnownStores;
+import io.foreshard.core.recovery.StoreProof;
 import io.foreshard.core.recovery.StoreVerdict;
 import io.foreshard.core.store.PartitionStore;
 import io.foreshard.operations.NoAnswer;
 import io.foreshard.operations.OperationException;
 import io.foreshard.operations.Servers;
 import io.foreshard.partitions.AsyncPartitionStore;
+import io.foreshard.partitions.StoreGate;
 import io.foreshard.schemas.codec.Topic;
 import io.foreshard.schemas.topics.MissingRight;
 import io.foreshard.schemas.topics.TopicCreation;
@@ -115,7 +117,7 @@ public final class ServerChecks {
                         "holds no default rule; run foreshard init, or foreshard reconcile --repair if etcd was lost"));
     }
 
-    /** Requires that the store is the known one, and has lost no move. */
+    /** Requires that the store is the known one, has lost no move, and lacks no step. */
     public String partition(PartitionConfiguration partition) {
         return servers.askUnverified(partition.id(), store -> {
             boolean isCompared = unlessEtcdFails(() -> {
@@ -123,8 +125,12 @@ public final class ServerChecks {
                         return Optional.of(true);
                     })
                     .isPresent();
+            StoreProof proof = store.stamps().prove();
             if (!isCompared) {
-                new Examination(partition, store.stamps().prove(), KnownStores.NONE).requireUsable();
+                new Examination(partition, proof, KnownStores.NONE).requireUsable();
+            }
+            if (proof.lacksStep()) {
+                throw OperationException.refused(StoreGate.LACKS_STEP);
             }
             return contents(partition, store) + (isCompared ? "" : "; without etcd, its age is not known");
         });
@@ -149,7 +155,8 @@ public final class ServerChecks {
         }
     }
 
-    private void requireTrusted(PartitionConfiguration partition, AsyncPartitionStore store) {
+    /** Requires that the store is the known one and has lost no move, and that etcd is not older. */
+    public void requireTrusted(PartitionConfiguration partition, AsyncPartitionStore store) {
         Examination examination = Examination.of(servers.etcd(), partition, store);
         examination.requireUsable();
         if (examination.verdict() == StoreVerdict.AHEAD_OF_ETCD) {

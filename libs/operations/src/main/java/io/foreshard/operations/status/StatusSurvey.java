@@ -7,8 +7,8 @@ import io.foreshard.controlplane.controls.PolicyRegister;
 import io.foreshard.controlplane.homes.ErasureRegister;
 import io.foreshard.controlplane.members.KeyRuleRegister;
 import io.foreshard.controlplane.members.Membership;
-import io.foreshard.controlplane.shardmap.ForgettingSwitch;
 import io.foreshard.core.Region;
+import io.foreshard.core.policy.StoredPolicies;
 import io.foreshard.operations.NoAnswer;
 import io.foreshard.operations.OperationException;
 import io.foreshard.operations.PendingAnswer;
@@ -67,7 +67,6 @@ public record StatusSurvey(
         PendingAnswer<List<Part>> erasures = PendingAnswer.ask(threads, this::erasures);
 
         PendingAnswer<List<Part>> policies = PendingAnswer.ask(threads, this::policies);
-        PendingAnswer<List<Part>> forgetting = PendingAnswer.ask(threads, this::forgetting);
 
         List<Part> parts = new ArrayList<>();
         askServersAndProcesses().forEach(answer -> parts.add(answer.get()));
@@ -82,8 +81,7 @@ public record StatusSurvey(
         erasures.await(why -> parts.add(unknown(Kind.MOVES, "erasures", why))).ifPresent(parts::addAll);
         policies.await(why -> parts.add(unknown(Kind.POLICIES, "policies", why)))
                 .ifPresent(parts::addAll);
-        // The row of etcd shows if it does not answer.
-        forgetting.await(why -> {}).ifPresent(parts::addAll);
+
         Optional<Controls> set = controls.await(why -> parts.add(unknown(Kind.ETCD, "pauses and holds", why)));
         // The ledger says nothing about health, so it has no row.
         Health health = Collections.max(parts.stream().map(Part::health).toList());
@@ -197,18 +195,6 @@ public record StatusSurvey(
                 Kind.SIDECARS, "sidecars", running.keySet().containsAll(regions) ? Health.OK : Health.FAILED, text);
     }
 
-    /** Has a row only while an upgraded deployment keeps the record of every key. That is no fault, so scripts see the same exit code. */
-    private List<Part> forgetting() {
-        return servers.configuration().sidecars().isEmpty() || new ForgettingSwitch(servers.etcd()).isOn()
-                ? List.of()
-                : List.of(
-                        new Part(
-                                Kind.MOVES,
-                                "forgetting",
-                                Health.OK,
-                                "off, so the stores grow with every key; once all processes are upgraded, run: foreshard start-forgetting"));
-    }
-
     /** Reads only the latest ones. More are counted by their offsets, which also count the markers of transactions. */
     private Part deadLetters() {
         return servers.read(Topic.DEAD_LETTERS, reading -> {
@@ -236,15 +222,11 @@ public record StatusSurvey(
 
     /** Has a row only if a policy may not be in force. */
     private List<Part> policies() {
-        PolicyRegister.Stored stored = new PolicyRegister(servers.etcd()).read();
+        StoredPolicies stored = new PolicyRegister(servers.etcd()).read();
         if (stored.names().isEmpty()) {
             return List.of();
         }
-        List<String> findings = new ArrayList<>(new PolicyConfirmation(servers).missingProcesses(stored.revision()));
-        List<String> absent = stored.versions().unknownOf(stored.names());
-        if (!absent.isEmpty()) {
-            findings.add("etcd has only the names of " + absent + "; run foreshard init");
-        }
+        List<String> findings = new PolicyConfirmation(servers).missingProcesses(stored.revision());
         return findings.isEmpty()
                 ? List.of()
                 : List.of(new Part(Kind.POLICIES, "policies", Health.WARNING, String.join("; ", findings)));

@@ -67,7 +67,7 @@ class ItemExplainerTest {
         return new ItemExplainer(
                         underWay,
                         new JobReports(reports),
-                        Optional.of(new KnownPolicies.Content(policies, List.of(), List.of(), List.of())),
+                        Optional.of(new KnownPolicies.Content(policies, List.of(), false, List.of())),
                         moves.list())
                 .explain(new ItemFacts(
                         item, true, home, Optional.empty(), Stream.of(migration).findFirst()));

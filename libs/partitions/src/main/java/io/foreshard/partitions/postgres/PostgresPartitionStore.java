@@ -24,6 +24,7 @@ import io.foreshard.partitions.PartitionOptions;
 import io.foreshard.partitions.RowErasure;
 import io.foreshard.partitions.Stamps;
 import io.foreshard.partitions.Standbys;
+import io.foreshard.partitions.StoreConversion;
 import io.foreshard.partitions.StorePing;
 import io.foreshard.partitions.TableCustomers;
 import io.foreshard.partitions.Trimming;
@@ -314,20 +315,14 @@ public final class PostgresPartitionStore implements AsyncPartitionStore {
     }
 
     @Override
-    public Sweep sweep(String cursor, int limit, Optional<Duration> forgetAfter) {
+    public Sweep sweep(String cursor, int limit, Duration forgetAfter) {
         PartitionStore.requirePage(limit);
         return pool.write(connection -> new PostgresSweep(forgetAfter).page(connection, cursor, limit));
     }
 
     @Override
-    public void allowForgetting() {
-        if (!pool.write(PostgresSchema::allowForgetting)) {
-            throw new StoreException(
-                    StoreException.Code.BROKEN,
-                    "partition " + id()
-                            + " cannot forget keys without the SQL of this release; run foreshard init as the role that owns the schema foreshard",
-                    null);
-        }
+    public StoreConversion conversion() {
+        return new PostgresConversion(options, pool);
     }
 
     @Override

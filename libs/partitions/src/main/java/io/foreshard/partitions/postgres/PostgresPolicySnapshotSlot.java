@@ -9,7 +9,7 @@ import java.util.Optional;
 
 /**
  * Keeps the snapshot in those columns of the stamp's row that no release writes there: the head in {@code successor}, the body in {@code value}, and the end of
- * the read lease in {@code shadow_reads}. The listings of earlier releases would show a second row. A large body is stored out of line, so a stamp does not copy it.
+ * the read lease in {@code shadow_reads}. The listings would show a second row. A large body is stored out of line, so a stamp does not copy it.
  * Thread-safe.
  */
 record PostgresPolicySnapshotSlot(PostgresPool pool) implements PolicySnapshotSlot {

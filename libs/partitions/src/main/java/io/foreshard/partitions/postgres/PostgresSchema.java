@@ -21,11 +21,8 @@ import org.slf4j.LoggerFactory;
  */
 record PostgresSchema(PartitionId id) {
 
-    /** Every release refuses a store with another version. Steps and revisions leave it as it is, so that earlier releases still open the store. */
-    static final int VERSION = 3;
-
-    /** A store that forgets has the same tables. Its version keeps releases up to 0.5 from opening it. */
-    static final int FORGETTING_VERSION = 4;
+    /** A store with a higher version is refused, and one with a lower version lacks a step of {@code foreshard init}. Revisions of the SQL leave it as it is. */
+    static final int VERSION = 4;
 
     /** Serializes every change of the rule with the writes that were judged by it. */
     static final long RULE_LOCK = StableHash.of("foreshard/rule");
@@ -37,7 +34,7 @@ record PostgresSchema(PartitionId id) {
     private static final int REVISION = 7;
 
     static final VersionedSql SQL = new VersionedSql(
-            new VersionedSql.Schema("foreshard", "partition", 1, "number_change"),
+            new VersionedSql.Schema("foreshard", "partition", 1),
             scripts("step-1.sql"),
             REVISION,
             String.join("\n", scripts("basics.sql", "mutation.sql", "command.sql", "batch.sql", "plain.sql")));
@@ -58,26 +55,7 @@ record PostgresSchema(PartitionId id) {
     }
 
     private static boolean isSupported(int version) {
-        return version == VERSION || version == FORGETTING_VERSION;
-    }
-
-    /** Adds a row for the version, since the first one identifies the database. Returns false if the store has functions that may ignore the version floor. */
-    static boolean allowForgetting(Connection connection) throws SQLException {
-        if (forgets(connection)) {
-            return true;
-        }
-        State state = SQL.state(connection);
-        boolean knowsFloor = state == State.CURRENT || state == State.LATER;
-        if (knowsFloor) {
-            Statements.run(
-                    connection,
-                    "INSERT INTO foreshard.schema_version VALUES (" + FORGETTING_VERSION + ") ON CONFLICT DO NOTHING");
-        }
-        return knowsFloor;
-    }
-
-    static boolean forgets(Connection connection) throws SQLException {
-        return recordedVersion(connection) == FORGETTING_VERSION;
+        return version > 0 && version <= VERSION;
     }
 
     private DefaultRule change(Connection connection, DefaultRule given) throws SQLException {
@@ -87,7 +65,7 @@ record PostgresSchema(PartitionId id) {
             if (version == 0) {
                 create(connection, given);
             } else if (!isSupported(version)) {
-                throw broken("has schema version " + version + "; expected " + VERSION + " or " + FORGETTING_VERSION
+                throw broken("has schema version " + version + "; expected " + VERSION
                         + ": run the release that wrote it, or a newer one");
             }
             if (shouldUpdate(connection)) {
@@ -183,7 +161,7 @@ record PostgresSchema(PartitionId id) {
         return switch (state) {
             case EARLIER -> Optional.of("lacks SQL of this release" + remedy);
             case CHANGED -> Optional.of("has functions that differ from those of this release" + remedy);
-            case UNRECORDED, CURRENT, LATER -> Optional.empty();
+            case CURRENT, LATER -> Optional.empty();
         };
     }
 
@@ -209,7 +187,7 @@ record PostgresSchema(PartitionId id) {
                 "EXISTS (SELECT FROM pg_tables WHERE schemaname = 'foreshard' AND tablename = 'schema_version')");
     }
 
-    private static int recordedVersion(Connection connection) throws SQLException {
+    static int recordedVersion(Connection connection) throws SQLException {
         return Statements.one(connection, "SELECT max(version) FROM foreshard.schema_version", row -> row.getInt(1));
     }
 

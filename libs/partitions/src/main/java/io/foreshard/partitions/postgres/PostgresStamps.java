@@ -28,7 +28,8 @@ record PostgresStamps(PostgresPool pool) implements Stamps {
     static final String DATABASE = "(SELECT concat(tableoid, '/', xmin) FROM foreshard.schema_version LIMIT 1)";
 
     private static final String PROOF = """
-            SELECT p.partition_id, %s AS database, %s AS incarnation, s.epoch, s.shadow_as_of, s.fields ->> 'deployment' AS deployment, s.fields ->> 'server' AS server
+            SELECT p.partition_id, %s AS database, %s AS incarnation, s.epoch, s.shadow_as_of, s.fields ->> 'deployment' AS deployment, s.fields ->> 'server' AS server,
+                (SELECT max(version) FROM foreshard.schema_version) AS schema_version
             FROM foreshard.partition p LEFT JOIN foreshard.item s ON s.customer = '' AND s.item = '' WHERE p.singleton""".formatted(DATABASE, INCARNATION);
 
     private static final String WRITE = """
@@ -83,7 +84,8 @@ record PostgresStamps(PostgresPool pool) implements Stamps {
                 Optional.of(new PartitionId(row.getString("partition_id"))),
                 row.getString("database"),
                 row.getString("incarnation"),
-                stamp);
+                stamp,
+                row.getInt("schema_version") < PostgresSchema.VERSION);
     }
 
     @Override

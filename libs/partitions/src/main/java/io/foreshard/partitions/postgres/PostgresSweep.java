@@ -17,15 +17,15 @@ import java.util.OptionalLong;
  * Erases expired values, and has the records of ended keys forgotten. It walks the primary key, since an index on the expiry would slow every write that renews
  * one. The cursor is the last key that was seen.
  *
- * @param forgetAfter is empty unless records are forgotten. A record without a value then keeps the time of its end as its expiry
+ * @param forgetAfter how long an ended record is kept. A record without a value keeps the time of its end as its expiry
  */
-record PostgresSweep(Optional<Duration> forgetAfter) {
+record PostgresSweep(Duration forgetAfter) {
 
     private static final String EXPIRED =
             "i.kind IS NOT NULL AND i.expires_at <= foreshard.now_millis() AND i.role IN ('INHERIT', 'OWNER')";
 
     private static final String PAGE = """
-            SELECT i.customer, i.item, i.version, %s AS expired, CASE WHEN ? THEN %s END AS ended,
+            SELECT i.customer, i.item, i.version, %s AS expired, %s AS ended,
                 CASE WHEN i.role <> 'RELEASED' THEN i.expires_at - (SELECT foreshard.now_millis()) END AS millis_left, i.kind IS NOT NULL AS has_value
             FROM foreshard.item i WHERE (i.customer, i.item) > (?, ?) ORDER BY i.customer, i.item LIMIT ?""".formatted(EXPIRED, PostgresForgetting.HAS_ENDED);
 
@@ -36,7 +36,7 @@ record PostgresSweep(Optional<Duration> forgetAfter) {
             FROM unnest(?::bytea[], ?::bytea[], ?::bigint[]) AS k(customer, item, item_lock)))""";
 
     private static final String ERASE = "UPDATE foreshard.item e"
-            + " SET kind = NULL, value = NULL, fields = NULL, size = 0, expires_at = %s, version = e.version + 1"
+            + " SET kind = NULL, value = NULL, fields = NULL, size = 0, version = e.version + 1"
             + CHOSEN.formatted(EXPIRED);
 
     static final String NOTE_END = "UPDATE foreshard.item e SET expires_at = foreshard.now_millis()"
@@ -50,12 +50,8 @@ record PostgresSweep(Optional<Duration> forgetAfter) {
         List<Seen> page = read(connection, cursor, limit);
         List<Seen> expired = page.stream().filter(Seen::expired).toList();
         List<Seen> ended = page.stream().filter(Seen::ended).toList();
-        boolean notesEnds = forgetAfter.isPresent() && !expired.isEmpty() && PostgresSchema.forgets(connection);
-        int erased = update(connection, ERASE.formatted(notesEnds ? "e.expires_at" : "NULL"), expired);
-        // A store that was restored from a backup has the earlier schema version again, and perhaps the earlier
-        // functions.
-        boolean forgets = !ended.isEmpty() && PostgresSchema.allowForgetting(connection);
-        int forgotten = forgets ? forget(connection, ended, forgetAfter.orElseThrow()) : 0;
+        int erased = update(connection, ERASE, expired);
+        int forgotten = forget(connection, ended);
         return new Sweep(
                 erased,
                 forgotten,
@@ -69,7 +65,6 @@ record PostgresSweep(Optional<Duration> forgetAfter) {
                 connection,
                 PAGE,
                 PostgresSweep::seen,
-                forgetAfter.isPresent(),
                 ItemKeys.bytes(first ? "" : ItemId.parse(cursor).customerId()),
                 ItemKeys.bytes(first ? "" : ItemId.parse(cursor).itemId()),
                 limit);
@@ -85,13 +80,13 @@ record PostgresSweep(Optional<Duration> forgetAfter) {
                 PostgresRows.optionalLong(row, "millis_left"));
     }
 
-    private int forget(Connection connection, List<Seen> ended, Duration after) throws SQLException {
+    private int forget(Connection connection, List<Seen> ended) throws SQLException {
         var unused = update(
                 connection,
                 NOTE_END,
                 ended.stream().filter(seen -> seen.millisLeft().isEmpty()).toList());
         List<Seen> due = ended.stream()
-                .filter(seen -> seen.millisLeft().orElse(0) + after.toMillis() <= 0)
+                .filter(seen -> seen.millisLeft().orElse(0) + forgetAfter.toMillis() <= 0)
                 .toList();
         if (due.isEmpty()) {
             return 0;
@@ -99,14 +94,13 @@ record PostgresSweep(Optional<Duration> forgetAfter) {
         PostgresForgetting.raiseFloor(
                 connection, due.stream().mapToLong(Seen::version).max().orElseThrow());
         return PostgresForgetting.forget(
-                connection, due.stream().map(Seen::item).toList(), after);
+                connection, due.stream().map(Seen::item).toList(), forgetAfter);
     }
 
     /** Records that are due count too, since they may have been skipped. */
     private Optional<Duration> untilDue(Seen seen) {
         if (seen.ended()) {
-            return forgetAfter.map(
-                    after -> Duration.ofMillis(Math.max(0, seen.millisLeft().orElse(0) + after.toMillis())));
+            return Optional.of(Duration.ofMillis(Math.max(0, seen.millisLeft().orElse(0) + forgetAfter.toMillis())));
         }
         return seen.hasValue() && seen.millisLeft().isPresent()
                 ? Optional.of(Duration.ofMillis(Math.max(0, seen.millisLeft().getAsLong())))

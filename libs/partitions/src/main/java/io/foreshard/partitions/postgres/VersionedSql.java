@@ -20,7 +20,7 @@ import java.util.stream.IntStream;
  * <p>A database records what it has in the comment of one table, such as {@code Foreshard: step=1 revision=1 source=9f2c catalog=07be}. A table for that
  * would need a new grant for the services' role, would stop the subscribers of a publication of all tables, and would be empty in a dump of the schema.
  * The first checksum is that of the functions' script. The second is that of the functions in the catalog, and shows that something has replaced them
- * without a record, as releases up to 0.3 do.
+ * without a record.
  *
  * <p>The scripts decide in the database what to do, so that one that was printed for psql is also right later and elsewhere. The caller runs them in a
  * transaction, under a lock that keeps other installations out.
@@ -30,9 +30,6 @@ import java.util.stream.IntStream;
  * @param functions the script that creates or replaces all functions
  */
 public record VersionedSql(Schema schema, List<String> steps, int revision, String functions) {
-
-    /** The revision of the functions of release 0.3, which records none. */
-    public static final int FIRST_REVISION = 1;
 
     private static final int CHECKSUM_DIGITS = 16;
     private static final Pattern FUNCTION = Pattern.compile("(?m)^CREATE OR REPLACE FUNCTION \\w+\\.(\\w+)");
@@ -54,18 +51,16 @@ public record VersionedSql(Schema schema, List<String> steps, int revision, Stri
      *
      * @param table its comment is the record; the first step creates it
      * @param unrecordedSteps the number of steps that are certainly done if that table exists
-     * @param firstRevisionFunction a function that only the databases before {@link #FIRST_REVISION} lack
      */
-    public record Schema(String name, String table, int unrecordedSteps, String firstRevisionFunction) {}
+    public record Schema(String name, String table, int unrecordedSteps) {}
 
     /** What a database has, compared with this release. */
     public enum State {
-        /** It lacks a step, or has earlier functions or none. */
+        /** It lacks a step, or has earlier functions, or no record of them. */
         EARLIER,
         /** Its functions have this revision, but one of them differs or is missing. */
         CHANGED,
-        /** A release that keeps no record has installed the same SQL. */
-        UNRECORDED,
+
         CURRENT,
         /** Its functions are those of a later release, which serve this one too. */
         LATER
@@ -132,17 +127,10 @@ public record VersionedSql(Schema schema, List<String> steps, int revision, Stri
             if (installed > revision) {
                 return State.LATER;
             }
-            String source = row.getString("source");
-            if (source == null) {
-                return State.UNRECORDED;
-            }
-            return source.equals(checksum()) && row.getBoolean("is_intact") ? State.CURRENT : State.CHANGED;
+            return checksum().equals(row.getString("source")) && row.getBoolean("is_intact")
+                    ? State.CURRENT
+                    : State.CHANGED;
         });
-    }
-
-    /** Whether the database has at least this revision of the functions. */
-    public boolean hasRevision(Connection connection, int needed) throws SQLException {
-        return Statements.one(connection, "SELECT " + revisionExpression(), row -> row.getInt(1)) >= needed;
     }
 
     /** Whether this session may run the scripts in a schema that exists. */
@@ -154,16 +142,14 @@ public record VersionedSql(Schema schema, List<String> steps, int revision, Stri
         return Statements.one(connection, query, row -> row.getBoolean(1));
     }
 
-    /** An SQL expression for the revision of the functions that a database has, which is 0 before the first. */
+    /** An SQL expression for the revision of the functions that a database has, which is 0 without a record. */
     public String revisionExpression() {
-        return "coalesce(%s::integer, (SELECT %s FROM %s LIMIT 1), 0)"
-                .formatted(recorded("revision"), FIRST_REVISION, functionRows(schema.firstRevisionFunction()));
+        return "coalesce(%s::integer, 0)".formatted(recorded("revision"));
     }
 
-    /** Functions are installed after the steps, so their presence proves the first one. Repeating it would lock tables that the application's writes use. */
     private String stepExpression() {
-        return "coalesce(%s::integer, (SELECT greatest(%s, least(%s, 1)) FROM %s), 0)"
-                .formatted(recorded("step"), schema.unrecordedSteps(), revisionExpression(), tableRow());
+        return "coalesce(%s::integer, (SELECT %s FROM %s), 0)"
+                .formatted(recorded("step"), schema.unrecordedSteps(), tableRow());
     }
 
     private String recorded(String field) {

@@ -31,8 +31,7 @@ final class RedisArguments {
                 .text(self.name())
                 .number(rule.epoch())
                 .number(MutationRules.MAX_VALUE_BYTES)
-                .number(deadlineMillis)
-                .text(RedisPartitionStore.FORGETTING_SCHEMA);
+                .number(deadlineMillis);
         for (PartitionStore.Write write : writes) {
             FlatMutation flat = FlatMutation.of(write.mutation());
             arguments

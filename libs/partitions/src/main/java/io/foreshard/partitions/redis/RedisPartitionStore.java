@@ -22,6 +22,7 @@ import io.foreshard.partitions.OwnerRecords;
 import io.foreshard.partitions.PartitionOptions;
 import io.foreshard.partitions.Stamps;
 import io.foreshard.partitions.Standbys;
+import io.foreshard.partitions.StoreConversion;
 import io.foreshard.partitions.StorePing;
 import io.foreshard.partitions.Trimming;
 import io.foreshard.partitions.calls.BatchQueue;
@@ -50,17 +51,13 @@ import org.slf4j.LoggerFactory;
 public final class RedisPartitionStore implements AsyncPartitionStore {
 
     private static final Logger LOG = LoggerFactory.getLogger(RedisPartitionStore.class);
-    private static final String SCHEMA = "1";
-
-    /** A store that forgets also logs a batch as one entry. Its version keeps releases up to 0.5 from opening it. */
-    static final String FORGETTING_SCHEMA = "2";
+    /** A store with a higher version is refused, and one with a lower version lacks a step of {@code foreshard init}. */
+    static final int SCHEMA = 2;
 
     private static final long ANY_SIZE = Long.MAX_VALUE;
 
     /** The cursor with which a {@code SCAN} begins, and which it answers at its end. */
-    private static final String SCAN_BOUND = "0";
-
-    private static final int KEYS_PER_REPAIR = 500;
+    static final String SCAN_BOUND = "0";
 
     private final PartitionOptions options;
     private final RedisConnections connections;
@@ -97,17 +94,16 @@ public final class RedisPartitionStore implements AsyncPartitionStore {
                 RedisScripts.INITIALIZE,
                 new ScriptArguments()
                         .text(id().name())
-                        .text(SCHEMA)
+                        .number(SCHEMA)
                         .number(given.epoch())
-                        .text(partitions)
-                        .text(FORGETTING_SCHEMA)));
+                        .text(partitions)));
         if (!held.text(0).equals(id().name())) {
             throw answers.broken("shares its database with partition " + held.text(0)
                     + "; expected a database of its own for each partition");
         }
-        if (!held.text(1).equals(SCHEMA) && !held.text(1).equals(FORGETTING_SCHEMA)) {
-            throw answers.broken("has schema version " + held.text(1) + "; expected " + SCHEMA + " or "
-                    + FORGETTING_SCHEMA + ": run the release that wrote it, or a newer one");
+        if (held.number(1) > SCHEMA) {
+            throw answers.broken("has schema version " + held.text(1) + "; expected " + SCHEMA
+                    + ": run the release that wrote it, or a newer one");
         }
         if (held.number(2) == given.epoch() && !held.text(3).equals(partitions)) {
             throw answers.broken("holds another default rule of epoch " + given.epoch() + " (" + held.text(3)
@@ -274,16 +270,6 @@ public final class RedisPartitionStore implements AsyncPartitionStore {
     }
 
     @Override
-    public void completeKnown() {
-        String cursor = SCAN_BOUND;
-        do {
-            ScriptArguments page = new ScriptArguments().text(cursor).number(KEYS_PER_REPAIR);
-            cursor = RedisRows.of(connections.write(RedisScripts.COMPLETE_LISTS, page))
-                    .text(0);
-        } while (!cursor.equals(SCAN_BOUND));
-    }
-
-    @Override
     public List<ItemId> listKnown(String customerId, Optional<String> afterItemId, int limit) {
         PartitionStore.requirePage(limit);
         ScriptArguments page = new ScriptArguments()
@@ -368,14 +354,12 @@ public final class RedisPartitionStore implements AsyncPartitionStore {
     }
 
     @Override
-    public Sweep sweep(String cursor, int limit, Optional<Duration> forgetAfter) {
+    public Sweep sweep(String cursor, int limit, Duration forgetAfter) {
         PartitionStore.requirePage(limit);
         ScriptArguments arguments = new ScriptArguments()
                 .text(cursor.equals(ItemPage.START) ? SCAN_BOUND : cursor)
                 .number(limit)
-                .text(forgetAfter.map(time -> Long.toString(time.toMillis())).orElse(""))
-                .text(SCHEMA)
-                .text(FORGETTING_SCHEMA);
+                .number(forgetAfter.toMillis());
         RedisRows answer = RedisRows.of(connections.write(RedisScripts.SWEEP, arguments));
         return new Sweep(
                 (int) answer.number(1),
@@ -385,13 +369,8 @@ public final class RedisPartitionStore implements AsyncPartitionStore {
     }
 
     @Override
-    public void allowForgetting() {
-        ScriptArguments versions = new ScriptArguments().text(SCHEMA).text(FORGETTING_SCHEMA);
-        String held = RedisRows.of(connections.write(RedisScripts.ALLOW_FORGETTING, versions))
-                .text(0);
-        if (!held.equals(FORGETTING_SCHEMA)) {
-            throw answers.broken("was not initialized by this release; run foreshard init");
-        }
+    public StoreConversion conversion() {
+        return new RedisConversion(connections);
     }
 
     @Override

@@ -20,14 +20,12 @@ enum RedisScripts {
     KEEP("keep"),
     DISOWN("disown"),
     LIST_KNOWN("list_known"),
-    COMPLETE_LISTS("complete_lists"),
     LIST("list"),
     LIST_ALL("list_all"),
     LIST_CUSTOMERS("list_customers"),
     NOTE_HOMES("note_homes"),
     CHANGES("changes"),
     SWEEP("sweep"),
-    ALLOW_FORGETTING("allow_forgetting"),
     RAISE_HORIZON("raise_horizon"),
     SEARCH_ENDED("search_ended"),
     FORGET_ITEMS("forget_items"),
@@ -44,7 +42,9 @@ enum RedisScripts {
     BACKLOG("backlog"),
     CAP_LOG("cap_log"),
     CLOSE_GAP("close_gap"),
-    TRIM("trim");
+    TRIM("trim"),
+    RAISE_SCHEMA("conversion/raise_schema"),
+    COMPLETE_LISTS("conversion/complete_lists");
 
     private final String source;
     private final String digest;

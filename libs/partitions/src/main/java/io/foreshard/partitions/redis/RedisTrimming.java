@@ -46,10 +46,7 @@ final class RedisTrimming implements Trimming {
 
     @Override
     public long capLog(long maxEntries) {
-        ScriptArguments arguments = new ScriptArguments()
-                .number(maxEntries)
-                .number(FREE_BYTES_PER_ENTRY)
-                .text(RedisPartitionStore.FORGETTING_SCHEMA);
+        ScriptArguments arguments = new ScriptArguments().number(maxEntries).number(FREE_BYTES_PER_ENTRY);
         return (Long) connections.write(RedisScripts.CAP_LOG, arguments);
     }
 

@@ -19,8 +19,7 @@ final class InstallationSteps {
     private static final int REVISION = 6;
 
     /** The first step only adds what is missing, so it also completes the tables of the releases that have recorded no steps. */
-    private static final VersionedSql.Schema SCHEMA =
-            new VersionedSql.Schema("foreshard_tables", "table_group", 0, "close_group");
+    private static final VersionedSql.Schema SCHEMA = new VersionedSql.Schema("foreshard_tables", "table_group", 0);
 
     private static final List<String> CREATIONS = steps(1, 4);
     private static final List<String> CONVERSIONS = steps(5, 6);

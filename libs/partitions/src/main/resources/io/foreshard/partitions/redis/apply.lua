@@ -2,7 +2,7 @@
 -- get the same answer. The arguments of the whole batch come first; see mutation.lua. Each write then has five: its terms, customer, item, operation and string.
 -- The names and values of its fields follow, as many as its terms say.
 local is_late = compare(now, deadline) > 0
-local answers, stopped, terms_by_text, at = {}, {}, {}, 6
+local answers, stopped, terms_by_text, at = {}, {}, {}, 5
 while at <= #ARGV do
     local terms = terms_by_text[ARGV[at]] or parse_terms(ARGV[at])
     terms_by_text[ARGV[at]] = terms

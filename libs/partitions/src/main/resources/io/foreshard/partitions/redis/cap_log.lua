@@ -1,5 +1,5 @@
 -- Drops the oldest entries of the log beyond a number, or beyond what the free memory allows, and opens a gap. Returns how many it has dropped.
-local max_entries, free_bytes_per_entry, forgetting_schema = tonumber(ARGV[1]), tonumber(ARGV[2]), ARGV[3]
+local max_entries, free_bytes_per_entry = tonumber(ARGV[1]), tonumber(ARGV[2])
 
 local function free_bytes()
     -- This write changes nothing. Its refusal shows a full server also to a user without the right to INFO.
@@ -13,9 +13,9 @@ end
 
 local length, gap = redis.call('XLEN', LOG), redis.call('HGET', META, 'gap')
 if length == 0 then return 0 end
--- In a store that forgets, the changes of a batch share an entry of the stream, so numbers are converted by the average of the log.
+-- The changes of a batch share an entry of the stream, so numbers are converted by the average of the log.
 local sequences = tonumber(redis.call('GET', SEQUENCE)) - math.max(1, tonumber(redis.call('HGET', META, 'floor') or '0')) + 1
-local changes_per_entry = redis.call('HGET', META, 'schema') == forgetting_schema and math.max(1, sequences / length) or 1
+local changes_per_entry = math.max(1, sequences / length)
 local kept = math.ceil(math.min(max_entries, math.floor(free_bytes() / free_bytes_per_entry)) / changes_per_entry)
 if length - (gap and 1 or 0) <= kept then return 0 end
 

@@ -1,22 +1,20 @@
 -- One write of a client: core.store.OwnerRules, MutationRules and RememberedReplies, to the letter.
 -- A call to Redis costs about as much as a whole SET, and a new table or function a good part of one. So what the writes of a batch can share is done once.
-local self, rule_epoch, limit, deadline, forgetting_schema = ARGV[1], ARGV[2], tonumber(ARGV[3]), ARGV[4], ARGV[5]
+local self, rule_epoch, limit, deadline = ARGV[1], ARGV[2], tonumber(ARGV[3]), ARGV[4]
 local now = now_millis()
 local NOTHING = {}
 
 -- What the batch still has to store: times and entries for the index of operations, name, epoch and version of each change, and the growth of the store.
 local ages, changes, more_items, more_bytes = {}, {}, 0, 0
 
--- The changes of a batch share one entry under the last of their sequences; see RedisChangeLog. Releases up to 0.5 cannot read that.
+-- The changes of a batch share one entry under the last of their sequences; see RedisChangeLog.
 local function log_changes(number)
-    local last = redis.call('INCRBY', SEQUENCE, number)
-    if number > 1 and redis.call('HGET', META, 'schema') == forgetting_schema then
+    if number > 1 then
+        local last = redis.call('INCRBY', SEQUENCE, number)
         redis.call('XADD', LOG, string.format('%.0f-0', last), 'kind', 'WRITES', 'changes', table.concat(changes, '\255'))
-        return
-    end
-    for i = 1, number do
-        local customer, item = string.match(changes[3 * i - 2], '^([^:]*):(.*)$')
-        log_as(string.format('%.0f', last - number + i), 'WRITE', customer, item, changes[3 * i - 1], changes[3 * i])
+    elseif number == 1 then
+        local customer, item = string.match(changes[1], '^([^:]*):(.*)$')
+        log('WRITE', customer, item, changes[2], changes[3])
     end
 end
 

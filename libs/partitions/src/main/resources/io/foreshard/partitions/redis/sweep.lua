@@ -1,10 +1,10 @@
 -- Erases the expired values among some items that this store owns, and forgets those that have ended: core.store.ForgettingRules, to the letter.
--- forget_after is empty unless records are forgotten. A record without a value then keeps the time of its end as its expiry.
+-- A record without a value keeps the time of its end as its expiry.
 -- Returns the next cursor, how many it erased and forgot, and the milliseconds until the next of the others is due, which are empty if none is.
 local found = redis.call('SCAN', ARGV[1], 'MATCH', 'fs:i:*', 'COUNT', ARGV[2])
-local forget_after, schema, forgetting_schema = tonumber(ARGV[3]), ARGV[4], ARGV[5]
+local forget_after = tonumber(ARGV[3])
 local now, erased, forgotten, wait = now_millis(), 0, 0, nil
-local meta = redis.call('HMGET', META, 'partition', 'rule_epoch', 'schema')
+local meta = redis.call('HMGET', META, 'partition', 'rule_epoch')
 
 local function wait_for(millis) wait = math.min(wait or 2 ^ 53, math.max(0, millis)) end
 
@@ -45,15 +45,10 @@ local function forget_if_due(customer, item, held, is_marked)
     wait_for(left)
 end
 
--- A store that was restored from a backup has the earlier schema version again.
-if forget_after and meta[3] == schema then
-    continue_when_full()
-    redis.call('HSET', META, 'schema', forgetting_schema)
-end
 for _, key in ipairs(found[2]) do
     local kind, expires = unpack(redis.call('HMGET', key, 'kind', 'expires'))
     local is_expired = kind and expires and compare(expires, now) <= 0
-    if is_expired or (forget_after and not kind) then
+    if is_expired or not kind then
         local customer, item = string.match(key, '^fs:i:([^:]*):(.*)$')
         local held = load(customer, item)
         if is_expired and (held.role == 'INHERIT' or held.role == 'OWNER') then
@@ -61,7 +56,7 @@ for _, key in ipairs(found[2]) do
         elseif is_expired and held.role ~= 'RELEASED' then
             wait_for(0) -- its move may end at any time
         end
-        if forget_after and not held.kind then forget_if_due(customer, item, held, expires and not is_expired) end
+        if not held.kind then forget_if_due(customer, item, held, expires and not is_expired) end
     elseif kind and expires then
         wait_for(tonumber(expires) - tonumber(now))
     end

@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
-import io.foreshard.core.recovery.StoreProof;
 import io.foreshard.core.store.Mutation;
 import io.foreshard.core.store.OwnerRules;
 import io.foreshard.core.store.PartitionStore;
@@ -22,7 +21,6 @@ import io.foreshard.servers.PostgresServer;
 import io.foreshard.servers.TemporaryFolder;
 import java.sql.Connection;
 import java.sql.DriverManager;
-import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
@@ -54,21 +52,6 @@ class PostgresForgettingIT extends RemovalContractTest {
     @Override
     public PartitionStore there() {
         return there;
-    }
-
-    /** Releases up to 0.5 open only version 3. A changed identity would make the store pass for a loaded dump. */
-    @Test
-    void aStoreThatForgetsHasAnotherSchemaVersionAndTheSameIdentity() throws SQLException {
-        String version = "SELECT max(version) FROM foreshard.schema_version";
-        StoreProof before = ((AsyncPartitionStore) there).stamps().prove();
-        try (Connection sql =
-                DriverManager.getConnection(thereServer.jdbcUrl(), thereServer.user(), thereServer.password())) {
-            assertEquals(Optional.of("3"), Statements.text(sql, version));
-            there.allowForgetting();
-            assertEquals(Optional.of("4"), Statements.text(sql, version));
-        }
-        there.initialize(RULE);
-        assertEquals(before, ((AsyncPartitionStore) there).stamps().prove());
     }
 
     /** The open transaction stands for a first write that has read the floor, and would commit below a version that a client has seen since. */

@@ -157,7 +157,7 @@ class PostgresPartitionStoreIT extends PartitionStoreContractTest
         }
     }
 
-    /** Where functions are not public by default, the services' role has grants only for those of earlier releases. */
+    /** Where functions are not public by default, the services' role has grants only for those that it has needed so far. */
     @Test
     void plainWritesNeedNoNewGrant() {
         String right = "EXECUTE ON FUNCTION foreshard.apply_plain, foreshard.apply_set";

@@ -1,11 +1,16 @@
 package io.foreshard.partitions.postgres;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.foreshard.core.DefaultRule;
 import io.foreshard.core.PartitionId;
+import io.foreshard.core.recovery.StoreProof;
 import io.foreshard.core.store.PartitionStore;
+import io.foreshard.core.store.StoreException;
+import io.foreshard.partitions.AsyncPartitionStore;
 import io.foreshard.partitions.PartitionOptions;
 import io.foreshard.partitions.PartitionStores;
 import io.foreshard.partitions.postgres.VersionedSql.State;
@@ -66,8 +71,28 @@ class VersionedSqlIT {
         assertEquals(List.of(), startAs(OWNER));
         assertEquals(0, number(SIZE));
         assertEquals(State.CURRENT, SQL.state(owner));
-        assertEquals(
-                3, number("SELECT max(version) FROM foreshard.schema_version"), "releases up to 0.3 open no other");
+    }
+
+    /** Other functions may ignore the version floor. A changed identity would make the store pass for a loaded dump. */
+    @Test
+    void theSchemaVersionRisesOnlyWithTheseFunctionsAndKeepsTheIdentity() throws SQLException {
+        Statements.run(owner, "UPDATE foreshard.schema_version SET version = 3;" + OTHER_SIZE);
+        try (AsyncPartitionStore store = openAs("services")) {
+            StoreProof before = store.stamps().prove();
+            assertTrue(before.lacksStep());
+            String refusal = assertThrows(StoreException.class, store.conversion()::raiseSchemaVersion)
+                    .getMessage();
+            assertTrue(String.valueOf(refusal).contains("run foreshard init as the role that owns"), refusal);
+
+            assertEquals(List.of(), startAs(OWNER));
+            assertTrue(store.stamps().prove().lacksStep(), "a start takes no step");
+            assertTrue(store.conversion().raiseSchemaVersion());
+
+            assertFalse(store.conversion().raiseSchemaVersion());
+            assertEquals(4, number("SELECT max(version) FROM foreshard.schema_version"));
+            assertFalse(store.stamps().prove().lacksStep());
+            assertEquals(before.server(), store.stamps().prove().server());
+        }
     }
 
     @Test
@@ -109,12 +134,15 @@ class VersionedSqlIT {
         Statements.run(owner, sql.stepsScript() + sql.functionsScript());
     }
 
+    private AsyncPartitionStore openAs(String user) {
+        return PartitionStores.open(
+                PartitionOptions.of(ID, PartitionOptions.Kind.POSTGRES, "127.0.0.1", server.port(), server.database())
+                        .withCredentials(Optional.of(user), Optional.empty()));
+    }
+
     /** Returns the store's warnings about its SQL. */
     private List<String> startAs(String user) {
-        PartitionOptions options = PartitionOptions.of(
-                        ID, PartitionOptions.Kind.POSTGRES, "127.0.0.1", server.port(), server.database())
-                .withCredentials(Optional.of(user), Optional.empty());
-        try (PartitionStore store = PartitionStores.open(options)) {
+        try (PartitionStore store = openAs(user)) {
             store.initialize(new DefaultRule(List.of(ID), 1));
             return store.warnings().stream()
                     .filter(warning -> warning.contains("foreshard init"))

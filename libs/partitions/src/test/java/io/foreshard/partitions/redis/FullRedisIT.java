@@ -114,7 +114,9 @@ class FullRedisIT {
 
         SOON.until(
                 "the value is erased",
-                () -> store.eraseExpired(PartitionStore.ItemPage.START, 100).erased() == 1);
+                () -> store.sweep(PartitionStore.ItemPage.START, 100, Duration.ofHours(1))
+                                .erased()
+                        == 1);
         WriteOutcome.Accepted removed = write(store, ITEM, 1, new Mutation.HashRemove(Set.of(Bytes.utf8("a"))));
 
         assertEquals(new Mutation.Reply.Amount(1), removed.reply());
@@ -125,12 +127,14 @@ class FullRedisIT {
     void it_can_leave_the_default_rule_and_hand_its_customers_over() {
         write(store, ITEM, 1, put("one"));
         admin.hdel("fs:meta", "lists_complete");
+        admin.hset("fs:meta", "schema", "1");
         limitTo(1);
         Map<String, Home> homes = Map.of("ada", new Home(HERE, 1));
         DefaultRule without = new DefaultRule(List.of(THERE), 2);
         Home next = new Home(THERE, 3);
 
-        store.completeKnown();
+        assertTrue(store.conversion().raiseSchemaVersion());
+        assertTrue(store.conversion().completeLists());
         assertEquals(homes, store.noteHomes(homes, 1, 1));
         store.initialize(without);
         assertTrue(store.handOverCustomer("ada", next));

@@ -45,20 +45,16 @@ class RedisChangeLogIT {
     }
 
     @Test
-    void onlyAStoreThatEarlierReleasesRefuseLogsABatchAsOneEntry() {
+    void aBatchIsLoggedAsOneEntry() {
         write(10);
-        assertEquals(10, streamLength());
-
-        store.allowForgetting();
-        write(10);
-        assertEquals(11, streamLength());
+        write(1);
+        assertEquals(2, streamLength());
     }
 
     @ParameterizedTest
     @ValueSource(ints = {1, 7, 20, 1_000})
     void pagesOfAnySizeShowEachWriteOnce(int limit) {
-        write(5);
-        store.allowForgetting();
+        List.of(1, 1, 1, 1, 1).forEach(this::write);
         List.of(20, 1, 70, 2).forEach(this::write);
 
         assertEquals(written, readFrom(0, limit));
@@ -67,7 +63,7 @@ class RedisChangeLogIT {
 
     @Test
     void aTrimWithinABatchHidesItsEarlierWrites() {
-        store.allowForgetting();
+
         write(20);
 
         store.trim(8);
@@ -77,7 +73,7 @@ class RedisChangeLogIT {
 
     @Test
     void theCapCountsWritesAndNotBatches() {
-        store.allowForgetting();
+
         List.of(10, 10, 10, 10).forEach(this::write);
 
         assertEquals(0, store.trimming().capLog(40));

@@ -45,17 +45,6 @@ class RedisForgettingIT extends RemovalContractTest {
         return there;
     }
 
-    /** Releases up to 0.5 open only version 1. */
-    @Test
-    void aStoreThatForgetsHasAnotherSchemaVersionAndStillOpens() {
-        try (Jedis admin = new Jedis("127.0.0.1", thereServer.port())) {
-            assertEquals("1", admin.hget("fs:meta", "schema"));
-            there.allowForgetting();
-            assertEquals("2", admin.hget("fs:meta", "schema"));
-        }
-        there.initialize(RULE);
-    }
-
     /** Forgetting is how a full store gets its memory back. */
     @Test
     void aFullStoreForgetsAndKeepsNoKey() throws InterruptedException {

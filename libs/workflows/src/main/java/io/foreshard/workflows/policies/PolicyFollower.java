@@ -9,7 +9,6 @@ import io.foreshard.controlplane.controls.PolicyAcks;
 import io.foreshard.controlplane.controls.PolicyAcks.Ack;
 import io.foreshard.controlplane.controls.PolicyAcks.Participant;
 import io.foreshard.controlplane.controls.PolicyRegister;
-import io.foreshard.controlplane.controls.PolicyRegister.Stored;
 import io.foreshard.core.policy.OperatorPolicy;
 import io.foreshard.core.policy.PolicyKnowledge;
 import io.foreshard.core.policy.PolicyKnowledge.SnapshotUse;
@@ -68,7 +67,7 @@ public final class PolicyFollower implements AutoCloseable {
     private final LimitedLog losses = LimitedLog.oncePerOutage(LOG);
 
     private volatile PolicyKnowledge knowledge;
-    private volatile Stored stored = Stored.NOTHING;
+    private volatile StoredPolicies stored = StoredPolicies.NOTHING;
     private volatile @Nullable Set<OperatorPolicy> applied;
     private volatile @Nullable Ack acknowledged;
 
@@ -135,12 +134,7 @@ public final class PolicyFollower implements AutoCloseable {
         return knowledge;
     }
 
-    /** Returns whether etcd names a policy that neither a server nor a snapshot has given since the start. */
-    public boolean lacksPolicies() {
-        return knowledge.lacksPolicies();
-    }
-
-    Stored stored() {
+    StoredPolicies stored() {
         return stored;
     }
 
@@ -153,7 +147,7 @@ public final class PolicyFollower implements AutoCloseable {
     /** @throws ControlPlaneException if etcd fails; the known policies stay in force */
     public void followEtcd() {
         try {
-            if (!hasAcknowledged() || register.revision() != stored.revision()) {
+            if (!hasAcknowledged() || stored.lacksStep() || register.revision() != stored.revision()) {
                 take(register.read());
                 afterEtcdHasChanged.run();
             }
@@ -166,13 +160,9 @@ public final class PolicyFollower implements AutoCloseable {
         acknowledge();
     }
 
-    private void take(Stored read) {
-        learn(known -> known.afterEtcdRead(valuesOf(read)));
+    private void take(StoredPolicies read) {
+        learn(known -> known.afterEtcdRead(read));
         stored = read;
-    }
-
-    static StoredPolicies valuesOf(Stored read) {
-        return new StoredPolicies(read.versions(), read.names(), read.revision(), read.complete());
     }
 
     private void acknowledge() {
@@ -253,11 +243,8 @@ public final class PolicyFollower implements AutoCloseable {
             apply(next.policies().orElseThrow());
         }
         knowledge = next;
-        if (!next.lostPolicies().isEmpty()) {
-            losses.warn(
-                    "policies {} were set and are neither in etcd nor in the topic, so nothing is created or moved; run"
-                            + " 'foreshard policy set' or 'policy remove' for each of them",
-                    next.lostPolicies());
+        if (next.lacksPolicies()) {
+            losses.warn("etcd lacks a step of this release, so nothing is created or moved; run foreshard init");
         }
     }
 

@@ -1,7 +1,7 @@
 package io.foreshard.workflows.policies;
 
-import io.foreshard.controlplane.controls.PolicyRegister;
 import io.foreshard.core.PartitionId;
+import io.foreshard.core.policy.StoredPolicies;
 import io.foreshard.core.recovery.StoreProof;
 import io.foreshard.partitions.StoreGate;
 import io.foreshard.runtime.Backoff;
@@ -17,7 +17,7 @@ public final class PolicySnapshotUpdater {
     private static final Duration INTERVAL = Duration.ofMillis(250);
     private static final Backoff RETRIES = Backoff.doubling(INTERVAL, Duration.ofSeconds(2));
 
-    /** This finds what no process reports, such as key rules that a sidecar of an earlier release has changed. */
+    /** This finds what no process reports, such as key rules that a sidecar has changed just before its end. */
     private static final Duration COMPARE_EVERY = Duration.ofSeconds(10);
 
     private final PolicySnapshotWriter writer;
@@ -47,7 +47,7 @@ public final class PolicySnapshotUpdater {
     }
 
     private void runRound(PolicySnapshotWriter.IfAbsent ifAbsent) throws InterruptedException {
-        PolicyRegister.Stored stored = follower.stored();
+        StoredPolicies stored = follower.stored();
         Optional<StoreProof> proof = guard.options().gate().flatMap(StoreGate::admitted);
         Compared present =
                 new Compared(stored.revision(), proof.map(StoreProof::server), proof.flatMap(StoreProof::partition));

@@ -5,7 +5,6 @@ import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.configuration.PartitionConfiguration;
 import io.foreshard.controlplane.client.EtcdClient;
 import io.foreshard.controlplane.controls.PolicyRegister;
-import io.foreshard.controlplane.controls.PolicyRegister.Stored;
 import io.foreshard.controlplane.controls.SnapshotAcks;
 import io.foreshard.controlplane.members.KeyRuleRegister;
 import io.foreshard.controlplane.recovery.StoreRegister;
@@ -15,6 +14,7 @@ import io.foreshard.core.policy.SnapshotProtocol;
 import io.foreshard.core.policy.SnapshotSignal;
 import io.foreshard.core.policy.SnapshotUpdate;
 import io.foreshard.core.policy.SnapshotUpdate.Phase;
+import io.foreshard.core.policy.StoredPolicies;
 import io.foreshard.core.recovery.SnapshotAck;
 import io.foreshard.core.store.Bytes;
 import io.foreshard.core.store.StoreException;
@@ -39,7 +39,7 @@ public final class PolicySnapshotWriter {
     private final Map<PartitionId, PartitionConfiguration> partitions;
     private final PolicyRegister register;
     private final SnapshotAcks acks;
-    private volatile Encoded latest = Encoded.of(Stored.NOTHING);
+    private volatile Encoded latest = Encoded.of(StoredPolicies.NOTHING);
 
     /** Says what becomes of a store without a snapshot. Only a sidecar of its region creates one, since changes have to wait for that store from then on. */
     public enum IfAbsent {
@@ -47,8 +47,8 @@ public final class PolicySnapshotWriter {
         SKIP
     }
 
-    private record Encoded(Stored stored, Supplier<SnapshotBody> body) {
-        static Encoded of(Stored stored) {
+    private record Encoded(StoredPolicies stored, Supplier<SnapshotBody> body) {
+        static Encoded of(StoredPolicies stored) {
             return new Encoded(stored, Suppliers.memoize(() -> SnapshotBody.of(stored.versions())));
         }
     }
@@ -61,7 +61,7 @@ public final class PolicySnapshotWriter {
     }
 
     /** Takes what this process has read anyway, which saves reading all policies again. */
-    void offer(Stored stored) {
+    void offer(StoredPolicies stored) {
         if (!stored.equals(latest.stored())) {
             latest = Encoded.of(stored);
         }
@@ -130,7 +130,7 @@ public final class PolicySnapshotWriter {
             if (effect instanceof SnapshotEffect.ReadPolicies) {
                 Encoded policies = readPolicies();
                 body = policies.body().get();
-                return new SnapshotSignal.PoliciesRead(PolicyFollower.valuesOf(policies.stored()), body.digest());
+                return new SnapshotSignal.PoliciesRead(policies.stored(), body.digest());
             }
             if (effect instanceof SnapshotEffect.ReadKeyRules) {
                 KeyRuleRegister.Registered rules = new KeyRuleRegister(etcd).read();

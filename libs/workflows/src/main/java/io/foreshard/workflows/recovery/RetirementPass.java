@@ -90,7 +90,7 @@ public final class RetirementPass {
     public boolean run(Collection<? extends AsyncPartitionStore> searched, BooleanSupplier continues) {
         new RetirementDriver(etcd, stores).finish();
         for (AsyncPartitionStore store : stores.values()) {
-            store.allowForgetting();
+
             new RetirementCatchUp(etcd, store).run();
         }
         raiseHorizons();

@@ -162,6 +162,9 @@ public final class StoreGuard implements AutoCloseable {
             report(new GuardSignal.EtcdFailed());
             if (state.phase() == Phase.PROVING_WITHOUT_ETCD) {
                 goWithoutEtcd();
+            } else if (gate.lacksStep()) {
+                // init may have converted the store from a region that has etcd.
+                boolean unused = gate.observe(examiner.prove());
             }
             throw e;
         }

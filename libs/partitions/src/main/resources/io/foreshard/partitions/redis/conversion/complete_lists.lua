@@ -1,7 +1,6 @@
--- Release 0.1 took an item off its customer's list once it had moved away. This puts one page of such items back, and returns the next cursor.
+-- Puts one page of the items that have moved away back on their customers' lists, and returns the next cursor.
 local cursor, limit = ARGV[1], ARGV[2]
-if redis.call('HEXISTS', META, 'lists_complete') == 1 then return {'0'} end
-continue_when_full() -- so that a full partition can be evacuated
+continue_when_full()
 local found = redis.call('SCAN', cursor, 'MATCH', item_key('*', '*'), 'COUNT', limit)
 for _, key in ipairs(found[2]) do
     if redis.call('HGET', key, 'role') == 'RELEASED' then

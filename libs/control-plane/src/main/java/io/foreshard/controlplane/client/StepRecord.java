@@ -1,0 +1,61 @@
+package io.foreshard.controlplane.client;
+
+import io.etcd.jetcd.KeyValue;
+import io.etcd.jetcd.kv.TxnResponse;
+import io.etcd.jetcd.op.Op;
+import java.util.List;
+import java.util.Optional;
+
+/** Says how many of the numbered steps of {@code foreshard init} the data in etcd has taken. The number only grows. Thread-safe; calls block. */
+public record StepRecord(EtcdClient client) {
+
+    /** The number of steps that this release knows, and needs. */
+    public static final int LATEST = 5;
+
+    private static final String STEP = "step";
+
+    /** Returns the writes that a new deployment makes together with its default rule, since it has nothing to convert. */
+    public List<Op> ofNewDeployment() {
+        return List.of(put(LATEST), Ops.put(client.keys().forgetting(), Json.bytes(Json.object())));
+    }
+
+    public long reached() {
+        return number(client.find(client.keys().initStep()));
+    }
+
+    /** Returns false for an etcd without a default rule, which holds no deployment yet, or has lost it. */
+    public boolean lacksStep() {
+        TxnResponse found = client.await(client.readAll(
+                "the steps of foreshard init",
+                List.of(Ops.get(client.keys().rule()), Ops.get(client.keys().initStep()))));
+        return Ops.found(found, 0).isPresent() && number(Ops.found(found, 1)) < LATEST;
+    }
+
+    /** @throws ControlPlaneException if a step is missing, or etcd does not answer */
+    public void requireAll() {
+        if (lacksStep()) {
+            throw new ControlPlaneException(
+                    ControlPlaneException.Code.BROKEN, "etcd lacks a step of this release; run foreshard init");
+        }
+    }
+
+    /** Records a step that is complete, unless etcd has a later one. */
+    public void record(int step) {
+        String key = client.keys().initStep();
+        for (Optional<KeyValue> held = client.find(key); number(held) < step; held = client.find(key)) {
+            var unused = client.change(
+                    "record step " + step,
+                    List.of(Ops.unchanged(
+                            key, held.map(KeyValue::getModRevision).orElse(0L))),
+                    put(step));
+        }
+    }
+
+    private Op put(int step) {
+        return Ops.put(client.keys().initStep(), Json.of(STEP, step));
+    }
+
+    private static long number(Optional<KeyValue> stored) {
+        return stored.map(entry -> Json.number(entry, STEP)).orElse(0L);
+    }
+}

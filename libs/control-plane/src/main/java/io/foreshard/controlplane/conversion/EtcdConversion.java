@@ -1,0 +1,100 @@
+package io.foreshard.controlplane.conversion;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.etcd.jetcd.KeyValue;
+import io.etcd.jetcd.op.Op;
+import io.foreshard.controlplane.client.EtcdClient;
+import io.foreshard.controlplane.client.EtcdKeys;
+import io.foreshard.controlplane.client.Json;
+import io.foreshard.controlplane.client.Ops;
+import io.foreshard.controlplane.controls.ControlEntry;
+import io.foreshard.controlplane.controls.PolicyRegister;
+import io.foreshard.controlplane.members.Membership;
+import io.foreshard.controlplane.shardmap.MapCodec;
+import io.foreshard.controlplane.shardmap.ShardMap;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+
+/** The calls by which the steps convert etcd. Each may be repeated, and may run beside the services. Thread-safe; calls block. */
+public record EtcdConversion(EtcdClient client) {
+
+    /** Returns the executors and sidecars that hold a lease and do not know version floors and pins, such as {@code sidecar eu-west-17}. */
+    public Set<String> processesWithoutPins() {
+        EtcdKeys keys = client.keys();
+        Set<String> found = new TreeSet<>();
+        client.list(keys.members()).stream()
+                .filter(member -> !knowsPins(member))
+                .forEach(member -> found.add("executor " + Json.text(member, "id")));
+        // The first sidecars did not register, and show only while they publish a change log.
+        List<String> sidecars = new ArrayList<>();
+        client.list(keys.election("change-publisher-")).forEach(role -> sidecars.add(Json.text(role, "leader")));
+        List<KeyValue> registered = client.list(keys.sidecars());
+        registered.forEach(sidecar -> sidecars.removeIf(Json.text(sidecar, "id")::equals));
+        registered.stream().filter(one -> !knowsPins(one)).forEach(one -> sidecars.add(Json.text(one, "id")));
+        sidecars.forEach(name -> found.add("sidecar " + name));
+        return found;
+    }
+
+    private static boolean knowsPins(KeyValue member) {
+        return Json.read(member, node -> node.path(Membership.LEVEL).asLong()) >= Membership.PROTOCOL_LEVEL;
+    }
+
+    public boolean isForgetting() {
+        return client.find(client.keys().forgetting()).isPresent();
+    }
+
+    /** Writes the default rule in its present version, with the same epoch. A process without pins can then neither start, nor begin a move or a handover. */
+    public void rewriteRule() {
+        rewriteRuleWith(List.of());
+    }
+
+    /** Lets the processes of release 0.6 forget keys. One of them may have written the rule in the former version until now. */
+    public void startForgetting() {
+        rewriteRuleWith(List.of(Ops.put(client.keys().forgetting(), Json.bytes(Json.object()))));
+    }
+
+    private void rewriteRuleWith(List<Op> further) {
+        String key = client.keys().rule();
+        boolean isWritten = false;
+        while (!isWritten) {
+            KeyValue rule = client.find(key).orElseThrow(new ShardMap(client)::noRule);
+            List<Op> writes = new ArrayList<>(further);
+            writes.add(Ops.put(key, MapCodec.encodeRuleAtItsEpoch(MapCodec.rule(rule))));
+            isWritten = client.change(
+                            "rewrite the default rule",
+                            List.of(Ops.unchanged(key, rule.getModRevision())),
+                            writes.toArray(Op[]::new))
+                    .isSucceeded();
+        }
+    }
+
+    /** Returns the policies of which etcd has only the name, in order. The versions are read last, so that they cover the names. */
+    public List<String> policiesWithoutVersion() {
+        String prefix = client.keys().policies();
+        List<KeyValue> names = client.list(prefix);
+        Set<String> known =
+                new PolicyRegister(client).read().versions().byName().keySet();
+        return names.stream()
+                .map(entry -> EtcdKeys.text(entry.getKey()).substring(prefix.length()))
+                .filter(name -> !known.contains(name))
+                .toList();
+    }
+
+    /** Gives this time to each pause that has none. One that an operator has changed meanwhile has a time, and one that cannot be read stays as it is. */
+    public void datePauses(Instant since) {
+        for (KeyValue pause : client.list(client.keys().controls() + "pause/")) {
+            if (ControlEntry.meets(pause, node -> node.has("reason") && !node.has("since"))) {
+                String key = EtcdKeys.text(pause.getKey());
+                ObjectNode dated = Json.read(pause, JsonNode::deepCopy);
+                var unused = client.change(
+                        "date " + key,
+                        List.of(Ops.unchanged(key, pause.getModRevision())),
+                        Ops.put(key, Json.bytes(dated.put("since", since.toEpochMilli()))));
+            }
+        }
+    }
+}

@@ -1,0 +1,154 @@
+package io.foreshard.operations.steps;
+
+import io.foreshard.controlplane.client.EtcdClient;
+import io.foreshard.controlplane.conversion.EtcdConversion;
+import io.foreshard.controlplane.homes.ErasureRegister;
+import io.foreshard.controlplane.homes.Reservations;
+import io.foreshard.controlplane.members.KeyRuleRegister;
+import io.foreshard.controlplane.members.Membership;
+import io.foreshard.controlplane.migrations.MigrationRecordStore;
+import io.foreshard.controlplane.shardmap.ShardMap;
+import io.foreshard.core.DefaultRule;
+import io.foreshard.core.PartitionId;
+import io.foreshard.core.Region;
+import io.foreshard.core.migration.MigrationRecord;
+import io.foreshard.core.migration.MigrationState;
+import io.foreshard.core.migration.StoredRecord;
+import io.foreshard.operations.OperationException;
+import io.foreshard.operations.Servers;
+import io.foreshard.operations.status.ServerChecks;
+import io.foreshard.partitions.AsyncPartitionStore;
+import io.foreshard.workflows.homes.CustomerAssignments;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/**
+ * Prepares a deployment for stores that forget keys. Releases up to 0.5 know neither version floors nor pins, so beside them, or after a move or a handover
+ * that they have begun, a forgotten key could lose its home. The stores get their new version only afterwards, because a sidecar without etcd goes by that
+ * alone. For one thread; calls block.
+ */
+record ForgettingStep(Servers servers, Map<PartitionId, AsyncPartitionStore> stores, Consumer<String> onWait) {
+
+    /** A sidecar's lease lasts five seconds, and an etcd that has just started adds its election timeout to every lease. */
+    private static final Duration LEASE_MARGIN = Duration.ofSeconds(10);
+
+    private static final Duration POLL = Duration.ofMillis(200);
+
+    void convertEtcd() {
+        EtcdConversion etcd = new EtcdConversion(servers.etcd());
+        if (etcd.isForgetting()) {
+            return; // release 0.6 has done all this
+        }
+        requireAllStores();
+        // If only etcd was lost or restored, the stores have kept the earlier releases out all along.
+        boolean hasOpenStore = stores.values().stream()
+                .anyMatch(store -> store.stamps().prove().lacksStep());
+        await(() -> earlierProcesses(etcd).or(() -> hasOpenStore ? silentRegions() : Optional.empty()));
+        etcd.rewriteRule();
+        // One may have started before the rule refused it.
+        await(() -> earlierProcesses(etcd));
+        pinSourcesOfMoves();
+        completeReservations();
+        etcd.startForgetting();
+    }
+
+    private void requireAllStores() {
+        Set<PartitionId> missing =
+                new TreeSet<>(servers.configuration().partitions().keySet());
+        missing.removeAll(stores.keySet());
+        if (!missing.isEmpty()) {
+            throw OperationException.refused(
+                    "step 1 needs all partitions; run foreshard init again once " + missing + " can be used");
+        }
+    }
+
+    private static Optional<String> earlierProcesses(EtcdConversion etcd) {
+        Set<String> running = etcd.processesWithoutPins();
+        return running.isEmpty()
+                ? Optional.empty()
+                : Optional.of("a release before 0.6 is running; stop " + String.join(", ", running));
+    }
+
+    /** A region that is cut off shows no process. That is expected only of a deployment that is stopped as a whole. */
+    private Optional<String> silentRegions() {
+        Set<String> heard = new KeyRuleRegister(servers.etcd()).countByRegion().keySet();
+        List<String> silent = servers.configuration().sidecars().keySet().stream()
+                .map(Region::name)
+                .filter(region -> !heard.contains(region))
+                .toList();
+        boolean isStopped = heard.isEmpty() && Membership.list(servers.etcd()).isEmpty();
+        return isStopped || silent.isEmpty()
+                ? Optional.empty()
+                : Optional.of("no sidecar of " + String.join(", ", silent)
+                        + " is in contact with etcd, so one of a release before 0.6 may be running there;"
+                        + " start or reconnect one of release 0.6, or stop all processes");
+    }
+
+    private void pinSourcesOfMoves() {
+        ShardMap map = new ShardMap(servers.etcd());
+        DefaultRule rule = map.rule().orElseThrow(map::noRule);
+        for (StoredRecord stored : new MigrationRecordStore(servers.etcd()).listAll()) {
+            MigrationRecord move = stored.record();
+            AsyncPartitionStore source = stores.get(move.sourceHome().partition());
+            if (source != null && move.state() != MigrationState.COOLDOWN && !rule.isOfTables(move.item())) {
+                var unused = source.pinItems(List.of(move.item()));
+            }
+        }
+    }
+
+    /** No sidecar may be running that would complete them. The reservation of a customer that an erasure has closed has reached no store. */
+    private void completeReservations() {
+        EtcdClient client = servers.etcd();
+        Reservations reservations = new Reservations(client);
+        Set<String> open = new HashSet<>(reservations.customers());
+        open.removeAll(new ErasureRegister(client).closedCustomers());
+        if (open.isEmpty()) {
+            return;
+        }
+        stores.forEach(this::requireTrusted);
+        await(() -> {
+            new CustomerAssignments(client, stores).completeAll();
+            open.retainAll(Set.copyOf(reservations.customers()));
+            return open.isEmpty()
+                    ? Optional.empty()
+                    : Optional.of("the homes of " + open.size() + " customers are still being changed");
+        });
+    }
+
+    private void requireTrusted(PartitionId id, AsyncPartitionStore store) {
+        try {
+            new ServerChecks(servers)
+                    .requireTrusted(servers.configuration().partition(id).orElseThrow(), store);
+        } catch (OperationException e) {
+            throw new OperationException(
+                    OperationException.Kind.REFUSED, "step 1 cannot use partition " + id + ": " + e.getMessage(), e);
+        }
+    }
+
+    /** A process that was killed, or is in a backup of etcd, shows until its lease ends. */
+    private void await(Supplier<Optional<String>> obstacle) {
+        Duration timeout = servers.configuration().executor().leaseTimeToLive().plus(LEASE_MARGIN);
+        long deadline = System.nanoTime() + timeout.toNanos();
+        Optional<String> found = obstacle.get();
+        found.ifPresent(why -> onWait.accept("for up to " + timeout.toSeconds() + " s: " + why));
+        while (found.isPresent()) {
+            if (System.nanoTime() - deadline > 0) {
+                throw OperationException.refused("step 1 was not taken, because " + found.get());
+            }
+            try {
+                Thread.sleep(POLL.toMillis());
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                throw OperationException.unavailable("interrupted; run foreshard init again", e);
+            }
+            found = obstacle.get();
+        }
+    }
+}
