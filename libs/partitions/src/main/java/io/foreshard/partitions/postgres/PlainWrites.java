@@ -25,9 +25,9 @@ import java.util.Optional;
  *
  * <p>A batch goes to {@code apply_plain}, which takes the items' locks in the usual order and then writes all rows in one statement. A single SET goes to
  * {@code apply_set}, which has less to set up. Both pass what may fail to {@code apply_mutation} in the same transaction, such as a repeated operation, a
- * frozen item or the second write of one item. If the store lacks these functions, they are tried again every five minutes.
+ * frozen item or the second write of one item.
  *
- * <p>A store also lacks them if its owner has not granted them, and then takes its writes row by row.
+ * <p>A store whose owner has not granted these functions takes its writes row by row, and they are tried again every five minutes.
  */
 final class PlainWrites {
 
@@ -37,15 +37,11 @@ final class PlainWrites {
     private static final String APPLY_PLAIN =
             "SELECT * FROM foreshard.apply_plain(?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)"
                     + PostgresStatements.IF_IN_TIME;
-    private static final String UNDEFINED_FUNCTION = "42883";
 
     /** The sum of two numbers of 18 digits cannot overflow. */
     private static final long MAX_AMOUNT = 999_999_999_999_999_999L;
 
-    /**
-     * A store lacks the functions until its owner has updated it, and a database may withhold new functions from the services' role. Each attempt costs a round
-     * trip and a line in the server's log.
-     */
+    /** A database may withhold functions from the services' role. Each attempt costs a round trip and a line in the server's log. */
     static final Duration PAUSE_WITHOUT_FUNCTIONS = Duration.ofMinutes(5);
 
     private final PostgresWrites rowByRow;
@@ -76,8 +72,7 @@ final class PlainWrites {
     }
 
     private void pauseOrThrow(SQLException failure) throws SQLException {
-        String state = failure.getSQLState();
-        if (!UNDEFINED_FUNCTION.equals(state) && !PostgresFailures.NO_PRIVILEGE.equals(state)) {
+        if (!PostgresFailures.NO_PRIVILEGE.equals(failure.getSQLState())) {
             throw failure;
         }
         usableFromNanos = ticker.nanos() + PAUSE_WITHOUT_FUNCTIONS.toNanos();

@@ -170,22 +170,6 @@ class PostgresPartitionStoreIT extends PartitionStoreContractTest
         }
     }
 
-    /** Release 0.1 made stores without it, and whoever starts this one may have no right to add it. */
-    @Test
-    void aStoreWithoutTheFunctionForBatchesTakesThemOneByOne() {
-        execute(hereServer, DATABASE, List.of("DROP FUNCTION foreshard.apply_plain, foreshard.apply_set"));
-        // The shared store would avoid these functions for the rest of the contract.
-        try (PartitionStore service = open(HERE, hereServer, "foreshard_services")) {
-            StoreFixture.write(service, itemAt(HERE), 1, StoreFixture.put("v"));
-            assertEquals(1, transactionsOf(service, batch(50)));
-            execute(hereServer, DATABASE, List.of("DROP FUNCTION foreshard.number_change"));
-            assertEquals(50, transactionsOf(service, batch(50)));
-        } finally {
-            open(HERE, hereServer, OWNER).close();
-        }
-        assertEquals(1, transactionsOf(here, batch(50)));
-    }
-
     /** Of a user who may use the tables and create nothing, in a database that takes no writes for now. */
     @Test
     void aStoreThatIsThereNeedsNeitherRightsToCreateNorWritesToStart() {
