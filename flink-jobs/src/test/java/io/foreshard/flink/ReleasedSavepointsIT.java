@@ -8,11 +8,17 @@ import io.foreshard.configuration.document.ConfigurationDocument;
 import io.foreshard.core.ItemId;
 import io.foreshard.schemas.AccessEvent;
 import io.foreshard.schemas.AccessRun;
+import io.foreshard.schemas.CustomerQuery;
+import io.foreshard.schemas.CustomerReport;
 import io.foreshard.schemas.LedgerEntry;
 import io.foreshard.schemas.LedgerKind;
+import io.foreshard.schemas.MigrationEvent;
+import io.foreshard.schemas.MoveOutcome;
 import io.foreshard.schemas.Operation;
 import io.foreshard.schemas.PreviousRun;
+import io.foreshard.schemas.QueryKind;
 import io.foreshard.schemas.RegionAnswers;
+import io.foreshard.schemas.ReportingJob;
 import io.foreshard.schemas.codec.RecordCodec;
 import io.foreshard.schemas.codec.Topic;
 import io.foreshard.servers.KafkaServer;
@@ -40,6 +46,9 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Both jobs continue from the savepoints that each release took of them, leave no state behind, and can store their state again.
  * What the state must hold is known from the records that the release wrote to its topics.
+ *
+ * <p>The state is in RocksDB, as the manual recommends. That keeps old bytes until they are read, and migrates records whose schema has changed. The
+ * {@code StoredStateTest} of each job restores to the heap.
  */
 class ReleasedSavepointsIT {
 
@@ -71,7 +80,9 @@ class ReleasedSavepointsIT {
     @BeforeAll
     static void start() throws Exception {
         kafka = SharedKafka.get();
-        flink = JobCluster.start(folder.resolve("checkpoints"), new Configuration());
+        Configuration settings = new Configuration();
+        settings.setString("state.backend.type", "rocksdb");
+        flink = JobCluster.start(folder.resolve("checkpoints"), settings);
         release01 = Deployment.of("0.1", "", "us-east", "eu-west", "ap-northeast");
         release02 = Deployment.of("0.2", "rel2.", "us-east", "eu-west");
         release03 = Deployment.of("0.3", "rel3.", "us-east", "eu-west");
@@ -223,6 +234,33 @@ class ReleasedSavepointsIT {
         assertEquals(LedgerKind.STAY, stay.getKind());
         assertEquals("us-east", stay.getRegion());
         assertEquals(1, stay.getAccesses());
+    }
+
+    /** The release's events show one move of this customer. They had no field for the outcome. */
+    @Test
+    void thePlannerOfRelease06KnowsHowRecentMovesHaveEnded() throws Exception {
+        try (var reports = release06.topics().tail(Topic.CUSTOMER_REPORTS, CustomerReport.class)) {
+            JobID job = submit(release06, MigrationPlanner.class);
+            CustomerQuery query = CustomerQuery.newBuilder()
+                    .setId("moves")
+                    .setKind(QueryKind.EXPLAIN)
+                    .setCustomerId("commuter")
+                    .setTimestamp(System.currentTimeMillis())
+                    .build();
+            release06
+                    .topics()
+                    .write(
+                            Topic.CUSTOMER_QUERIES,
+                            "commuter",
+                            RecordCodec.of(CustomerQuery.class).encode(query));
+            CustomerReport report = await(
+                    reports, found -> found.getQueryId().equals("moves") && found.getJob() == ReportingJob.PLANNER);
+            stopWithSavepoint(job);
+            assertEquals(
+                    Map.of("m-9d3e82e44ddce40c-53-1799148000000", MoveOutcome.MOVED),
+                    report.getMoves().stream()
+                            .collect(toMap(MigrationEvent::getMigrationId, MigrationEvent::getOutcome)));
+        }
     }
 
     /** Restores the analyzer, accesses an item from a region, and returns the run that this access begins. */

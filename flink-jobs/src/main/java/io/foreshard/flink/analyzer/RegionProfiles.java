@@ -3,6 +3,7 @@ package io.foreshard.flink.analyzer;
 import io.foreshard.core.Region;
 import io.foreshard.core.mobility.PopulationProfile;
 import io.foreshard.core.mobility.PopulationProfiles;
+import io.foreshard.core.savepoint.OldProfiles;
 import io.foreshard.flink.savepoint.OldAnalyzerState;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -48,13 +49,16 @@ final class RegionProfiles implements PopulationProfiles {
         for (RegionSnapshot snapshot : all) {
             Region region = new Region(snapshot.region());
             if (rescaled) {
-                pooled.computeIfAbsent(region, unseen -> new ArrayList<>())
-                        .add(PopulationProfile.fromBytes(snapshot.bytes()));
+                pooled.computeIfAbsent(region, unseen -> new ArrayList<>()).add(profileIn(snapshot));
             } else if (snapshot.instance() == instance) {
-                restored.profiles.put(region, PopulationProfile.fromBytes(snapshot.bytes()));
+                restored.profiles.put(region, profileIn(snapshot));
             }
         }
         pooled.forEach((region, parts) -> restored.profiles.put(region, PopulationProfile.shareOf(parts, parallelism)));
         return restored;
+    }
+
+    private static PopulationProfile profileIn(RegionSnapshot snapshot) {
+        return PopulationProfile.fromBytes(OldProfiles.toPresent(snapshot.bytes()));
     }
 }

@@ -1,6 +1,5 @@
 package io.foreshard.flink.analyzer;
 
-import io.foreshard.core.savepoint.OldProfiles;
 import io.foreshard.flink.wire.ValueCodec;
 import io.foreshard.flink.wire.ValueType;
 import java.io.IOException;
@@ -31,7 +30,7 @@ record RegionSnapshot(String region, int instance, byte[] bytes) {
             int instance = in.readInt();
             byte[] bytes = new byte[in.readInt()];
             in.readFully(bytes);
-            return new RegionSnapshot(region, instance, OldProfiles.toPresent(bytes));
+            return new RegionSnapshot(region, instance, bytes);
         }
     }
 }

@@ -3,7 +3,7 @@ package io.foreshard.flink.planner;
 import io.foreshard.core.StableHash;
 import io.foreshard.core.placement.ItemPlacement;
 import io.foreshard.flink.savepoint.OldPlannedItems;
-import io.foreshard.flink.wire.Compression;
+import io.foreshard.flink.state.Compression;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;

@@ -1,6 +1,6 @@
 package io.foreshard.flink.savepoint;
 
-import io.foreshard.flink.wire.Compression;
+import io.foreshard.flink.state.Compression;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.util.Arrays;

@@ -1,5 +1,5 @@
 /**
- * Keeps the most used entries of an operator's keyed state unpacked in memory.
+ * Makes an operator's keyed state cheap: it keeps the most used entries unpacked in memory, compresses values, and visits customers in bounded steps.
  *
  * <p>This package is internal and may change in any release.
  */

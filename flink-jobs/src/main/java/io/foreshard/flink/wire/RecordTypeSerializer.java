@@ -1,7 +1,6 @@
 package io.foreshard.flink.wire;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
+import io.foreshard.flink.savepoint.RecordsInFlight;
 import io.foreshard.schemas.codec.RecordCodec;
 import io.foreshard.schemas.codec.SchemaSource;
 import io.foreshard.schemas.codec.SingleObject;
@@ -12,16 +11,12 @@ import org.apache.avro.specific.SpecificRecord;
 import org.apache.flink.api.common.typeutils.TypeSerializerSnapshot;
 import org.apache.flink.core.memory.DataInputView;
 import org.apache.flink.core.memory.DataOutputView;
-import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.jspecify.annotations.Nullable;
 
 /** Writes the length and the single-object bytes of a record; reads those of one older version too, if it was restored. */
 public final class RecordTypeSerializer<T extends SpecificRecord> extends SharedSerializer<T> {
 
     private static final long serialVersionUID = 7497580069524792738L;
-
-    /** An unaligned checkpoint of release 0.6 can hold records in flight with their Kafka headers. Each precedes its record, behind this marker. */
-    private static final int HEADER_MARKER = Integer.MIN_VALUE;
 
     private final Class<T> type;
     private final @Nullable String writtenSchema;
@@ -62,14 +57,10 @@ public final class RecordTypeSerializer<T extends SpecificRecord> extends Shared
 
     @Override
     public T deserialize(DataInputView source) throws IOException {
-        RecordHeaders headers = new RecordHeaders();
-        int markerOrLength = source.readInt();
-        while (markerOrLength == HEADER_MARKER) {
-            headers.add(source.readUTF(), source.readUTF().getBytes(UTF_8));
-            markerOrLength = source.readInt();
-        }
-        return codec().tryDecode(WireBytes.readFully(markerOrLength, source), headers)
-                .orElseThrow();
+        int length = source.readInt();
+        return RecordsInFlight.beginsWithHeader(length)
+                ? RecordsInFlight.read(source, codec())
+                : codec().decode(WireBytes.readFully(length, source));
     }
 
     @Override

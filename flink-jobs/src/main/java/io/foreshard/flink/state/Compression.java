@@ -1,4 +1,4 @@
-package io.foreshard.flink.wire;
+package io.foreshard.flink.state;
 
 import net.jpountz.lz4.LZ4CompressorWithLength;
 import net.jpountz.lz4.LZ4DecompressorWithLength;
