@@ -3,11 +3,18 @@ package io.foreshard.flink;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.foreshard.configuration.document.ConfigurationDocument;
+import io.foreshard.schemas.MigrationEvent;
+import io.foreshard.schemas.MigrationRequest;
+import io.foreshard.schemas.MigrationState;
+import io.foreshard.schemas.MoveOutcome;
+import io.foreshard.schemas.Verdict;
+import io.foreshard.schemas.codec.RecordCodec;
 import io.foreshard.schemas.codec.Topic;
 import io.foreshard.servers.ManualPage;
 import io.foreshard.servers.SharedKafka;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -30,7 +37,8 @@ final class JsonDeployment implements AutoCloseable {
     JsonDeployment(Path folder) throws Exception {
         this.folder = folder;
         topics = TestTopics.create(brokers, SharedKafka.newPrefix(), Map.of(Topic.ACCESS_LOGS, 1));
-        for (String name : List.of("mobility-scores-json", "access-anomalies-json", "anomaly-updates-json")) {
+        for (String name : List.of(
+                "mobility-scores-json", "access-anomalies-json", "anomaly-updates-json", "migration-events-json")) {
             topics.createFurther(name);
         }
         flink = JobCluster.start(folder.resolve("checkpoints"));
@@ -45,6 +53,49 @@ final class JsonDeployment implements AutoCloseable {
                 .set("analyzer.jsonTopics", jsonTopics)
                 .write(file);
         return flink.submit(savepoint, AccessPatternAnalyzer.class, "--config", file.toString());
+    }
+
+    /** The planner follows every run, and its requests are valid for one second. */
+    JobID startPlanner(boolean jsonTopics, @Nullable String savepoint) throws Exception {
+        Path file = folder.resolve("planner.yaml");
+        TestConfiguration.document(folder, brokers)
+                .set("kafka.topicPrefix", topics.prefix())
+                .set("analyzer.jsonTopics", jsonTopics)
+                .set("controlGroup.share", 0)
+                .set("planner.policy", "follow-last")
+                .set("planner.requestDeadline", "1s")
+                .write(file);
+        return flink.submit(savepoint, MigrationPlanner.class, "--config", file.toString());
+    }
+
+    /** Publishes what an executor reports about the move of a customer's profile to America, whose id is m-CUSTOMER. */
+    void report(String customer, MigrationState state, MoveOutcome outcome) throws Exception {
+        Instant now = Instant.now();
+        MigrationRequest request = MigrationRequest.newBuilder()
+                .setId("m-" + customer)
+                .setCustomerId(customer)
+                .setItemId("profile")
+                .setSourcePartition("eu-west-1")
+                .setTargetPartition("us-east-1")
+                .setExpectedEpoch(1)
+                .setVerdict(Verdict.PROBATION)
+                .setCreatedAt(now.toEpochMilli())
+                .setDeadline(now.toEpochMilli())
+                .build();
+        MigrationEvent event = MigrationEvent.newBuilder(TestCustomers.event(request, state, 7, now))
+                .setOutcome(outcome)
+                .build();
+        topics.write(
+                Topic.MIGRATION_EVENTS,
+                customer,
+                RecordCodec.of(MigrationEvent.class).encode(event));
+    }
+
+    /** Logs a week of Alice's ordinary use, against which a burst is an anomaly. */
+    void accessForAWeek(long untilMillis) throws Exception {
+        for (int hours = 168; hours >= 0; hours--) {
+            access("eu-west", untilMillis - Duration.ofHours(hours).toMillis(), 6);
+        }
     }
 
     /** Logs accesses to Alice's profile. */

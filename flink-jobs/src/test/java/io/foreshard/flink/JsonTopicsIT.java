@@ -5,16 +5,24 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.foreshard.core.ItemId;
+import io.foreshard.schemas.AccessRun;
 import io.foreshard.schemas.AnomalyUpdate;
+import io.foreshard.schemas.MigrationEvent;
+import io.foreshard.schemas.MigrationState;
 import io.foreshard.schemas.MobilityScore;
+import io.foreshard.schemas.MoveOutcome;
+import io.foreshard.schemas.codec.RecordCodec;
 import io.foreshard.schemas.codec.Topic;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import org.apache.flink.api.common.JobID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The analyzer repeats its results in JSON on request, and its savepoint does not depend on that. */
+/** The jobs repeat records in JSON on request, and their savepoints do not depend on that. */
 @SuppressWarnings("try") // closing may be interrupted: then the test ends
 class JsonTopicsIT {
 
@@ -26,9 +34,7 @@ class JsonTopicsIT {
         try (JsonDeployment deployment = new JsonDeployment(folder);
                 var scores = deployment.topics.tail(Topic.MOBILITY_SCORES, MobilityScore.class)) {
             long now = System.currentTimeMillis();
-            for (int hours = 168; hours >= 0; hours--) {
-                deployment.access("eu-west", now - Duration.ofHours(hours).toMillis(), 6);
-            }
+            deployment.accessForAWeek(now);
             JobID job = deployment.startAnalyzer(true, null);
             JsonNode score = deployment.await("mobility-scores-json", "alice");
             assertEquals("eu-west", score.at("/forecasts/0/region").asText());
@@ -49,6 +55,49 @@ class JsonTopicsIT {
             assertEquals(
                     copies,
                     deployment.topics.readFurther("mobility-scores-json").size());
+            assertFalse(deployment.flink.wasRestarted(job));
+        }
+    }
+
+    @Test
+    void thePlannerCopiesItsOwnRefusalsAndTheExecutorsEventsWhileTheOptionIsOn() throws Exception {
+        try (JsonDeployment deployment = new JsonDeployment(folder);
+                var events = deployment.topics.tail(Topic.MIGRATION_EVENTS, MigrationEvent.class)) {
+            // The run is so old that its request has expired when it comes up for admission.
+            Instant past = Instant.now().minus(Duration.ofMinutes(10));
+            Instant day = past.truncatedTo(ChronoUnit.DAYS);
+            AccessRun any = Turns.of(new ItemId("alice", "profile"), "eu-west-1", 3, day, day.plus(Duration.ofDays(1)))
+                    .get(0);
+            AccessRun run = AccessRun.newBuilder(any)
+                    .setRegion("us-east")
+                    .setStart(past.toEpochMilli() - 100)
+                    .setLastAccess(past.toEpochMilli())
+                    .setLength(100)
+                    .setPrevious(null)
+                    .build();
+            deployment.topics.write(
+                    Topic.ACCESS_RUNS, "alice", RecordCodec.of(AccessRun.class).encode(run));
+
+            JobID job = deployment.startPlanner(true, null);
+            JsonNode refusal = deployment.await("migration-events-json", "EXPIRED");
+            assertEquals("planner", refusal.required("executor").asText());
+            assertEquals("REFUSED", refusal.required("outcome").asText());
+
+            job = deployment.startPlanner(false, deployment.flink.stop(job, folder.resolve("savepoints")));
+            deployment.flink.awaitCheckpoint(job);
+            job = deployment.startPlanner(true, deployment.flink.stop(job, folder.resolve("savepoints")));
+            deployment.report("bob", MigrationState.COMMITTED, MoveOutcome.MOVED);
+            assertEquals(
+                    "MOVED",
+                    deployment
+                            .await("migration-events-json", "bob")
+                            .required("outcome")
+                            .asText());
+
+            Eventually.holds(
+                    JsonDeployment.SOON, () -> events.read().size() == 2, () -> "each event once: " + events.read());
+            assertEquals(
+                    2, deployment.topics.readFurther("migration-events-json").size());
             assertFalse(deployment.flink.wasRestarted(job));
         }
     }

@@ -53,6 +53,7 @@ class JsonTopicsCommandIT {
 
         assertTrue(record.path("expires").toString().contains("mobility-scores-json"), record::toString);
         assertTrue(record.path("expires").toString().contains("anomaly-updates-json"), record::toString);
+        assertTrue(record.path("expires").toString().contains("migration-events-json"), record::toString);
         assertTrue(record.path("stays").toString().contains("access-anomalies-json"), record::toString);
     }
 

@@ -1,8 +1,10 @@
 package io.foreshard.flink.planner;
 
+import io.foreshard.configuration.JsonTopic;
 import io.foreshard.flink.queries.Queries;
 import io.foreshard.flink.state.StateCache;
 import io.foreshard.flink.topics.JobWiring;
+import io.foreshard.flink.topics.RecordSink;
 import io.foreshard.flink.topics.RecordSource;
 import io.foreshard.flink.wire.MapChanges;
 import io.foreshard.flink.wire.Received;
@@ -64,12 +66,13 @@ public final class PlannerGraph {
                 requests.keyBy(MigrationRequest::getCustomerId),
                 Topic.MIGRATION_REQUESTS,
                 MigrationRequest::getCustomerId);
-        wiring.writeByCustomer(
+        wiring.writeAndCopyTopic(
                 admitted.getSideOutput(REFUSALS)
                         .union(requests.getSideOutput(REFUSALS))
                         .keyBy(MigrationEvent::getCustomerId),
-                Topic.MIGRATION_EVENTS,
-                MigrationEvent::getCustomerId);
+                migrations.keyBy(MigrationEvent::getCustomerId),
+                RecordSink.byCustomer(MigrationEvent.class, Topic.MIGRATION_EVENTS, MigrationEvent::getCustomerId),
+                JsonTopic.MIGRATION_EVENTS);
     }
 
     private SingleOutputStreamOperator<MigrationRequest> placement(

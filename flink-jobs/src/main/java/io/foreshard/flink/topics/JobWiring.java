@@ -187,6 +187,26 @@ public final class JobWiring {
         }
     }
 
+    /**
+     * Sends records to a topic that other programs write too, and on request copies that whole topic to another one in JSON.
+     *
+     * @param read the records of the topic, among which the job's own ones come back
+     */
+    public <T extends SpecificRecord> void writeAndCopyTopic(
+            DataStream<T> own, DataStream<T> read, RecordSink<T> sink, JsonTopic copies) {
+        if (configuration.analyzer().jsonTopics()) {
+            String name = sink.topic().topicName();
+            JsonCopies<T> both = new JsonCopies<>(serialization(sink), copies, configuration.kafka());
+            attach(
+                    unbuffered(JsonCopies.flagged(own, /* areCopies= */ false, name))
+                            .union(unbuffered(JsonCopies.flagged(read, /* areCopies= */ true, name))),
+                    kafkaSink(sink.topic(), both, delivery),
+                    name);
+        } else {
+            write(own, sink);
+        }
+    }
+
     /** Sends records to a topic without a transaction, whatever the job's delivery is. They may be repeated after a failure. */
     public <T extends SpecificRecord> void writeAtOnce(DataStream<T> records, RecordSink<T> sink) {
         write(records, sink, DeliveryGuarantee.AT_LEAST_ONCE);

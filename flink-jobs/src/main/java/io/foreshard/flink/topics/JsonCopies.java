@@ -6,14 +6,16 @@ import io.foreshard.configuration.JsonTopic;
 import io.foreshard.configuration.KafkaConfiguration;
 import org.apache.avro.specific.SpecificRecord;
 import org.apache.flink.api.common.functions.FlatMapFunction;
+import org.apache.flink.api.common.functions.MapFunction;
 import org.apache.flink.api.common.typeinfo.Types;
 import org.apache.flink.api.java.tuple.Tuple2;
 import org.apache.flink.connector.kafka.sink.KafkaRecordSerializationSchema;
 import org.apache.flink.streaming.api.datastream.DataStream;
+import org.apache.flink.streaming.api.datastream.SingleOutputStreamOperator;
 import org.apache.kafka.clients.producer.ProducerRecord;
 
 /**
- * Lets one sink write each record twice: in Avro to its topic, and as {@code foreshard tail} prints it to a {@link JsonTopic}. Both then share a transaction. A
+ * Lets one sink write records in Avro to their topic, and copies as {@code foreshard tail} prints them to a {@link JsonTopic}. Both then share a transaction. A
  * second sink would also have state of its own, for which Flink would refuse the savepoint once the copies are turned off.
  */
 final class JsonCopies<T extends SpecificRecord> implements KafkaRecordSerializationSchema<Tuple2<T, Boolean>> {
@@ -37,6 +39,15 @@ final class JsonCopies<T extends SpecificRecord> implements KafkaRecordSerializa
         return records.flatMap(twice, Types.TUPLE(records.getType(), Types.BOOLEAN))
                 .name(name + ": JSON copies")
                 .uid("json-" + name);
+    }
+
+    /** Returns the records with a flag that says whether they are written as copies or as originals. */
+    static <T> SingleOutputStreamOperator<Tuple2<T, Boolean>> flagged(
+            DataStream<T> records, boolean areCopies, String name) {
+        MapFunction<T, Tuple2<T, Boolean>> flag = record -> Tuple2.of(record, areCopies);
+        return records.map(flag, Types.TUPLE(records.getType(), Types.BOOLEAN))
+                .name(name + (areCopies ? ": JSON copies" : ": originals"))
+                .uid((areCopies ? "json-" : "originals-") + name);
     }
 
     @Override

@@ -92,7 +92,7 @@ public record AnalyzerConfiguration(
         @Setting(
                 value = "false",
                 text =
-                        "Whether scores and anomalies also go to topics in plain JSON, which foreshard init then creates")
+                        "Whether scores, anomalies and the events of migrations also go to topics in plain JSON, which foreshard init then creates")
         boolean jsonTopics,
 
         @Setting(value = "1", range = "1..1024", text = "Parallel instances of the analyzer job")

@@ -3,11 +3,12 @@ package io.foreshard.configuration;
 import io.foreshard.schemas.codec.Topic;
 import java.util.List;
 
-/** The topics that get the analyzer's results in plain JSON. Unlike a {@link Topic}, they have to exist only if {@code analyzer.jsonTopics} is set. */
+/** The topics that get the analyzer's results and the events of migrations in plain JSON. Unlike a {@link Topic}, they have to exist only if {@code analyzer.jsonTopics} is set. */
 public enum JsonTopic {
     SCORES("mobility-scores-json", Topic.MOBILITY_SCORES),
     ANOMALIES("access-anomalies-json", Topic.ACCESS_ANOMALIES),
-    ANOMALY_UPDATES("anomaly-updates-json", Topic.ANOMALY_UPDATES);
+    ANOMALY_UPDATES("anomaly-updates-json", Topic.ANOMALY_UPDATES),
+    MIGRATION_EVENTS("migration-events-json", Topic.MIGRATION_EVENTS);
 
     private final String topicName;
     private final Topic original;

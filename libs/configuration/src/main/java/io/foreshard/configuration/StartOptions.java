@@ -41,7 +41,7 @@ public record StartOptions(Map<String, String> texts) {
             OF_JOBS,
             "(planner|controlGroup|roundTrips)\\..*",
             "partitions\\.[^.]*\\.(region|kind)",
-            "analyzer\\.(catchUpBound|idleTimeout|stateTimeToLive|maximumItemsPerCustomer)",
+            "analyzer\\.(catchUpBound|idleTimeout|stateTimeToLive|maximumItemsPerCustomer|jsonTopics)",
             "executor\\.migrationDeadline",
             "accessLogs\\.(item|withoutItem)");
 
