@@ -14,6 +14,7 @@ import java.nio.charset.CharsetDecoder;
 import java.nio.charset.CodingErrorAction;
 import org.apache.commons.io.ByteOrderMark;
 import org.apache.commons.io.input.BOMInputStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The one place where the bytes of a log become text. A byte-order mark names the encoding, and otherwise the caller does. Nothing is guessed. Stateless.
@@ -33,14 +34,18 @@ public final class EncodedText {
     /** @param encoding applies unless the bytes begin with a byte-order mark */
     public static Reader reader(InputStream bytes, Charset encoding) throws IOException {
         BOMInputStream marked = marked(bytes);
-        return new InputStreamReader(marked, decoder(marked, encoding));
+        return new InputStreamReader(marked, decoder(marked.getBOM(), encoding));
     }
 
     /** Returns the text of a record, which is UTF-8 unless it begins with a byte-order mark. */
     public static String of(byte[] bytes) {
-        try (BOMInputStream marked = marked(new ByteArrayInputStream(bytes))) {
-            int start = marked.hasBOM() ? marked.getBOM().length() : 0;
-            return decoder(marked, UTF_8)
+        try {
+            // No mark begins with a character of ASCII, and looking for one takes longer than decoding a record.
+            ByteOrderMark mark = bytes.length > 0 && bytes[0] > 0
+                    ? null
+                    : marked(new ByteArrayInputStream(bytes)).getBOM();
+            int start = mark == null ? 0 : mark.length();
+            return decoder(mark, UTF_8)
                     .decode(ByteBuffer.wrap(bytes, start, bytes.length - start))
                     .toString();
         } catch (IOException e) {
@@ -60,8 +65,8 @@ public final class EncodedText {
                 .get();
     }
 
-    private static CharsetDecoder decoder(BOMInputStream marked, Charset encoding) throws IOException {
-        return (marked.hasBOM() ? Charset.forName(marked.getBOMCharsetName()) : encoding)
+    private static CharsetDecoder decoder(@Nullable ByteOrderMark mark, Charset encoding) {
+        return (mark == null ? encoding : Charset.forName(mark.getCharsetName()))
                 .newDecoder()
                 .onMalformedInput(CodingErrorAction.REPLACE)
                 .onUnmappableCharacter(CodingErrorAction.REPLACE)
@@ -80,6 +85,9 @@ public final class EncodedText {
 
     /** Returns the text with another character wherever it {@link #hasBadBytes}. */
     public static String replacingBadBytes(String text, char replacement) {
+        if (!hasBadBytes(text)) {
+            return text;
+        }
         StringBuilder replaced = new StringBuilder(text.length());
         text.codePoints().forEach(one -> replaced.appendCodePoint(isBad(one) ? replacement : one));
         return replaced.toString();
