@@ -9,6 +9,7 @@ import io.foreshard.schemas.Operation;
 import io.foreshard.schemas.codec.AccessEventDecoder;
 import io.foreshard.schemas.codec.Decoded;
 import io.foreshard.schemas.codec.RejectionReason;
+import io.foreshard.schemas.text.EncodedText;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -118,14 +119,14 @@ public final class AccessMapping {
      */
     public void map(Map<String, String> record, @Nullable Region source, AccessRecords.Receiver out) {
         if (leavesToOwnFields(record)) {
-            pass(access(record, OWN, ownTimes, source), record, source, out);
+            pass(access(record, OWN, ownTimes, source, out), record, source, out);
             return;
         }
         for (Decoded<Map<String, String>> inner : records.unwrap(record, envelope, format)) {
             if (inner instanceof Decoded.Rejected<Map<String, String>> rejected) {
                 pass(Decoded.rejected(rejected.reason(), rejected.detail()), record, source, out);
             } else if (isOwn(record)) {
-                pass(mappedOrOwn(record, inner.orElseThrow(), source), inner.orElseThrow(), source, out);
+                pass(mappedOrOwn(record, inner.orElseThrow(), source, out), inner.orElseThrow(), source, out);
             } else {
                 mapLogRecord(inner.orElseThrow(), source, out);
             }
@@ -143,7 +144,7 @@ public final class AccessMapping {
             pass(missingOwnField(record), record, source, out);
         } else if (only.stream().allMatch(field -> passes(record, field))
                 || (strictOwnJson && mappedNames.stream().noneMatch(record::containsKey))) {
-            pass(access(record, mapped, times, source), record, source, out);
+            pass(access(record, mapped, times, source, out), record, source, out);
         } else {
             out.exclude(() -> source != null ? Optional.of(source) : regionOf(record));
         }
@@ -186,10 +187,13 @@ public final class AccessMapping {
 
     /** A record in Foreshard's own JSON is only read by the mapping if it has all of its fields, including the item. */
     private Decoded<AccessEvent> mappedOrOwn(
-            Map<String, String> record, Map<String, String> inner, @Nullable Region source) {
+            Map<String, String> record,
+            Map<String, String> inner,
+            @Nullable Region source,
+            AccessRecords.Receiver out) {
         boolean hasItem = mapped.item() != null && value(inner, mapped.item()) != null;
-        Decoded<AccessEvent> access = hasItem ? access(inner, mapped, times, source) : null;
-        return access == null || isIncomplete(access) ? access(record, OWN, ownTimes, source) : access;
+        Decoded<AccessEvent> access = hasItem ? access(inner, mapped, times, source, out) : null;
+        return access == null || isIncomplete(access) ? access(record, OWN, ownTimes, source, out) : access;
     }
 
     private void pass(
@@ -219,7 +223,11 @@ public final class AccessMapping {
     }
 
     private Decoded<AccessEvent> access(
-            Map<String, String> record, Fields fields, LogTime clock, @Nullable Region source) {
+            Map<String, String> record,
+            Fields fields,
+            LogTime clock,
+            @Nullable Region source,
+            AccessRecords.Receiver out) {
         String customer = value(record, fields.customer());
         if (customer == null || (skipsPlaceholders && !fields.equals(OWN) && LogText.isNobody(customer))) {
             return missing("customer", fields.customer(), record);
@@ -239,6 +247,13 @@ public final class AccessMapping {
         if (millis.isEmpty()) {
             return Decoded.rejected(RejectionReason.INVALID_FIELD, clock.refusal(time));
         }
+        Optional<String> badBytes = badBytes("customer", fields.customer(), record)
+                .or(() -> badBytes("item", fields.item(), record))
+                .or(() -> badBytes("region", source == null ? fields.region() : null, record));
+        if (badBytes.isPresent()) {
+            out.noteBadBytes(badBytes.get());
+            return Decoded.rejected(RejectionReason.UNKNOWN_ENCODING, badBytes.get());
+        }
         Optional<Region> region = source != null ? Optional.of(source) : regions.find(place, fields.places());
         if (region.isEmpty() && LogText.isPlaceholder(place)) {
             return missing("region", fields.region(), record);
@@ -247,6 +262,22 @@ public final class AccessMapping {
             return Decoded.rejected(RejectionReason.UNKNOWN_REGION, regions.refusal(place));
         }
         return withOptionalFields(record, fields, customerId(customer), millis.getAsLong(), region.get());
+    }
+
+    /**
+     * Describes a value that depends on what some bad bytes stand for. It need not contain them: a pattern for letters ends in front of them, and would
+     * cut two names to one.
+     */
+    private static Optional<String> badBytes(String role, @Nullable LogField field, Map<String, String> record) {
+        String whole = field == null ? null : record.get(field.name());
+        if (field == null
+                || whole == null
+                || !EncodedText.hasBadBytes(whole)
+                || Objects.equals(field.cut(whole), field.cut(EncodedText.replacingBadBytes(whole, 'é')))) {
+            return Optional.empty();
+        }
+        return Optional.of("the " + role + " in " + LogText.quoted(whole)
+                + " has bytes that are not valid text; convert the log to UTF-8");
     }
 
     /** A user's log was not written for Foreshard, so its optional fields never cost an access. Foreshard's own JSON is a contract, and stays strict. */

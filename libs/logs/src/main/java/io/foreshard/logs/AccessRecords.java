@@ -8,6 +8,7 @@ import io.foreshard.schemas.codec.AccessEventDecoder;
 import io.foreshard.schemas.codec.Decoded;
 import io.foreshard.schemas.codec.RejectionReason;
 import io.foreshard.schemas.codec.SchemaSource;
+import io.foreshard.schemas.text.EncodedText;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
@@ -44,6 +45,9 @@ public final class AccessRecords {
         default void reject(Decoded<AccessEvent> rejection, Region region) {
             accept(rejection);
         }
+
+        /** Gets the reason first if an access is rejected because its customer, item or region has bytes that are not valid text. */
+        default void noteBadBytes(String detail) {}
 
         /**
          * Notes a record that {@code accessLogs.only} excludes.
@@ -140,8 +144,13 @@ public final class AccessRecords {
     }
 
     private void readLines(AccessMapping mapping, byte[] value, @Nullable Region source, Receiver out) {
-        List<Decoded<Map<String, String>>> records =
-                mapping.records().ofLines(format, LogText.decode(value).stripTrailing());
+        String text = EncodedText.of(value);
+        if (EncodedText.isFullOfZeros(text)) {
+            String detail = "the record is full of zeros; if this is UTF-16, send it as UTF-8";
+            pass(Decoded.rejected(RejectionReason.UNKNOWN_ENCODING, detail), () -> source, out);
+            return;
+        }
+        List<Decoded<Map<String, String>>> records = mapping.records().ofLines(format, text.stripTrailing());
         if (strictOwnJson
                 && records.size() == 1
                 && records.get(0) instanceof Decoded.Value<Map<String, String>> single
@@ -179,7 +188,7 @@ public final class AccessRecords {
     private Decoded<AccessEvent> withHint(Decoded.Rejected<AccessEvent> rejected, byte[] value) {
         StringBuilder detail = new StringBuilder(rejected.detail());
         if (rejected.reason() == RejectionReason.MISSING_FIELD) {
-            LogRecords.plain().ofRow(format, LogText.decode(value)).stream()
+            LogRecords.plain().ofRow(format, EncodedText.of(value)).stream()
                     .limit(1)
                     .forEach(record -> record.ifDecodedOrElse(
                             fields -> detail.append("; the fields are ").append(LogText.listed(fields.keySet())),

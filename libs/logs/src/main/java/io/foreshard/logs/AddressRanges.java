@@ -2,8 +2,10 @@ package io.foreshard.logs;
 
 import inet.ipaddr.IPAddress;
 import inet.ipaddr.IPAddressString;
+import io.foreshard.schemas.text.EncodedText;
 import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStream;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -60,10 +62,12 @@ final class AddressRanges implements AddressDatabase {
             throw tooLarge();
         }
         List<Range> ranges = new ArrayList<>();
-        try (BufferedReader lines = Files.newBufferedReader(file, StandardCharsets.ISO_8859_1)) {
+        try (InputStream bytes = Files.newInputStream(file);
+                BufferedReader lines = new BufferedReader(EncodedText.reader(bytes, StandardCharsets.UTF_8))) {
             int number = 0;
+            // Files that were joined have further byte-order marks.
             for (String line; (line = lines.readLine()) != null; ) {
-                add(LogText.decode(line.getBytes(StandardCharsets.ISO_8859_1)), ++number, ranges);
+                add(line.replace("\uFEFF", ""), ++number, ranges);
             }
         }
         if (ranges.isEmpty()) {
@@ -86,7 +90,8 @@ final class AddressRanges implements AddressDatabase {
 
     private static void add(String line, int number, List<Range> ranges) throws IOException {
         if (line.indexOf('\0') >= 0) {
-            throw new IOException("it is no text in UTF-8, and its name does not end in .mmdb");
+            throw new IOException(
+                    "it is no text in UTF-8; convert it, or end its name in .mmdb if it is such a database");
         }
         if (SEPARATOR.matcher(line).replaceAll("").isBlank() || line.startsWith("#")) {
             return;
@@ -98,6 +103,10 @@ final class AddressRanges implements AddressDatabase {
         if (range.isEmpty() && (!ranges.isEmpty() || number > MAX_HEADER_LINES)) {
             throw new IOException("line " + number + " is " + LogText.quoted(line)
                     + "; expected first,last,country or network,country. Of GeoLite2, use the MMDB edition");
+        }
+        if (range.isPresent() && EncodedText.hasBadBytes(range.get().place())) {
+            throw new IOException(
+                    "the place in line " + number + " has bytes that are not valid text; convert the file to UTF-8");
         }
         range.filter(known -> !Set.of("", "-", "ZZ").contains(known.place())).ifPresent(ranges::add);
         if (ranges.size() > MAX_RANGES) {

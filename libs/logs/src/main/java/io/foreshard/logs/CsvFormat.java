@@ -1,18 +1,24 @@
 package io.foreshard.logs;
 
-import com.fasterxml.jackson.databind.MappingIterator;
-import com.fasterxml.jackson.databind.ObjectReader;
-import com.fasterxml.jackson.dataformat.csv.CsvMapper;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.dataformat.csv.CsvFactory;
 import com.fasterxml.jackson.dataformat.csv.CsvParser;
 import com.fasterxml.jackson.dataformat.csv.CsvSchema;
 import io.foreshard.schemas.codec.Decoded;
 import java.io.IOException;
+import java.io.Reader;
+import java.io.StringReader;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import org.apache.commons.io.input.SequenceReader;
+import org.jspecify.annotations.Nullable;
 
 /** Rows of a table, with or without quotes. A column that has no name is called by its number, from 1. Immutable. */
 public final class CsvFormat implements LineFormat {
@@ -39,26 +45,24 @@ public final class CsvFormat implements LineFormat {
             "cs-bytes",
             "time-taken");
 
-    /** A quoted cell that does not end within so many lines is taken as it is. */
-    public static final int MAX_LINES_PER_ROW = 200;
+    /** A quote that is not closed within so many lines is a stray one, and must not swallow the rows behind it. */
+    private static final int MAX_LINES_PER_ROW = 200;
 
     /** IIS writes these lines of the W3C's extended log format again whenever it restarts. */
     private static final List<String> W3C_DIRECTIVES =
             List.of("#Version:", "#Fields:", "#Software:", "#Date:", "#Start-Date:", "#End-Date:", "#Remark:");
 
-    private static final CsvMapper MAPPER = new CsvMapper();
+    private static final CsvFactory FACTORY =
+            CsvFactory.builder().enable(CsvParser.Feature.TRIM_SPACES).build();
 
     private final char separator;
     private final List<String> columns;
-    private final ObjectReader quoted;
+    private final CsvSchema schema;
 
     public CsvFormat(char separator, List<String> columns) {
         this.separator = separator;
         this.columns = List.copyOf(columns);
-        this.quoted = MAPPER.readerFor(String[].class)
-                .with(CsvSchema.emptySchema().withColumnSeparator(separator))
-                .with(CsvParser.Feature.WRAP_AS_ARRAY)
-                .with(CsvParser.Feature.TRIM_SPACES);
+        this.schema = CsvSchema.emptySchema().withColumnSeparator(separator);
     }
 
     public char separator() {
@@ -69,18 +73,33 @@ public final class CsvFormat implements LineFormat {
         return columns;
     }
 
-    /** Returns the cells without the white space around them. A row whose quotes make no sense is split as if it had none. */
+    /** Returns the cells of one row without the white space around them, or none if its quotes leave open where they end. */
     public List<String> cells(String row) {
-        return row.indexOf('"') < 0 ? split(row) : unquoted(row).orElseGet(() -> split(row));
+        return row.indexOf('"') < 0
+                ? split(row)
+                : firstRow(new StringReader(row)).orElseGet(() -> withPlainQuotes(row));
     }
 
-    /** Returns the cells, or nothing unless the text is exactly one well-formed row. */
-    public Optional<List<String>> unquoted(String text) {
-        try (MappingIterator<String[]> rows = quoted.readValues(text)) {
-            List<String[]> all = rows.readAll();
-            return all.size() == 1 ? Optional.of(List.of(all.get(0))) : Optional.empty();
-        } catch (IOException malformed) {
+    /** Servers quote nothing between tabs, and many programs nothing at all. Their quotes are ordinary characters, as long as no column is shifted. */
+    private List<String> withPlainQuotes(String row) {
+        List<String> cells = split(row);
+        return separator == '\t' || columns.isEmpty() || cells.size() == columns.size() ? cells : List.of();
+    }
+
+    /** Returns the cells of the first row, or nothing if its quotes are malformed. */
+    private Optional<List<String>> firstRow(Reader text) {
+        try (CsvParser parser = FACTORY.createParser(text)) {
+            parser.setSchema(schema);
+            parser.nextToken();
+            List<String> cells = new ArrayList<>();
+            while (parser.nextToken() == JsonToken.VALUE_STRING) {
+                cells.add(parser.getText());
+            }
+            return Optional.of(cells);
+        } catch (JsonProcessingException malformed) {
             return Optional.empty();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 
@@ -98,12 +117,20 @@ public final class CsvFormat implements LineFormat {
     @Override
     public Optional<Map<String, String>> fields(String line) {
         List<String> cells = cells(line);
+        if (cells.isEmpty()) {
+            return Optional.empty();
+        }
         Map<String, String> fields = new LinkedHashMap<>();
         for (int i = 0; i < Math.max(cells.size(), columns.size()); i++) {
             boolean named = i < columns.size() && !columns.get(i).isEmpty();
             fields.putIfAbsent(named ? columns.get(i) : Integer.toString(i + 1), i < cells.size() ? cells.get(i) : "");
         }
         return Optional.of(fields);
+    }
+
+    @Override
+    public String refusal(String line) {
+        return "the row " + LogText.quoted(line) + " has a stray quote, so its cells cannot be told apart";
     }
 
     /** JSON needs no quotes between tabs or semicolons. */
@@ -119,36 +146,33 @@ public final class CsvFormat implements LineFormat {
     /** A line break inside quotes ends no row. */
     @Override
     public List<String> rows(String text) {
-        List<String> lines = text.lines().toList();
+        TextCursor cursor = TextCursor.of(text);
         List<String> rows = new ArrayList<>();
-        int next = 0;
-        while (next < lines.size()) {
-            String first = lines.get(next++);
-            List<String> rest = endsInQuotes(first) ? restOfRow(first, lines.subList(next, lines.size())) : List.of();
-            rows.add(joined(first, rest));
-            next += rest.size();
+        for (String row; (row = nextRow(cursor)) != null; ) {
+            rows.add(row);
         }
         return rows;
     }
 
-    /** Returns the lines that complete a row whose first line {@link #endsInQuotes}. If the quotes make no sense there are none, and each line is a row. */
-    public List<String> restOfRow(String first, List<String> following) {
-        for (int count = 1; count <= Math.min(following.size(), MAX_LINES_PER_ROW); count++) {
-            if (endsInQuotes(following.get(count - 1))) {
-                List<String> rest = following.subList(0, count);
-                return unquoted(joined(first, rest)).isPresent() ? rest : List.of();
-            }
+    /** Returns the text of the next row, or null at the end. A row with malformed quotes ends with its first line. */
+    public @Nullable String nextRow(TextCursor text) {
+        String first = text.nextLine();
+        if (first == null || !endsInQuotes(first)) {
+            return first;
         }
-        return List.of();
+        long breaks = firstRow(new SequenceReader(new StringReader(first + '\n'), text.view())).stream()
+                .flatMap(List::stream)
+                .mapToLong(LogText::lineBreaks)
+                .sum();
+        StringBuilder row = new StringBuilder(first);
+        for (long i = 0; breaks <= MAX_LINES_PER_ROW && i < breaks; i++) {
+            row.append('\n').append(Objects.requireNonNullElse(text.nextLine(), ""));
+        }
+        return row.toString();
     }
 
-    /** Returns the text of a row. */
-    public static String joined(String first, List<String> rest) {
-        return rest.isEmpty() ? first : first + '\n' + String.join("\n", rest);
-    }
-
-    /** Whether a line has an odd number of quotes, so that it opens or closes a cell that has a line break. */
-    public static boolean endsInQuotes(String line) {
+    /** Only a line with an odd number of quotes is worth parsing twice. */
+    private static boolean endsInQuotes(String line) {
         return line.indexOf('"') >= 0 && line.chars().filter(one -> one == '"').count() % 2 == 1;
     }
 
@@ -170,10 +194,12 @@ public final class CsvFormat implements LineFormat {
         while (start < line.length() && (line.charAt(start) == '"' || line.charAt(start) == ' ')) {
             start++;
         }
-        if (!line.regionMatches(true, start, columns.get(0), 0, columns.get(0).length())) {
+        String first = LogText.printable(line.substring(
+                start, Math.min(line.length(), start + columns.get(0).length())));
+        if (!first.equalsIgnoreCase(columns.get(0))) {
             return false;
         }
-        List<String> cells = cells(line);
+        List<String> cells = cells(LogText.printable(line));
         return cells.size() >= columns.size()
                 && IntStream.range(0, columns.size()).allMatch(i -> cells.get(i).equalsIgnoreCase(columns.get(i)));
     }

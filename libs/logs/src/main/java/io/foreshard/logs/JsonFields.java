@@ -84,10 +84,14 @@ public final class JsonFields {
         try {
             return Decoded.of(MAPPER.readTree(json));
         } catch (JsonProcessingException | NumberFormatException e) {
-            String reason =
-                    e instanceof JsonProcessingException malformed ? malformed.getOriginalMessage() : e.toString();
-            return Decoded.rejected(RejectionReason.MALFORMED_JSON, "malformed JSON: " + LogText.quoted(reason));
+            return malformed(e);
         }
+    }
+
+    static <T> Decoded<T> malformed(Exception failure) {
+        String reason =
+                failure instanceof JsonProcessingException json ? json.getOriginalMessage() : failure.toString();
+        return Decoded.rejected(RejectionReason.MALFORMED_JSON, "malformed JSON: " + LogText.quoted(reason));
     }
 
     /** Returns the object that a value is, or that its text holds. */

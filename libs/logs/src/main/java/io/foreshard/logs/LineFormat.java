@@ -11,6 +11,11 @@ public interface LineFormat {
     /** Returns the fields in their order, or nothing if the line has another form. */
     Optional<Map<String, String>> fields(String line);
 
+    /** Explains why a line has no {@link #fields}. */
+    default String refusal(String line) {
+        return "the line " + LogText.quoted(line) + " is not JSON, nor does it match accessLogs.format";
+    }
+
     /** Whether the line is a header or a comment, which is neither an access nor an error. */
     default boolean isHeader(String line) {
         return false;

@@ -93,10 +93,8 @@ public final class LogRecords {
         return format.isHeader(row)
                 || format.fields(row)
                         .map(fields -> pass(JsonFields.ofTexts(fields, paths), out))
-                        .orElseGet(() -> out.offer(Decoded.rejected(
-                                RejectionReason.UNKNOWN_ENCODING,
-                                "the line " + LogText.quoted(row)
-                                        + " is not JSON, nor does it match accessLogs.format")));
+                        .orElseGet(() ->
+                                out.offer(Decoded.rejected(RejectionReason.UNKNOWN_ENCODING, format.refusal(row))));
     }
 
     /** Returns the records of a row or an object. */
@@ -112,7 +110,18 @@ public final class LogRecords {
         Decoded<JsonNode> whole = JsonFields.parse(text);
         return whole instanceof Decoded.Value
                 ? limited(out -> readJson(whole, out))
-                : ofRows(format, JsonSplitter.split(text));
+                : ofObjects(format, new JsonObjects(TextCursor.of(text)));
+    }
+
+    private List<Decoded<Map<String, String>>> ofObjects(LineFormat format, JsonObjects objects) {
+        List<Decoded<Map<String, String>>> records = new ArrayList<>();
+        for (JsonObjects.Part part; (part = objects.next()) != null; ) {
+            part.text()
+                    .ifDecodedOrElse(
+                            row -> records.addAll(ofRow(format, row.stripTrailing())),
+                            broken -> records.add(Decoded.rejected(broken.reason(), broken.detail())));
+        }
+        return records;
     }
 
     private List<Decoded<Map<String, String>>> ofRows(LineFormat format, List<String> rows) {

@@ -2,16 +2,17 @@ package io.foreshard.logs;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.foreshard.schemas.codec.Decoded;
+import io.foreshard.schemas.codec.RejectionReason;
+import io.foreshard.schemas.text.EncodedText;
 import java.net.URLDecoder;
-import java.nio.charset.Charset;
 import java.util.Collection;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** Decodes the text of a log, and shortens it for messages. Stateless. */
+/** Examines the text of a log, and shortens it for messages. Stateless. */
 public final class LogText {
 
-    private static final Charset WINDOWS = Charset.forName("windows-1252");
     private static final char UNREADABLE = '\uFFFD';
     private static final int MAX_SHOWN_CHARACTERS = 64;
     private static final int MAX_SHOWN_NAMES = 60;
@@ -32,18 +33,19 @@ public final class LogText {
         return isPlaceholder(value) && !value.equals("Nan") && !value.equals("Nil");
     }
 
-    /** Reads a line as UTF-8, or as Windows-1252 if it is not UTF-8. A byte-order mark is dropped. */
-    public static String decode(byte[] line) {
-        String text = new String(line, UTF_8);
-        if (text.indexOf(UNREADABLE) >= 0 && text.getBytes(UTF_8).length != line.length) {
-            char[] characters = new String(line, WINDOWS).toCharArray();
-            for (int i = 0; i < characters.length; i++) {
-                // Five bytes mean nothing in Windows-1252. They stay distinct, so that two customers never become one.
-                characters[i] = characters[i] == UNREADABLE ? (char) (line[i] & 0xFF) : characters[i];
-            }
-            return new String(characters);
-        }
-        return text.startsWith("\uFEFF") ? text.substring(1) : text;
+    /** Returns a line or an object, unless it is too long. */
+    public static Decoded<String> bounded(String what, String text) {
+        return text.length() > TextCursor.MAX_LENGTH ? oversize(what) : Decoded.of(text);
+    }
+
+    static Decoded<String> oversize(String what) {
+        return Decoded.rejected(
+                RejectionReason.OVERSIZE,
+                "the " + what + " has more than 16 million characters; write one record per line");
+    }
+
+    static long lineBreaks(String text) {
+        return isOneLine(text) ? 0 : (text + '.').lines().count() - 1;
     }
 
     static boolean isOneLine(String text) {
@@ -75,6 +77,11 @@ public final class LogText {
     }
 
     private static String shortened(String text) {
-        return text.length() <= MAX_SHOWN_CHARACTERS ? text : text.substring(0, MAX_SHOWN_CHARACTERS) + "…";
+        return printable(text.length() <= MAX_SHOWN_CHARACTERS ? text : text.substring(0, MAX_SHOWN_CHARACTERS) + "…");
+    }
+
+    /** Returns the text with the usual replacement character for bytes that were not valid. */
+    public static String printable(String text) {
+        return EncodedText.replacingBadBytes(text, UNREADABLE);
     }
 }

@@ -1,6 +1,7 @@
 package io.foreshard.logs;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_16LE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -392,12 +393,36 @@ class AccessRecordsTest {
         assertEquals(ACCESS.replace("acme", "100%"), read(NGINX, LINE.replace("acme", "100%")));
         String zoe = ACCESS.replace("acme", "Zoë+1");
         assertEquals(zoe, read(NGINX, LINE.replace("acme", "Zo%C3%AB+1")));
+        assertEquals(zoe, read(NGINX, LINE.replace("acme", "Zoë+1")));
+    }
+
+    private String readLatin1(String yaml, String text) throws IOException {
+        return read(records(yaml), "access-logs", text.getBytes(ISO_8859_1));
+    }
+
+    @Test
+    void badBytesCostOnlyTheLineInWhoseNameTheyAre() throws IOException {
         assertEquals(
-                zoe,
-                read(
-                        records(NGINX),
-                        "access-logs",
-                        LINE.replace("acme", "Zoë+1").getBytes(ISO_8859_1)));
+                "UNKNOWN_ENCODING the customer in '/tenants/Zo\uFFFD/cart' has bytes that are not valid text; convert the log to UTF-8\n"
+                        + ACCESS,
+                readLatin1(NGINX, LINE.replace("acme", "Zoë") + "\n" + LINE.replace("shop/1.0", "café")));
+        assertEquals(ACCESS, readLatin1(NGINX, LINE.replace("cart", "café")), "beside the customer in its field");
+        assertTrue(readLatin1(NGINX + "  item: path ~ ([^/]+)$", LINE.replace("cart", "café"))
+                .startsWith("UNKNOWN_ENCODING the item in"));
+    }
+
+    @Test
+    void aPatternThatEndsAtABadByteDoesNotMakeOneCustomerOfTwo() throws IOException {
+        String letters = NGINX.replace("[^/]+", "\\pL+");
+        assertEquals(ACCESS.replace("acme", "Zoë"), read(letters, LINE.replace("acme", "Zoë")));
+        assertTrue(readLatin1(letters, LINE.replace("acme", "Zoë")).startsWith("UNKNOWN_ENCODING the customer in"));
+    }
+
+    @Test
+    void utf16NeedsItsByteOrderMark() throws IOException {
+        assertEquals(ACCESS, read(records(NGINX), "access-logs", ("\uFEFF" + LINE).getBytes(UTF_16LE)));
+        assertTrue(read(records(NGINX), "access-logs", LINE.getBytes(UTF_16LE))
+                .endsWith("if this is UTF-16, send it as UTF-8"));
     }
 
     @Test

@@ -1,5 +1,7 @@
 package io.foreshard.logs;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_16;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -85,6 +87,21 @@ class AddressDatabaseTest {
     void aFileThatWouldBeMisreadIsRefused(String rows) throws IOException {
         Path file = ranges(rows);
         assertThrows(IllegalArgumentException.class, () -> regionOf("192.0.2.1", file));
+    }
+
+    @Test
+    void rangesFollowTheirByteOrderMarkAndOnlyThePlaceMustBeValidText() throws IOException {
+        Path file = ranges("");
+        assertEquals("ap-northeast", regionOf("192.0.2.1", Files.writeString(file, "192.0.2.0/24,JP", UTF_16)));
+        assertEquals(
+                "ap-northeast", regionOf("192.0.2.1", Files.writeString(file, "192.0.2.0/24,JP,Tôkyô", ISO_8859_1)));
+
+        Files.writeString(file, "network,country\n192.0.2.0/24,México", ISO_8859_1);
+        assertEquals(
+                "the address database " + file
+                        + " cannot be read: the place in line 2 has bytes that are not valid text; convert the file to UTF-8",
+                assertThrows(IllegalArgumentException.class, () -> regionOf("192.0.2.1", file))
+                        .getMessage());
     }
 
     /** The file is written by the format's specification. Its tree has one node, which puts the upper half of IPv4 at 122 degrees west. */

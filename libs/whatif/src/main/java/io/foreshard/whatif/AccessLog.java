@@ -5,6 +5,7 @@ import io.foreshard.whatif.files.LogFile;
 import io.foreshard.whatif.files.ReadOptions;
 import io.foreshard.whatif.files.SkippedRows;
 import java.io.IOException;
+import java.nio.charset.Charset;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
@@ -38,12 +39,13 @@ public record AccessLog(List<Access> accesses, SkippedRows skipped, boolean hasR
     /**
      * Reads a file whose mapping can be guessed.
      *
+     * @param encoding applies unless the file has a byte-order mark
      * @param progress gets a line now and then, and a warning for each field that is doubtful
      * @throws IllegalArgumentException if there is no access, or more than can be replayed
      */
-    public static AccessLog read(Path file, Consumer<String> progress) throws IOException {
+    public static AccessLog read(Path file, Charset encoding, Consumer<String> progress) throws IOException {
         LogReading reading = new LogReading(progress);
-        AccessLog log = reading.read(List.of(new LogFile(file, null)), ReadOptions.NONE, guessed -> {});
+        AccessLog log = reading.read(List.of(new LogFile(file, null)), ReadOptions.guessing(encoding), guessed -> {});
         Notes.ofGuesses(reading.warnings()).forEach(progress);
         return log;
     }

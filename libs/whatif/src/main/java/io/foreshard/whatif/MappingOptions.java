@@ -13,9 +13,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** The flags that override the section {@code accessLogs}. */
+/** The flags that say how logs are read. Most override the section {@code accessLogs}. */
 public final class MappingOptions {
 
     @Option(names = "--customer", paramLabel = "FIELD", description = "The field that holds the customer")
@@ -84,6 +85,9 @@ public final class MappingOptions {
     @Option(names = "--time-zone", paramLabel = "ZONE", description = "The zone of times that name none (default: UTC)")
     private @Nullable String timeZone;
 
+    @Mixin
+    private EncodingOption encoding = new EncodingOption();
+
     /** @param regions those that the user has named anywhere; empty if there are none */
     ReadOptions over(AccessLogConfiguration configured, List<Region> regions) {
         Map<String, LogField> fields = new HashMap<>();
@@ -101,7 +105,12 @@ public final class MappingOptions {
                 ? mapping
                 : mapping.with("addressDatabase", addresses.toAbsolutePath().toString());
         return new ReadOptions(
-                mapping, fields, only.stream().map(LogField::parse).toList(), regions, countsRefused);
+                mapping,
+                fields,
+                only.stream().map(LogField::parse).toList(),
+                regions,
+                countsRefused,
+                encoding.charset());
     }
 
     private static void put(Map<String, LogField> fields, String option, @Nullable String text) {

@@ -4,6 +4,7 @@ import io.foreshard.core.PartitionId;
 import io.foreshard.core.Region;
 import io.foreshard.core.Topology;
 import io.foreshard.logs.Places;
+import io.foreshard.schemas.text.EncodedText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -72,7 +73,7 @@ public final class RoundTrips {
         }
         Map<Region, Map<Region, Duration>> trips = new HashMap<>();
         TreeSet<Region> regions = new TreeSet<>(used);
-        List<String> lines = Files.readAllLines(file);
+        List<String> lines = EncodedText.of(Files.readAllBytes(file)).lines().toList();
         for (int i = 1; i < lines.size(); i++) {
             if (lines.get(i).isBlank()) {
                 continue;

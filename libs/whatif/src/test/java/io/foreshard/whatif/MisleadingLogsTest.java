@@ -186,6 +186,6 @@ class MisleadingLogsTest {
     void whatCannotBeReadIsNamed() throws IOException {
         assertTrue(run(2, "missing.log", "--config=missing.yaml").contains("no file missing.log"));
         assertTrue(run(2, "-", "eu-west=-").contains("only once"));
-        assertTrue(run(2, file("a.csv" + "\0".repeat(252) + "ustar")).contains("is a tar archive"));
+        assertTrue(run(2, file("a.csv" + "\0".repeat(252) + "ustar  \0")).contains("is a tar archive"));
     }
 }

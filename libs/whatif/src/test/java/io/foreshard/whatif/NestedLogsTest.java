@@ -72,7 +72,7 @@ class NestedLogsTest {
         LogFile file =
                 LogFile.parse(Files.writeString(folder.resolve("log"), log).toString());
         try (LogFiles files =
-                new LogFiles(new ReadOptions(given, Map.of(), List.of(), List.of(), false), new SkippedRows())) {
+                new LogFiles(new ReadOptions(given, Map.of(), List.of(), List.of(), false, UTF_8), new SkippedRows())) {
             files.read(List.of(file), mappings::add, access -> found.add(describe(access)));
             warnings = files.warnings();
         }
@@ -152,7 +152,7 @@ class NestedLogsTest {
                         rows("{" + common + ",'userId':'id-WHO'}").subList(0, 1)));
 
         List<String> customers = new ArrayList<>();
-        try (LogFiles files = new LogFiles(ReadOptions.NONE, new SkippedRows())) {
+        try (LogFiles files = new LogFiles(ReadOptions.guessing(UTF_8), new SkippedRows())) {
             files.read(
                     LogFile.parse(folder.toString()).expand(),
                     mappings::add,

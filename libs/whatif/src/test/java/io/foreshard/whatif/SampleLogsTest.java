@@ -153,8 +153,13 @@ class SampleLogsTest {
     @MethodSource("samples")
     void encodingsLineEndsAndTitlesChangeNothing(String name, String expected, List<String> flags) throws IOException {
         String text = Files.readString(LOGS.resolve(name)).replace("\uFEFF", "");
-        for (String charset : List.of("UTF-16", "UTF-16LE", "UTF-16BE", "x-UTF-16LE-BOM", "X-UTF-32LE-BOM")) {
+        for (String charset : List.of("UTF-16", "x-UTF-16LE-BOM", "X-UTF-32LE-BOM")) {
             assertEquals(expected, readCopy(text.getBytes(Charset.forName(charset)), flags), charset);
+        }
+        for (String charset : List.of("UTF-16LE", "UTF-16BE")) {
+            List<String> withEncoding = new ArrayList<>(flags);
+            withEncoding.add("--encoding=" + charset);
+            assertEquals(expected, readCopy(text.getBytes(Charset.forName(charset)), withEncoding), charset);
         }
         for (String variant : List.of(
                 "\uFEFF" + text.replace("\n", "\r\n"),

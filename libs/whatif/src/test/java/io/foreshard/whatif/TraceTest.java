@@ -7,14 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.foreshard.core.ItemId;
 import io.foreshard.core.Region;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.nio.charset.Charset;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -37,7 +33,7 @@ class TraceTest {
     private Path folder = Path.of("");
 
     private AccessLog read(byte[] content) throws IOException {
-        return AccessLog.read(Files.write(folder.resolve("log"), content), line -> {});
+        return AccessLog.read(Files.write(folder.resolve("log"), content), UTF_8, line -> {});
     }
 
     private AccessLog read(String content) throws IOException {
@@ -74,18 +70,6 @@ class TraceTest {
         AccessLog log = read(content);
         assertEquals(EXPECTED, log.accesses());
         assertEquals(0, log.skipped().count(), log.skipped()::toString);
-    }
-
-    @Test
-    void norDoTheEncodingAndThePacking() throws IOException {
-        for (Charset charset : List.of(UTF_8, StandardCharsets.UTF_16, StandardCharsets.ISO_8859_1)) {
-            ByteArrayOutputStream packed = new ByteArrayOutputStream();
-            try (GZIPOutputStream gzip = new GZIPOutputStream(packed)) {
-                gzip.write(PLAIN.getBytes(charset));
-            }
-            assertEquals(EXPECTED, read(PLAIN.getBytes(charset)).accesses());
-            assertEquals(EXPECTED, read(packed.toByteArray()).accesses());
-        }
     }
 
     @Test
@@ -165,7 +149,7 @@ class TraceTest {
             StringBuilder text = new StringBuilder("timestamp_ms,customer_id,region,data_item\n");
             items.forEach(
                     item -> text.append("1767571200000,c,eu,").append(item).append('\n'));
-            AccessLog log = AccessLog.read(Files.writeString(folder.resolve("quotes.csv"), text), line -> {});
+            AccessLog log = AccessLog.read(Files.writeString(folder.resolve("quotes.csv"), text), UTF_8, line -> {});
             assertEquals(
                     items,
                     log.accesses().stream()

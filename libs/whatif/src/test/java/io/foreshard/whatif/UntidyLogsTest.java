@@ -248,7 +248,7 @@ class UntidyLogsTest {
         assertPrintedInOrder("time: time", "3 accesses");
     }
 
-    private static String logOfRelease03(String name) throws IOException {
+    private static String logOfCase(String name) throws IOException {
         return Files.readString(Path.of("src/test/resources/cases", name));
     }
 
@@ -258,23 +258,23 @@ class UntidyLogsTest {
             origin-country.jsonl | origin_country | reads t0:* from eu-west   | --region origin_country
             canada-germany.csv   | region         | reads acme:* from us-east | --alias us-west=CA,WA
             """)
-    void aRegionThatRelease03TookIsTakenWithTheQuestionAsAWarning(
-            String file, String field, String first, String advice) throws IOException {
-        run(0, logOfRelease03(file));
+    void aDoubtfulRegionIsTakenWithTheQuestionAsAWarning(String file, String field, String first, String advice)
+            throws IOException {
+        run(0, logOfCase(file));
         assertPrintedInOrder(
                 "region: " + field + "\n", first, "Warning: Which one holds the region?", advice, "orth it: ");
         assertNotPrinted("skipped");
 
-        run(0, logOfRelease03(file), "--region=" + field);
+        run(0, logOfCase(file), "--region=" + field);
         assertNotPrinted("Which one");
     }
 
     @Test
     void aCountryStillComesBeforeUnknownNamesAndNoneIsStillNoCustomer() throws IOException {
-        run(0, logOfRelease03("dc-and-country.jsonl"));
+        run(0, logOfCase("dc-and-country.jsonl"));
         assertPrintedInOrder("region: country");
 
-        run(0, logOfRelease03("named-none.csv"));
+        run(0, logOfCase("named-none.csv"));
         assertPrintedInOrder("no customer: the field 'customer' holds 'none', which is taken for a missing value");
         assertNotPrinted("is empty");
     }
@@ -293,7 +293,7 @@ class UntidyLogsTest {
             session_time,customer,region                     | @,a,eu         | @,b,us         | time: session_time
             start_time,end_time,customer,region              | @,1767259999,a,eu | @,1767259999,b,us | time: start_time
             """)
-    void otherFieldsThatRelease03TookAreTakenWithAWarning(String header, String first, String second, String taken)
+    void otherDoubtfulFieldsAreTakenWithAWarning(String header, String first, String second, String taken)
             throws IOException {
         run(0, String.join("\n", header, first, second, "").replace("@", "1767254400"));
         assertPrintedInOrder(taken + "\n", "2 accesses");

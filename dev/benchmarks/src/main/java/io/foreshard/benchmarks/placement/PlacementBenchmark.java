@@ -12,6 +12,7 @@ import io.foreshard.core.placement.PlacementSettings;
 import io.foreshard.stack.report.ProgressLog;
 import io.foreshard.whatif.AccessLog;
 import io.foreshard.whatif.Assumptions;
+import io.foreshard.whatif.EncodingOption;
 import io.foreshard.whatif.RoundTrips;
 import io.foreshard.whatif.StrategyCosts;
 import io.foreshard.whatif.WhatIfResult;
@@ -29,6 +30,7 @@ import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** What the planner's placement of a trace costs, beside sixteen fixed rules and the optimum. One thread. */
@@ -55,6 +57,9 @@ public final class PlacementBenchmark extends BenchmarkCommand {
             description = "CSV with a header and columns timestamp_ms,customer_id,region,data_item, or another form "
                     + "that scripts/whatif reads; default: generated weeks in which demand moves between eight regions")
     private @Nullable Path trace;
+
+    @Mixin
+    private EncodingOption encoding = new EncodingOption();
 
     @Option(
             names = "--habit",
@@ -109,7 +114,7 @@ public final class PlacementBenchmark extends BenchmarkCommand {
             throw new IllegalArgumentException("--trace and --habit both name the accesses: expected one of them");
         }
         Assumptions assumptions = new Assumptions(null, Duration.ZERO, DurationText.parse(logDelay), model);
-        AccessLog log = trace == null ? generate() : AccessLog.read(trace, progress::log);
+        AccessLog log = trace == null ? generate() : AccessLog.read(trace, encoding.charset(), progress::log);
         if (log.skipped().count() > 0) {
             progress.log("%s", log.skipped());
         }

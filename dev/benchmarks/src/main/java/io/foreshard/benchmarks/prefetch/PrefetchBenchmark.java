@@ -12,6 +12,7 @@ import io.foreshard.sidecar.access.ReadPath;
 import io.foreshard.stack.report.ProgressLog;
 import io.foreshard.whatif.Access;
 import io.foreshard.whatif.AccessLog;
+import io.foreshard.whatif.EncodingOption;
 import io.foreshard.whatif.RoundTrips;
 import io.foreshard.whatif.report.Report;
 import java.io.IOException;
@@ -24,6 +25,7 @@ import java.util.Map;
 import java.util.Random;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** What prefetch on the request leaves of a trace's remote accesses, beside a cache alone. One thread. */
@@ -50,6 +52,9 @@ public final class PrefetchBenchmark extends BenchmarkCommand {
                             + "or another form that scripts/whatif reads; default: generated weeks of customers with eight "
                             + "items each")
     private @Nullable Path trace;
+
+    @Mixin
+    private EncodingOption encoding = new EncodingOption();
 
     @Option(names = "--out", required = true, description = "output: JSON")
     private Path out = Path.of("");
@@ -79,7 +84,7 @@ public final class PrefetchBenchmark extends BenchmarkCommand {
         ReplaySettings settings = settings();
         AccessLog log = trace == null
                 ? Tides.generate(SEED, DAYS, CUSTOMERS, ITEMS_PER_CUSTOMER)
-                : AccessLog.read(trace, progress::log);
+                : AccessLog.read(trace, encoding.charset(), progress::log);
         if (log.skipped().count() > 0) {
             progress.log("%s", log.skipped());
         }

@@ -1,5 +1,6 @@
 package io.foreshard.benchmarks.prefetch;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -103,7 +104,7 @@ class PrefetchBenchmarkTest {
                 new ReplaySettings(Duration.ofMinutes(10), 0.2, 500, 512),
                 PrefetchReplay.Strategy.PREFETCH,
                 (item, to, at) -> fetches.append(at).append(item).append(to).append('\n'));
-        AccessLog.read(trace, line -> {}).accesses().forEach(replay::accept);
+        AccessLog.read(trace, UTF_8, line -> {}).accesses().forEach(replay::accept);
         return fetches.toString();
     }
 

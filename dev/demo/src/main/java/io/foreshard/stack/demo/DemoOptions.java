@@ -3,6 +3,7 @@ package io.foreshard.stack.demo;
 import io.foreshard.stack.FlinkMode;
 import io.foreshard.stack.RoundTripOption;
 import io.foreshard.stack.StoreKind;
+import io.foreshard.whatif.EncodingOption;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -44,9 +45,12 @@ final class DemoOptions {
             names = "--trace",
             paramLabel = "FILE",
             description = "Replay these accesses instead of the generated workload. The log may have any format that "
-                    + "'foreshard whatif' reads without options, such as a CSV with the columns "
+                    + "'foreshard whatif' reads without a mapping, such as a CSV with the columns "
                     + "timestamp_ms,customer_id,region,data_item and optionally operation.")
     Optional<Path> trace = Optional.empty();
+
+    @Mixin
+    EncodingOption encoding = new EncodingOption();
 
     @Option(
             names = "--history",

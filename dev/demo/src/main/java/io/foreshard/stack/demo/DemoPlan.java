@@ -85,7 +85,8 @@ record DemoPlan(Workload workload, double factor, StackOptions stack) {
         Duration past = Duration.ofDays(options.historyDays);
         Duration span = options.duration.multipliedBy(Duration.ofDays(1).dividedBy(CLOCK_PER_TRACE_DAY));
         int accesses = (int) Math.min(Integer.MAX_VALUE, options.rate() * Math.max(1, options.duration.toSeconds()));
-        return TraceWorkload.read(file, options.regions, past, span, accesses, System.err::println);
+        return TraceWorkload.read(
+                file, options.encoding.charset(), options.regions, past, span, accesses, System.err::println);
     }
 
     /** A trace may name its regions as it likes. */

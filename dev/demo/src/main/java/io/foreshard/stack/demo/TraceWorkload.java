@@ -5,6 +5,7 @@ import io.foreshard.core.StableHash;
 import io.foreshard.whatif.Access;
 import io.foreshard.whatif.AccessLog;
 import java.io.IOException;
+import java.nio.charset.Charset;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -36,9 +37,15 @@ final class TraceWorkload {
      * @param progress gets lines for the user
      */
     static Workload read(
-            Path file, int maxRegions, Duration past, Duration span, int maxAccesses, Consumer<String> progress)
+            Path file,
+            Charset encoding,
+            int maxRegions,
+            Duration past,
+            Duration span,
+            int maxAccesses,
+            Consumer<String> progress)
             throws IOException {
-        AccessLog log = AccessLog.read(file, progress);
+        AccessLog log = AccessLog.read(file, encoding, progress);
         if (log.skipped().count() > 0) {
             progress.accept(log.skipped() + "\nskipped " + log.skipped().count() + " rows");
         }

@@ -1,5 +1,6 @@
 package io.foreshard.stack.demo;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -99,7 +100,7 @@ class WorkloadTest {
             out.write(text.getBytes(StandardCharsets.UTF_8));
         }
         Workload workload =
-                TraceWorkload.read(trace, 2, Duration.ofSeconds(2), Duration.ofSeconds(1), 1_000, line -> {});
+                TraceWorkload.read(trace, UTF_8, 2, Duration.ofSeconds(2), Duration.ofSeconds(1), 1_000, line -> {});
         assertEquals(
                 List.of(-1000L),
                 workload.past().stream().map(Access::timestampMillis).toList());
@@ -118,11 +119,11 @@ class WorkloadTest {
         Files.writeString(trace, "timestamp_ms,customer_id,region,data_item\n\nsoon,c,a,x\n");
         IllegalArgumentException thrown = assertThrows(
                 IllegalArgumentException.class,
-                () -> TraceWorkload.read(trace, 2, Duration.ofDays(1), Duration.ofSeconds(1), 10, line -> {}));
+                () -> TraceWorkload.read(trace, UTF_8, 2, Duration.ofDays(1), Duration.ofSeconds(1), 10, line -> {}));
         assertTrue(String.valueOf(thrown.getMessage()).contains("line 3"), thrown.toString());
         Files.writeString(trace, "when,who\n");
         assertThrows(
                 IllegalArgumentException.class,
-                () -> TraceWorkload.read(trace, 2, Duration.ofDays(1), Duration.ofSeconds(1), 10, line -> {}));
+                () -> TraceWorkload.read(trace, UTF_8, 2, Duration.ofDays(1), Duration.ofSeconds(1), 10, line -> {}));
     }
 }

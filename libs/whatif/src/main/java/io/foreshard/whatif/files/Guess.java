@@ -12,8 +12,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The fields that may hold one part of an access. Exactly one is an answer, unless there is a doubt; anything else becomes a question. Release 0.3 never asked
- * where a field had a fitting name, and scripts rely on that, so a question with a fallback is only a warning. Immutable.
+ * The fields that may hold one part of an access. Exactly one is an answer, unless there is a doubt; anything else becomes a question. A field with a
+ * fitting name is usually the right one, so a question with such a fallback is only a warning. Immutable.
  *
  * @param doubt a sentence on why even a single field is not taken; empty if there is none
  * @param fallback the one of the fields that is taken in spite of the question

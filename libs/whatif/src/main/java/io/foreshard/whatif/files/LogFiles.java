@@ -16,9 +16,9 @@ import io.foreshard.schemas.codec.Decoded;
 import io.foreshard.schemas.codec.RejectionReason;
 import io.foreshard.whatif.files.Rows.Row;
 import java.io.Closeable;
-import java.io.EOFException;
 import java.io.FileNotFoundException;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -90,7 +90,7 @@ public final class LogFiles implements Closeable {
      * Passes on each mapping, and then the accesses that it finds. A file counts once, however many links and patterns name it.
      *
      * @return which values were read as the codes of countries
-     * @throws IllegalArgumentException if a file that the user has named is no log, or its mapping cannot be completed
+     * @throws IllegalArgumentException if a file that the user has named is no log, its mapping cannot be completed, or a name in any file has bad bytes
      */
     public CountryCodes read(
             List<LogFile> files, Consumer<AccessLogConfiguration> onMapping, Consumer<AccessEvent> onAccess)
@@ -129,7 +129,7 @@ public final class LogFiles implements Closeable {
     }
 
     private void sample(LogFile file, int count) throws IOException {
-        OpenLog log = new OpenLog(file.path(), options.mapping(), count);
+        OpenLog log = new OpenLog(file.path(), options, count);
         if (Files.isRegularFile(file.path())) {
             log.close();
         } else {
@@ -230,6 +230,13 @@ public final class LogFiles implements Closeable {
                     access.ifDecodedOrElse(onAccess, why -> skipped.add(file.path(), line, why));
                 }
 
+                /** The wrong encoding hits all accesses of the same customers, so a verdict without them would mislead. */
+                @Override
+                public void noteBadBytes(String detail) {
+                    throw new IllegalArgumentException(file.path() + " line " + line + ": " + VisibleText.of(detail)
+                            + ", or name its encoding, such as --encoding windows-1252");
+                }
+
                 @Override
                 public void exclude(Supplier<Optional<Region>> region) {
                     skipped.addExcluded();
@@ -244,7 +251,7 @@ public final class LogFiles implements Closeable {
             throws IOException {
         OpenLog pipe = pipes.remove(file);
         naming(file, () -> {
-            try (OpenLog log = pipe != null ? pipe : new OpenLog(file.path(), options.mapping(), 0)) {
+            try (OpenLog log = pipe != null ? pipe : new OpenLog(file.path(), options, 0)) {
                 log.readAll(reader, onRecord);
             }
         });
@@ -260,8 +267,12 @@ public final class LogFiles implements Closeable {
     /** Turns the faults of a file into messages that name it. */
     private static void naming(LogFile file, Work work) throws IOException {
         try {
-            work.run();
-        } catch (EOFException | ZipException e) {
+            try {
+                work.run();
+            } catch (UncheckedIOException e) {
+                throw e.getCause();
+            }
+        } catch (ZipException e) {
             throw new IllegalArgumentException(file.path() + " is a damaged gzip file: " + e.getMessage(), e);
         } catch (FileNotFoundException e) {
             throw new IllegalArgumentException("cannot read " + e.getMessage(), e);

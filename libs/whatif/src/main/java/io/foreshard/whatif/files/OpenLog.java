@@ -3,12 +3,16 @@ package io.foreshard.whatif.files;
 import io.foreshard.configuration.AccessLogConfiguration;
 import io.foreshard.logs.CsvFormat;
 import io.foreshard.logs.JsonFields;
+import io.foreshard.logs.JsonObjects;
 import io.foreshard.logs.LineFormat;
 import io.foreshard.logs.LogRecords;
+import io.foreshard.logs.TextCursor;
 import io.foreshard.schemas.codec.Decoded;
+import io.foreshard.schemas.text.EncodedText;
 import io.foreshard.whatif.files.Rows.Row;
 import java.io.Closeable;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,25 +29,37 @@ final class OpenLog implements Closeable {
     /** Each row may be a page with thousands of records. */
     private static final int MAX_SAMPLE_CHARACTERS = 1 << 23;
 
-    private final Lines lines;
+    private final InputStream bytes;
     private final Opened opened;
     private final List<Row> ahead = new ArrayList<>();
 
     /** A file's reader, and the user's mapping with the format that the file turned out to have. */
     private record Opened(Rows rows, AccessLogConfiguration mapping) {}
 
-    OpenLog(Path file, AccessLogConfiguration mapping, int sampleRows) throws IOException {
-        lines = Lines.open(file, line -> ahead.add(Row.oversize(line, "line")));
+    OpenLog(Path file, ReadOptions options, int sampleRows) throws IOException {
+        bytes = LogBytes.open(file);
         try {
-            opened = open(lines, mapping);
+            TextCursor text = new TextCursor(EncodedText.reader(bytes, options.encoding()));
+            List<String> first = text.peekLines(SAMPLE_LINES);
+            requireText(file, first);
+            opened = open(text, first, options.mapping());
             readAhead(sampleRows);
         } catch (IOException | RuntimeException e) {
-            lines.close();
+            bytes.close();
             throw e;
         }
     }
 
-    private void readAhead(int rows) throws IOException {
+    private static void requireText(Path file, List<String> lines) {
+        if (lines.stream().filter(EncodedText::isFullOfZeros).count() * 2
+                > lines.stream().filter(line -> !line.isEmpty()).count()) {
+            throw new IllegalArgumentException(
+                    file + " is full of zeros. If it is text without a byte-order mark, name its"
+                            + " encoding, such as --encoding UTF-16LE");
+        }
+    }
+
+    private void readAhead(int rows) {
         long characters = 0;
         boolean more = true;
         while (more && ahead.size() < rows && characters < MAX_SAMPLE_CHARACTERS) {
@@ -77,7 +93,7 @@ final class OpenLog implements Closeable {
     }
 
     /** Passes on each record, with the line in which its row begins. */
-    void readAll(LogRecords reader, ObjLongConsumer<Decoded<Map<String, String>>> onRecord) throws IOException {
+    void readAll(LogRecords reader, ObjLongConsumer<Decoded<Map<String, String>>> onRecord) {
         do {
             for (Row row : ahead) {
                 row.read(reader, record -> {
@@ -91,14 +107,13 @@ final class OpenLog implements Closeable {
 
     @Override
     public void close() throws IOException {
-        lines.close();
+        bytes.close();
     }
 
-    private static Opened open(Lines lines, AccessLogConfiguration mapping) throws IOException {
-        List<String> first = lines.peek(SAMPLE_LINES);
+    private static Opened open(TextCursor lines, List<String> first, AccessLogConfiguration mapping) {
         LineFormat given = LineFormat.of(mapping);
         if (isJson(first)) {
-            return new Opened(new JsonRows(lines, given), mapping);
+            return new Opened(objectByObject(new JsonObjects(lines), given), mapping);
         }
         if (!(given instanceof CsvFormat) && matchesAny(given, first)) {
             return new Opened(lineByLine(lines, given), mapping);
@@ -128,13 +143,13 @@ final class OpenLog implements Closeable {
         }
         if (given instanceof CsvFormat table
                 && layout.filter(found -> !found.columns().isEmpty()).isEmpty()) {
-            lines.skip(layout.map(TableLayout::linesAbove).orElse(0));
+            lines.skipLines(layout.map(TableLayout::linesAbove).orElse(0));
             return new Opened(new CsvRows(lines, table), mapping);
         }
         if (layout.isEmpty()) {
             return new Opened(lineByLine(lines, given), mapping);
         }
-        lines.skip(layout.get().linesAbove());
+        lines.skipLines(layout.get().linesAbove());
         AccessLogConfiguration described = describe(layout.get(), mapping);
         return new Opened(new CsvRows(lines, (CsvFormat) LineFormat.of(described)), described);
     }
@@ -186,11 +201,23 @@ final class OpenLog implements Closeable {
                 > lines.stream().filter(line -> !line.isBlank()).count();
     }
 
-    private static Rows lineByLine(Lines lines, LineFormat format) {
+    /** Other lines are read in the log's format, since a copy of {@code access-logs} has both. */
+    private static Rows objectByObject(JsonObjects objects, LineFormat format) {
         return rows -> {
-            String line = lines.next();
+            JsonObjects.Part part = objects.next();
+            if (part != null) {
+                rows.add(new Row(part.line(), format, part.text()));
+            }
+            return part != null;
+        };
+    }
+
+    private static Rows lineByLine(TextCursor lines, LineFormat format) {
+        return rows -> {
+            long number = lines.line();
+            String line = lines.nextLine();
             if (line != null && !line.isBlank()) {
-                rows.add(new Row(lines.number(), format, line.strip()));
+                rows.add(new Row(number, format, line.length() > TextCursor.MAX_LENGTH ? line : line.strip()));
             }
             return line != null;
         };

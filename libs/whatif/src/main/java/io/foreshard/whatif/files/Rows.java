@@ -2,13 +2,11 @@ package io.foreshard.whatif.files;
 
 import io.foreshard.logs.LineFormat;
 import io.foreshard.logs.LogRecords;
+import io.foreshard.logs.LogText;
 import io.foreshard.schemas.codec.Decoded;
-import io.foreshard.schemas.codec.RejectionReason;
-import java.io.IOException;
 import java.util.List;
-import java.util.Optional;
 
-/** Reads the rows of a file, a few lines at a time. */
+/** Reads the rows of a file, one at a time. */
 interface Rows {
 
     /**
@@ -20,17 +18,7 @@ interface Rows {
     record Row(long line, LineFormat format, Decoded<String> text) {
 
         Row(long line, LineFormat format, String text) {
-            this(line, format, Decoded.of(text));
-        }
-
-        static Row oversize(long line, String what) {
-            return new Row(
-                    line,
-                    text -> Optional.empty(),
-                    Decoded.rejected(
-                            RejectionReason.OVERSIZE,
-                            "the " + what
-                                    + " has more than 16 million characters, and the records in these are left out; write one record per line"));
+            this(line, format, LogText.bounded("line", text));
         }
 
         int length() {
@@ -46,9 +34,9 @@ interface Rows {
     }
 
     /**
-     * Adds the next rows to a list; there may be none, or several.
+     * Adds the next row to a list, unless it is empty or a header.
      *
      * @return false when the file has ended
      */
-    boolean readInto(List<Row> rows) throws IOException;
+    boolean readInto(List<Row> rows);
 }

@@ -2,6 +2,7 @@ package io.foreshard.whatif.files;
 
 import io.foreshard.logs.CsvFormat;
 import io.foreshard.logs.JsonFields;
+import io.foreshard.logs.LogText;
 import io.foreshard.logs.LogTime;
 import java.time.ZoneOffset;
 import java.util.Comparator;
@@ -49,6 +50,11 @@ record TableLayout(char separator, List<String> columns, int linesAbove) {
         }
     }
 
+    /** The columns are printed in a mapping that the user pastes into a file. */
+    TableLayout {
+        columns = columns.stream().map(LogText::printable).toList();
+    }
+
     /** Returns the layout, or nothing if no separator divides the lines. */
     static Optional<TableLayout> of(List<String> lines) {
         for (int i = 0; i < lines.size(); i++) {
@@ -64,12 +70,11 @@ record TableLayout(char separator, List<String> columns, int linesAbove) {
     }
 
     private static boolean isOneColumnOfJson(List<String> lines) {
-        return lines.size() > 1
-                && lines.get(0).matches("[^,;|\t{]+")
-                && new CsvFormat(',', List.of())
-                        .unquoted(lines.get(1))
-                        .filter(cells -> cells.size() == 1 && JsonFields.isJson(cells.get(0)))
-                        .isPresent();
+        if (lines.size() < 2 || !lines.get(0).matches("[^,;|\t{]+")) {
+            return false;
+        }
+        List<String> cells = new CsvFormat(',', List.of()).cells(lines.get(1));
+        return cells.size() == 1 && JsonFields.isJson(cells.get(0));
     }
 
     /** Whether lines that begin as JSON does are the rows of a table below its header. */
