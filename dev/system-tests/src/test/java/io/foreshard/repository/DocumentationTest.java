@@ -111,8 +111,9 @@ class DocumentationTest {
         assertEquals(List.of(), missing, "keys that the comment of EtcdKeys does not describe");
     }
 
+    /** The changelog also names what a release has removed. */
     private static void assertNamed(String pattern, Predicate<String> exists) {
-        assertNamed(pattern, (page, name) -> exists.test(name));
+        assertNamed(pattern, (page, name) -> page.endsWith("CHANGELOG.md") || exists.test(name));
     }
 
     private interface Check {

@@ -25,7 +25,7 @@ public interface TableCustomers {
      * Notes that a customer without rows exists, so that it can be migrated.
      *
      * @return the partition that the customer's first sign-up has wanted; empty if the customer has rows here
-     * @throws SignUpRefusedException if the key column can hold no such customer, or an earlier release has installed the group
+     * @throws SignUpRefusedException if the key column can hold no such customer, or the group's installation is out of date
      */
     Optional<PartitionId> signUp(ItemId item, PartitionId wanted);
 
@@ -33,7 +33,7 @@ public interface TableCustomers {
      * Makes the fence refuse the first row of customers who are forbidden here.
      *
      * @param rules the first one that matches a customer decides
-     * @throws StoreException BROKEN if a rule forbids something and an earlier release has installed the group
+     * @throws StoreException BROKEN if a rule forbids something and the group's installation is out of date
      */
     void restrict(String group, List<Rule> rules);
 

@@ -77,7 +77,7 @@ class KeysInLogsTest {
                 "Kafka at kafka-bootstrap-eu-west:9092 does not answer",
                 "jdbc:postgresql://postgres-primary-eu-west:5432/foreshard_production refuses the login",
                 "see docs/guides/redis-clients.md#frameworks",
-                "see docs/operations/upgrade-notes.md#from-a-release-before-05",
+                "see docs/operations/upgrade-notes.md#files-that-you-have-copied",
                 "items by partition: {ap-northeast-primary=3}"
             })
     void short_names_and_the_ids_of_migrations_and_the_addresses_of_servers_stay(String message) {
