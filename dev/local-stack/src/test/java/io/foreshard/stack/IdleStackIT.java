@@ -30,7 +30,7 @@ import redis.clients.jedis.exceptions.JedisDataException;
 @Tag("release")
 class IdleStackIT {
 
-    /** These are a third of the 65 statements and 11 proposals of release 0.4. */
+    /** A deployment without traffic must leave its stores and etcd almost alone. */
     private static final double MAX_STATEMENTS_PER_SECOND = 21;
 
     private static final double MAX_PROPOSALS_PER_SECOND = 3.6;
