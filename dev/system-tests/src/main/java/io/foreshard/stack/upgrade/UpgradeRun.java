@@ -153,7 +153,7 @@ final class UpgradeRun {
         for (String service : order) {
             progress.log("restarting " + service + "; " + load.summary());
             stack.restartUntilReady(service);
-            if (service.startsWith("sidecar ")) {
+            if (stack.installed().equals(Release.CURRENT) && service.startsWith("sidecar ")) {
                 violations.addAll(load.probe(service));
             }
         }

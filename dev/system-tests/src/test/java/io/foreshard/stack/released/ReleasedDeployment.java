@@ -15,6 +15,7 @@ import io.foreshard.controlplane.client.EtcdClient;
 import io.foreshard.controlplane.shardmap.EpochFloor;
 import io.foreshard.core.Region;
 import io.foreshard.schemas.codec.Topic;
+import io.foreshard.schemas.topics.TopicCreation;
 import io.foreshard.servers.Await;
 import io.foreshard.servers.ChildProcess;
 import io.foreshard.servers.EtcdServer;
@@ -44,6 +45,9 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.Future;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
@@ -129,12 +133,6 @@ final class ReleasedDeployment implements AutoCloseable {
         return deployment;
     }
 
-    /** Calls {@link #loadKeys}, and runs {@code foreshard init} as an upgrade does. */
-    void load(String pairs, int ruleEpoch) throws Exception {
-        loadKeys(pairs, ruleEpoch);
-        run("init");
-    }
-
     /**
      * Puts keys into etcd, all but those that belonged to processes of that time. What a restored snapshot would keep is
      * made up for: deadlines lie ahead, the default rule has the epoch that it had, which is the revision that wrote it, and
@@ -171,14 +169,19 @@ final class ReleasedDeployment implements AutoCloseable {
         }
     }
 
-    /** Writes the saved records of a release, one file per topic, to the topics that {@link #load} has created. */
+    /** Creates the topics of a release with their saved records, which are one file per topic. {@code init} reads the policies from there. */
     void loadTopics(Path saved) throws Exception {
+        List<Topic> topics = Stream.of(Topic.values())
+                .filter(topic -> Files.exists(saved.resolve(topic.topicName() + ".jsonl")))
+                .toList();
+        try (Admin admin = Admin.create(Map.of("bootstrap.servers", kafka.bootstrapServers()))) {
+            TopicCreation.create(admin, topics.stream().map(this::newTopic).toList());
+        }
         ObjectMapper json = new ObjectMapper();
         List<Future<RecordMetadata>> sent = new ArrayList<>();
         try (var producer = producer()) {
-            for (Topic topic : Topic.values()) {
-                Path file = saved.resolve(topic.topicName() + ".jsonl");
-                List<String> lines = Files.exists(file) ? Files.readAllLines(file) : List.of();
+            for (Topic topic : topics) {
+                List<String> lines = Files.readAllLines(saved.resolve(topic.topicName() + ".jsonl"));
                 // The option --limit takes the latest records, and those of one millisecond have no order.
                 long timestamp = System.currentTimeMillis() - lines.size();
                 for (String line : lines) {
@@ -190,6 +193,12 @@ final class ReleasedDeployment implements AutoCloseable {
         for (Future<RecordMetadata> each : sent) {
             each.get();
         }
+    }
+
+    private NewTopic newTopic(Topic topic) {
+        var settings = configuration().kafka().settings(topic);
+        return new NewTopic(nameOf(topic), settings.partitions(), settings.replicationFactor())
+                .configs(Map.of("cleanup.policy", topic.compacted() ? "compact" : "delete"));
     }
 
     /** Headers that are saved as text are left out, because only the analyzer reads them. */
@@ -206,8 +215,10 @@ final class ReleasedDeployment implements AutoCloseable {
         return record;
     }
 
+    /** A partition that has just been created may refuse the first batch and accept the second, after which it refuses the first for good. */
     private KafkaProducer<byte[], byte[]> producer() {
-        Map<String, Object> settings = Map.of("bootstrap.servers", kafka.bootstrapServers());
+        Map<String, Object> settings =
+                Map.of("bootstrap.servers", kafka.bootstrapServers(), "max.in.flight.requests.per.connection", 1);
         return new KafkaProducer<>(settings, new ByteArraySerializer(), new ByteArraySerializer());
     }
 

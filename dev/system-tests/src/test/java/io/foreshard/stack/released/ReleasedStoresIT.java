@@ -33,8 +33,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.ThrowingConsumer;
 
 /**
- * Opens partitions, etcd and topics as each release left them, in the middle of migrations. A sidecar reads everything, an executor
- * completes the migrations, and what the release has stored can be written and moved. The oldest and the latest release are
+ * Opens partitions, etcd and topics as each release left them, in the middle of migrations. After {@code foreshard init}, a sidecar reads everything,
+ * an executor completes the migrations, and what the release has stored can be written and moved. The oldest and the latest release are
  * opened in every build, and the others before a release.
  */
 @Tag("stack")
@@ -73,8 +73,9 @@ class ReleasedStoresIT {
                 roundTrips: {us-east: {eu-west: 76ms, ap-northeast: 148ms}, eu-west: {ap-northeast: 204ms}}
                 """ + fixture.restore(postgres, folder.path(), List.of("us-east-1", "eu-west-1", "ap-northeast-1"));
         try (ReleasedDeployment deployment = deploy(fixture, "/foreshard", settings)) {
-            deployment.load(fixture.text("keys.txt"), 2);
+            deployment.loadKeys(fixture.text("keys.txt"), 2);
             deployment.loadTopics(fixture.topics());
+            deployment.run("init");
             check(deployment, fixture, "rel", "us-east-1", "eu-west-1");
         }
     }
@@ -89,7 +90,8 @@ class ReleasedStoresIT {
                       redis-b: {region: eu-west, kind: redis, host: 127.0.0.1, port: %1$d, database: 1}
                     """.formatted(redis.port());
             try (ReleasedDeployment deployment = deploy(fixture, "/rel1", settings)) {
-                deployment.load(fixture.text("keys.txt"), 132);
+                deployment.loadKeys(fixture.text("keys.txt"), 132);
+                deployment.run("init");
                 check(deployment, fixture, "relr", "redis-a", "redis-b");
             }
         }
@@ -110,8 +112,9 @@ class ReleasedStoresIT {
         assertEquals(5, manifest.size());
         assertTrue(shop.holds("us-east-1", "42"), "the customer's migration is in its cooldown");
         try (ReleasedDeployment deployment = deploy(fixture, "/foreshard", settings)) {
-            deployment.load(fixture.text("keys.txt"), 3);
+            deployment.loadKeys(fixture.text("keys.txt"), 3);
             deployment.loadTopics(fixture.topics());
+            deployment.run("init");
             deployment.startServices();
             requireAll(deployment, manifest);
             requireHomes(deployment, manifest);
@@ -145,8 +148,9 @@ class ReleasedStoresIT {
                 RedisServer cache = RedisServer.start(folder.resolve("cache"), RedisOptions.cache(16 << 20))) {
             String settings = TWO_REGIONS + restored + settingsOfRelease03(redis, cache);
             try (ReleasedDeployment deployment = deploy(fixture, "/foreshard", settings)) {
-                deployment.load(fixture.text("keys.txt"), 3);
+                deployment.loadKeys(fixture.text("keys.txt"), 3);
                 deployment.loadTopics(fixture.topics());
+                deployment.run("init");
                 deployment.startServices();
                 requireAll(deployment, manifest);
                 requireItemsAndHomes(deployment, manifest);
@@ -215,9 +219,10 @@ class ReleasedStoresIT {
         try (RedisServer redis = fixture.restoreRedis(folder.path());
                 StoredCache cache = new StoredCache(fixture, folder.path());
                 var deployment = deploy(fixture, "/foreshard", settings + release.settings(redis, cache))) {
-            deployment.load(
+            deployment.loadKeys(
                     release.keys(fixture, postgres, redis), release.epochs().rule());
             deployment.loadTopics(fixture.topics());
+            deployment.run("init");
             steps.accept(new RestoredRelease(
                     release,
                     fixture,
