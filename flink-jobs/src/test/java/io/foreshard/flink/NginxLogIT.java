@@ -50,6 +50,7 @@ class NginxLogIT {
                 var letters = topics.tail(Topic.DEAD_LETTERS, DeadLetter.class);
                 var reports = topics.tail(Topic.CUSTOMER_REPORTS, CustomerReport.class)) {
             String mumbai = topics.createFurther("mumbai");
+            long beforeSubmission = System.currentTimeMillis();
             JobID job = flink.submit(AccessPatternAnalyzer.class, "--config", configuration(kafka, topics, mumbai));
 
             nginx.get("/tenants/acme/cart", IN_AMERICA);
@@ -101,6 +102,11 @@ class NginxLogIT {
                         return counts(reports.read()).equals(counted);
                     },
                     () -> "counts by region: " + counts(reports.read()));
+            CustomerReport report = reports.read().get(0);
+            assertEquals("2", report.getOptions().get("analyzer.parallelism"));
+            assertTrue(
+                    beforeSubmission <= report.getSubmittedAt() && report.getSubmittedAt() <= report.getTimestamp(),
+                    report::toString);
             flink.cancel(job);
         }
     }
@@ -140,10 +146,7 @@ class NginxLogIT {
     }
 
     /** What the latest report has counted for each region. */
-    private static List<String> counts(List<CustomerReport> records) {
-        // The topic also carries the updates of anomalies.
-        List<CustomerReport> reports =
-                records.stream().filter(record -> record.getLogs() != null).toList();
+    private static List<String> counts(List<CustomerReport> reports) {
         return reports.stream()
                 .skip(Math.max(0, reports.size() - 1))
                 .flatMap(report -> report.getLogs().getRegions().stream())

@@ -28,6 +28,7 @@ import io.foreshard.flink.TestConfiguration;
 import io.foreshard.schemas.AccessAnomaly;
 import io.foreshard.schemas.AccessRun;
 import io.foreshard.schemas.AnomalyKind;
+import io.foreshard.schemas.AnomalyUpdate;
 import io.foreshard.schemas.MapScope;
 import io.foreshard.schemas.MobilityScore;
 import io.foreshard.schemas.Operation;
@@ -400,13 +401,18 @@ class ItemAnalysisHarnessTest {
             for (int i = 0; i < 100; i++) {
                 analysis.access("anna", "cart", EUROPE, now + i);
             }
-            String duringTheBurst = analysis.takeAll().toString();
+            List<Object> duringTheBurst = analysis.takeAll();
             for (int i = 0; i < 16; i++) {
                 analysis.access("anna", "item" + i, EUROPE, now + MINUTE);
             }
-            assertTrue(duringTheBurst.contains("\"ended\":false"), duringTheBurst);
-            assertTrue(analysis.takeAll().toString().contains("\"ended\":true"));
+            assertTrue(hasUpdate(duringTheBurst, /* ended= */ false), duringTheBurst::toString);
+            assertTrue(hasUpdate(analysis.takeAll(), /* ended= */ true));
         }
+    }
+
+    private static boolean hasUpdate(List<Object> published, boolean ended) {
+        return published.stream()
+                .anyMatch(record -> record instanceof AnomalyUpdate update && update.getEnded() == ended);
     }
 
     @Test
