@@ -1,7 +1,6 @@
 package io.foreshard.controlplane.client;
 
 import io.etcd.jetcd.KeyValue;
-import io.etcd.jetcd.kv.TxnResponse;
 import io.etcd.jetcd.op.Op;
 import java.util.List;
 import java.util.Optional;
@@ -25,10 +24,7 @@ public record StepRecord(EtcdClient client) {
 
     /** Returns false for an etcd without a default rule, which holds no deployment yet, or has lost it. */
     public boolean lacksStep() {
-        TxnResponse found = client.await(client.readAll(
-                "the steps of foreshard init",
-                List.of(Ops.get(client.keys().rule()), Ops.get(client.keys().initStep()))));
-        return Ops.found(found, 0).isPresent() && number(Ops.found(found, 1)) < LATEST;
+        return client.find(client.keys().rule()).isPresent() && reached() < LATEST;
     }
 
     /** @throws ControlPlaneException if a step is missing, or etcd does not answer */

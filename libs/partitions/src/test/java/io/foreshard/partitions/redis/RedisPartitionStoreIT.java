@@ -99,7 +99,7 @@ class RedisPartitionStoreIT extends PartitionStoreContractTest
 
     /** Each call in a script costs about as much as a plain SET. */
     @Test
-    void anOverwriteMakesSixCallsAndItsBatchSixMore() {
+    void anOverwriteMakesFiveCallsAndItsBatchSixMore() {
         int size = 16;
         List<ItemId> items = Stream.generate(() -> itemAt(HERE)).limit(size).toList();
         items.forEach(item -> StoreFixture.write(here, item, 1, StoreFixture.put("one")));
@@ -117,14 +117,13 @@ class RedisPartitionStoreIT extends PartitionStoreContractTest
                     .results()
                     .collect(Collectors.toMap(line -> line.group(1), line -> Integer.parseInt(line.group(2))));
             calls.keySet().removeAll(Set.of("config", "ping"));
-            // A write reads its item, its customer and its operation, and stores its value, its reply and its change.
-            // The batch reads the time, the rule and the schema, indexes the operations, numbers the changes, and asks
-            // for a
-            // primary.
+            // A write reads its item, its customer and its operation, and stores its value and its reply.
+            // The batch reads the time and the rule, indexes the operations, numbers and logs the changes,
+            // and asks for a primary.
             assertEquals(
                     Map.of(
-                            "evalsha", 1, "hmget", 2 * size, "hget", size + 2, "hset", 2 * size, "xadd", size, "time",
-                            1, "zadd", 1, "incrby", 1, "del", 1),
+                            "evalsha", 1, "hmget", 2 * size, "hget", size + 1, "hset", 2 * size, "xadd", 1, "time", 1,
+                            "zadd", 1, "incrby", 1, "del", 1),
                     calls);
         }
     }
