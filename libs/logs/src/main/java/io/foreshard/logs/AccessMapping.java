@@ -145,9 +145,25 @@ public final class AccessMapping {
         } else if (only.stream().allMatch(field -> passes(record, field))
                 || (strictOwnJson && mappedNames.stream().noneMatch(record::containsKey))) {
             pass(access(record, mapped, times, source, out), record, source, out);
+        } else if (only.stream().allMatch(field -> passes(record, field) || mayPassInOtherEncoding(record, field))) {
+            LogField failed = only.stream()
+                    .filter(field -> !passes(record, field))
+                    .findFirst()
+                    .orElseThrow();
+            pass(badBytes("filtered field", failed, record, out), record, source, out);
         } else {
             out.exclude(() -> source != null ? Optional.of(source) : regionOf(record));
         }
+    }
+
+    /** A filter such as {@code site ~ München} would otherwise exclude all of that site's lines in silence. */
+    private static boolean mayPassInOtherEncoding(Map<String, String> record, LogField only) {
+        return dependsOnBadBytes(only, record)
+                || (EncodedText.hasBadBytes(record.getOrDefault(only.name(), ""))
+                        && only.toString()
+                                .substring(only.name().length())
+                                .chars()
+                                .anyMatch(one -> one > Byte.MAX_VALUE));
     }
 
     /**
@@ -230,10 +246,10 @@ public final class AccessMapping {
             AccessRecords.Receiver out) {
         String customer = value(record, fields.customer());
         if (customer == null || (skipsPlaceholders && !fields.equals(OWN) && LogText.isNobody(customer))) {
-            return missing("customer", fields.customer(), record);
+            return unmatched("customer", fields.customer(), record, out);
         }
         if (needsItem(fields) && fields.item() != null && value(record, fields.item()) == null) {
-            return missing("item", fields.item(), record);
+            return unmatched("item", fields.item(), record, out);
         }
         String time = time(record, fields.time());
         if (time == null) {
@@ -241,18 +257,20 @@ public final class AccessMapping {
         }
         String place = source != null ? source.name() : value(record, fields.region());
         if (place == null) {
-            return missing("region", fields.region(), record);
+            return unmatched("region", fields.region(), record, out);
         }
         OptionalLong millis = clock.parse(time);
         if (millis.isEmpty()) {
             return Decoded.rejected(RejectionReason.INVALID_FIELD, clock.refusal(time));
         }
-        Optional<String> badBytes = badBytes("customer", fields.customer(), record)
-                .or(() -> badBytes("item", fields.item(), record))
-                .or(() -> badBytes("region", source == null ? fields.region() : null, record));
-        if (badBytes.isPresent()) {
-            out.noteBadBytes(badBytes.get());
-            return Decoded.rejected(RejectionReason.UNKNOWN_ENCODING, badBytes.get());
+        if (dependsOnBadBytes(fields.customer(), record)) {
+            return badBytes("customer", fields.customer(), record, out);
+        }
+        if (fields.item() != null && dependsOnBadBytes(fields.item(), record)) {
+            return badBytes("item", fields.item(), record, out);
+        }
+        if (source == null && dependsOnBadBytes(fields.region(), record)) {
+            return badBytes("region", fields.region(), record, out);
         }
         Optional<Region> region = source != null ? Optional.of(source) : regions.find(place, fields.places());
         if (region.isEmpty() && LogText.isPlaceholder(place)) {
@@ -264,20 +282,29 @@ public final class AccessMapping {
         return withOptionalFields(record, fields, customerId(customer), millis.getAsLong(), region.get());
     }
 
+    /** A pattern for letters finds no name that has bad bytes among them. Such a name is not missing. */
+    private Decoded<AccessEvent> unmatched(
+            String role, LogField field, Map<String, String> record, AccessRecords.Receiver out) {
+        return dependsOnBadBytes(field, record) ? badBytes(role, field, record, out) : missing(role, field, record);
+    }
+
     /**
-     * Describes a value that depends on what some bad bytes stand for. It need not contain them: a pattern for letters ends in front of them, and would
+     * Returns whether a value depends on what some bad bytes stand for. It need not contain them: a pattern for letters ends in front of them, and would
      * cut two names to one.
      */
-    private static Optional<String> badBytes(String role, @Nullable LogField field, Map<String, String> record) {
-        String whole = field == null ? null : record.get(field.name());
-        if (field == null
-                || whole == null
-                || !EncodedText.hasBadBytes(whole)
-                || Objects.equals(field.cut(whole), field.cut(EncodedText.replacingBadBytes(whole, 'é')))) {
-            return Optional.empty();
-        }
-        return Optional.of("the " + role + " in " + LogText.quoted(whole)
-                + " has bytes that are not valid text; convert the log to UTF-8");
+    private static boolean dependsOnBadBytes(LogField field, Map<String, String> record) {
+        String whole = record.get(field.name());
+        return whole != null
+                && EncodedText.hasBadBytes(whole)
+                && !Objects.equals(field.cut(whole), field.cut(EncodedText.replacingBadBytes(whole, 'é')));
+    }
+
+    private static Decoded<AccessEvent> badBytes(
+            String role, LogField field, Map<String, String> record, AccessRecords.Receiver out) {
+        String detail = "the " + role + " in " + LogText.quoted(record.getOrDefault(field.name(), ""))
+                + " has bytes that are not valid text; convert the log to UTF-8";
+        out.noteBadBytes(detail);
+        return Decoded.rejected(RejectionReason.UNKNOWN_ENCODING, detail);
     }
 
     /** A user's log was not written for Foreshard, so its optional fields never cost an access. Foreshard's own JSON is a contract, and stays strict. */

@@ -97,6 +97,30 @@ class EncodingsTest {
                 .contains("reads Zoë:*"));
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = ';', textBlock = """
+            --only=site ~ Berlin|München; filtered field
+            --only=site ~ ^\\p{L}+$;      filtered field
+            --customer=site ~ ^(\\p{L}+)$; customer
+            """)
+    void aPatternThatFailsOnBadBytesDoesNotShortenTheLog(String flag, String role) throws IOException {
+        String log = "time,customer,region,site\n1767254400,a,eu,Berlin\n1767254460,b,us,München\n";
+        Files.writeString(folder.resolve("log"), log, ISO_8859_1);
+
+        String refusal = run(WhatIf.commandLine(), 2, flag);
+
+        assertTrue(refusal.contains("line 3: the " + role + " in 'M\uFFFDnchen'"), refusal);
+        run(WhatIf.commandLine(), 0, flag, "--encoding=windows-1252");
+    }
+
+    @Test
+    void aFilterThatExcludesALineInAnyEncodingStillDoes() throws IOException {
+        String log = "time,customer,region,site\n1767254400,a,eu,Berlin\n1767254460,b,us,München\n";
+        Files.writeString(folder.resolve("log"), log, ISO_8859_1);
+
+        run(WhatIf.commandLine(), 0, "--only=site ~ Berlin");
+    }
+
     @Test
     void aColumnWithBadBytesInItsNameIsPrintedAsTextAndItsHeaderMayRepeat() throws IOException {
         String log = "Größe,time,customer,region\n1,1767254400,a,eu\n".repeat(2);
