@@ -8,6 +8,7 @@ import java.io.IOException;
 import org.apache.avro.Schema;
 import org.apache.avro.SchemaCompatibility;
 import org.apache.avro.SchemaCompatibility.SchemaCompatibilityType;
+import org.apache.avro.SchemaNormalization;
 import org.apache.avro.specific.SpecificData;
 import org.apache.avro.specific.SpecificRecord;
 import org.apache.flink.api.common.typeutils.TypeSerializer;
@@ -41,7 +42,8 @@ public final class RecordTypeSerializerSnapshot<T extends SpecificRecord> implem
     @Override
     public void writeSnapshot(DataOutputView out) throws IOException {
         out.writeUTF(type().getName());
-        WireBytes.write(schema().toString().getBytes(UTF_8), out);
+        // A writer's schema needs neither its texts nor its defaults, which are most of it.
+        WireBytes.write(SchemaNormalization.toParsingForm(schema()).getBytes(UTF_8), out);
     }
 
     @Override
