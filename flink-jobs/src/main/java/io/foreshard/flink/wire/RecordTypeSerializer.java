@@ -1,6 +1,5 @@
 package io.foreshard.flink.wire;
 
-import io.foreshard.flink.savepoint.RecordsInFlight;
 import io.foreshard.schemas.codec.RecordCodec;
 import io.foreshard.schemas.codec.SchemaSource;
 import io.foreshard.schemas.codec.SingleObject;
@@ -57,10 +56,7 @@ public final class RecordTypeSerializer<T extends SpecificRecord> extends Shared
 
     @Override
     public T deserialize(DataInputView source) throws IOException {
-        int length = source.readInt();
-        return RecordsInFlight.beginsWithHeader(length)
-                ? RecordsInFlight.read(source, codec())
-                : codec().decode(WireBytes.readFully(length, source));
+        return codec().decode(WireBytes.read(source));
     }
 
     @Override

@@ -34,7 +34,7 @@ final class WireBytes {
         return length == NONE ? null : readFully(length, in);
     }
 
-    static byte[] readFully(int length, DataInputView in) throws IOException {
+    private static byte[] readFully(int length, DataInputView in) throws IOException {
         byte[] bytes = new byte[length];
         in.readFully(bytes);
         return bytes;

@@ -21,7 +21,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -76,7 +75,7 @@ public final class ReloadCommand extends DeploymentCommand {
                 if (reply == null) {
                     print(RestartNotes.unknown("the " + JobQueries.nameOf(job), "It " + queries.silence()));
                 } else {
-                    print(notes.ofJob(job, Optional.of(new StartOptions(reply.getOptions()))));
+                    print(notes.ofJob(job, new StartOptions(reply.getOptions())));
                 }
             }
         } catch (RuntimeException e) {

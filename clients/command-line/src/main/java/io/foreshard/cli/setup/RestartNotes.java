@@ -23,8 +23,8 @@ record RestartNotes(ForeshardConfiguration configuration) {
 
     private static final String NOT_REPORTED = "They are not reported in a form that this release can read";
 
-    List<String> ofJob(ReportingJob job, Optional<StartOptions> running) {
-        return compare("the " + JobQueries.nameOf(job), StartOptions.of(job, configuration), running);
+    List<String> ofJob(ReportingJob job, StartOptions running) {
+        return compare("the " + JobQueries.nameOf(job), StartOptions.of(job, configuration), Optional.of(running));
     }
 
     List<String> ofExecutors(List<RunningService> running) {

@@ -36,8 +36,7 @@ class RestartNotesTest {
     }
 
     private static List<String> notes(ReportingJob job, Map<String, Object> changes) {
-        String header = StartOptions.of(job, configuration(Map.of())).encode();
-        return new RestartNotes(configuration(changes)).ofJob(job, StartOptions.decode(header));
+        return new RestartNotes(configuration(changes)).ofJob(job, StartOptions.of(job, configuration(Map.of())));
     }
 
     @Test
