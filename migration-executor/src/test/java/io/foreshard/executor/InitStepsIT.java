@@ -222,6 +222,37 @@ class InitStepsIT {
     }
 
     @Test
+    void an_etcd_without_its_steps_gets_them_while_a_store_is_down_if_the_others_have_theirs() {
+        delete(keys.initStep());
+        delete(keys.forgetting());
+        servers.us.stop();
+        try {
+            assertRefused("partition us-1", "init");
+
+            succeed("pause");
+        } finally {
+            servers.us.restart();
+        }
+    }
+
+    @Test
+    void step_1_does_not_wait_for_a_partition_that_was_given_up() {
+        servers.us.stop();
+        try {
+            succeed("reconcile", "--repair", "--yes", "--lost", "us-1");
+            delete(keys.initStep());
+            delete(keys.forgetting());
+            redis.hset("fs:meta", "schema", "1");
+
+            assertRefused("partition ap-1: step 1", "init");
+
+            succeed("pause");
+        } finally {
+            servers.us.restart();
+        }
+    }
+
+    @Test
     void a_partition_that_is_added_later_has_all_steps() {
         sql(servers.us, "DROP SCHEMA foreshard CASCADE");
 

@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.configuration.document.ConfigurationDocument;
+import io.foreshard.controlplane.client.EtcdClient;
+import io.foreshard.controlplane.client.Ops;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.operations.Operations;
@@ -84,7 +86,7 @@ class TableCommandsIT {
         assertTrue(tooEarly.err().startsWith("shop is not installed in"), tooEarly.err());
         assertEquals(0, run("tables", "check", "shop").code());
         assertTrue(run("tables", "sequences", "shop", "--dry-run").out().contains("orders_id_seq INCREMENT BY 16"));
-        Outcome installed = run("tables", "install", "shop");
+        Outcome installed = installBeforeTheStepsOfInit();
         assertEquals(0, installed.code(), installed.out() + installed.err());
         assertTrue(installed.out().contains("CREATE INDEX CONCURRENTLY ON orders (customer_id);"), installed.out());
         assertTrue(
@@ -168,6 +170,18 @@ class TableCommandsIT {
         assertFalse(run("tables", "check", "shop").out().contains("CREATE INDEX"));
         assertThatAnInstallationOutlastsATransaction();
         assertThatASilentPartitionIsUnknown();
+    }
+
+    /** After a restore, init may need a repair first, and the repair an installation. */
+    private Outcome installBeforeTheStepsOfInit() {
+        try (TestClient client = new TestClient(configuration)) {
+            EtcdClient etcd = client.etcd();
+            var unused = etcd.change(
+                    "lose the steps", List.of(), Ops.delete(etcd.keys().initStep()));
+        }
+        Outcome installed = run("tables", "install", "shop");
+        assertEquals(0, run("init").code());
+        return installed;
     }
 
     private void assertThatUnreadableRowsAreNotTakenForNoData() throws Exception {

@@ -12,6 +12,7 @@ import io.foreshard.controlplane.shardmap.ShardMap;
 import io.foreshard.core.DefaultRule;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.store.StoreException;
+import io.foreshard.operations.Servers;
 import io.foreshard.partitions.BusyRetry;
 import io.foreshard.partitions.PartitionOptions;
 import io.foreshard.partitions.tables.Leftover;
@@ -202,8 +203,9 @@ public final class TablesCommand extends CommandGroup {
         }
 
         private void notePolicies() {
-            try (EtcdClient client = deployment.etcd()) {
-                List<String> policies = new PolicyRegister(client).read().names();
+            try (Servers servers = deployment.servers().toleratingMissingSteps()) {
+                List<String> policies =
+                        new PolicyRegister(servers.etcd()).read().names();
                 if (!policies.isEmpty()) {
                     out().println(
                                     VisibleText.of(
@@ -213,9 +215,10 @@ public final class TablesCommand extends CommandGroup {
             }
         }
 
-        /** Where the group was adopted, if it was. */
+        /** Returns where the group was adopted, if it was. A repair may need the installation before {@code init} can take its steps. */
         private Optional<PartitionId> home(String group) {
-            try (EtcdClient client = deployment.etcd()) {
+            try (Servers servers = deployment.servers().toleratingMissingSteps()) {
+                EtcdClient client = servers.etcd();
                 Set<PartitionId> handovers = new EvacuationRegister(client).handovers();
                 if (!handovers.isEmpty()) {
                     // The installation would open a partition for new customers that the handover has closed.

@@ -7,6 +7,7 @@ import io.foreshard.controlplane.homes.Reservations;
 import io.foreshard.controlplane.members.KeyRuleRegister;
 import io.foreshard.controlplane.members.Membership;
 import io.foreshard.controlplane.migrations.MigrationRecordStore;
+import io.foreshard.controlplane.recovery.StoreRegister;
 import io.foreshard.controlplane.shardmap.ShardMap;
 import io.foreshard.core.DefaultRule;
 import io.foreshard.core.PartitionId;
@@ -46,11 +47,11 @@ record ForgettingStep(Servers servers, Map<PartitionId, AsyncPartitionStore> sto
         if (etcd.isForgetting()) {
             return; // release 0.6 has done all this
         }
-        requireAllStores();
-        // If only etcd was lost or restored, the stores have kept the earlier releases out all along.
-        boolean hasOpenStore = stores.values().stream()
-                .anyMatch(store -> store.stamps().prove().lacksStep());
-        await(() -> earlierProcesses(etcd).or(() -> hasOpenStore ? silentRegions() : Optional.empty()));
+        boolean isUnconverted = !storesHaveStep();
+        if (isUnconverted) {
+            requireAllStores();
+        }
+        await(() -> earlierProcesses(etcd).or(() -> isUnconverted ? silentRegions() : Optional.empty()));
         etcd.rewriteRule();
         // One may have started before the rule refused it.
         await(() -> earlierProcesses(etcd));
@@ -59,10 +60,22 @@ record ForgettingStep(Servers servers, Map<PartitionId, AsyncPartitionStore> sto
         etcd.startForgetting();
     }
 
+    /**
+     * If only etcd was lost or restored, the stores have kept the earlier releases out all along, and a silent one must not keep all processes from
+     * starting. A store outside the default rule proves nothing, since it may just have been created.
+     */
+    private boolean storesHaveStep() {
+        ShardMap map = new ShardMap(servers.etcd());
+        return map.rule().orElseThrow(map::noRule).partitions().stream().anyMatch(stores::containsKey)
+                && stores.values().stream()
+                        .noneMatch(store -> store.stamps().prove().lacksStep());
+    }
+
     private void requireAllStores() {
         Set<PartitionId> missing =
                 new TreeSet<>(servers.configuration().partitions().keySet());
         missing.removeAll(stores.keySet());
+        missing.removeAll(new StoreRegister(servers.etcd()).read().known().lost());
         if (!missing.isEmpty()) {
             throw OperationException.refused(
                     "step 1 needs all partitions; run foreshard init again once " + missing + " can be used");
