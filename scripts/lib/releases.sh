@@ -14,7 +14,7 @@ build_released() {
     git -C "$project" archive "$commit" . ':(exclude)*/src/test/*' | tar -x -C "$released"
     (
         project=$released
-        maven -B -DskipTests -Dspotless.check.skip -Dstyle.color=never \
+        maven -B -T 1C -DskipTests -Dquick -Dstyle.color=never \
             -pl migration-executor,cache-sidecar,flink-jobs,clients/command-line \
             -am package 2>&1 | tee "$released/build.log" | show_progress
     ) || fail "the build of release $release failed; its whole output is in $released/build.log"
