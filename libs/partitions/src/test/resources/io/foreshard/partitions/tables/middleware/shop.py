@@ -27,7 +27,7 @@ settings.configure(
     DATABASES={"default": {"ENGINE": "django.db.backends.postgresql", "HOST": "127.0.0.1", "PORT": sys.argv[2], "NAME": sys.argv[3], "USER": "app"}},
     FORESHARD={
         "group": "g",
-        **({"atomic": True} if os.getenv("ATOMIC") else {}),
+        "atomic": bool(os.getenv("ATOMIC")) or None,
         "session_settings": os.getenv("SESSION_SETTINGS", "").split(),
         "model": "sessions.User",
         "sign_up": "^/users$",
