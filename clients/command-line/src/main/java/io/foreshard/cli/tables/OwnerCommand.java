@@ -39,7 +39,11 @@ abstract class OwnerCommand extends DeploymentCommand {
 
     void withPartitions(Consumer<Map<PartitionId, TableGroupInstallation>> work) {
         var access = new TableOwner.Access(deployment.configuration(), this::options);
-        owner.withPartitions(access, group, access.configuration().partitions().keySet(), work);
+        owner.withPartitions(access, group, access.configuration().partitions().keySet(), all -> {
+            // A partition that is down, or is another store, must stop the command before it changes any other.
+            all.values().forEach(TableGroupInstallation::requireUsable);
+            work.accept(all);
+        });
     }
 
     /** The owner of the tables may have no access to etcd, and no password of the partition's own role. */

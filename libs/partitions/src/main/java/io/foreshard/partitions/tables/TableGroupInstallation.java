@@ -282,6 +282,11 @@ public final class TableGroupInstallation implements AutoCloseable {
         }));
     }
 
+    /** @throws StoreException if the partition does not answer, or is not the known store */
+    public void requireUsable() {
+        long unused = pool.read(connection -> number(connection, "SELECT 1"));
+    }
+
     /** @throws StoreException BROKEN if customers are elsewhere than by default */
     public void requireRemovable() {
         long away = isInstalled() ? pool.read(connection -> number(connection, AWAY, group.name())) : 0;
