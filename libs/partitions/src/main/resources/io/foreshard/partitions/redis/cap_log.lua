@@ -26,4 +26,5 @@ local dropped = redis.call('XTRIM', LOG, 'MAXLEN', string.format('%.0f', kept))
 log('GAP', '', '', '0', '0')
 local oldest = redis.call('XRANGE', LOG, '-', '+', 'COUNT', 1)[1][1]
 redis.call('HSET', META, 'floor', string.match(oldest, '^%d+'), 'gap', redis.call('GET', SEQUENCE))
-return math.floor(dropped * changes_per_entry + 0.5)
+-- A gap that was closed has used up a number. Rounding down keeps it from counting as a change.
+return math.floor(dropped * math.max(sequences, length) / length)
