@@ -4,6 +4,8 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import io.foreshard.schemas.codec.Decoded;
+import io.foreshard.schemas.codec.RejectionReason;
+import io.foreshard.schemas.text.EncodedText;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Objects;
@@ -65,24 +67,34 @@ public final class JsonObjects {
                 return LogText.bounded("object", text.take(offset(parser)));
             } catch (JsonProcessingException e) {
                 boolean isTooLong = offset(parser) > TextCursor.MAX_LENGTH;
-                skipBrokenObject();
-                return isTooLong ? LogText.oversize("object") : JsonFields.malformed(e);
+                String firstLine = skipBrokenObject();
+                return isTooLong ? LogText.oversize("object") : malformed(firstLine, e);
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
+    /** In Shift_JIS and some other encodings, the second byte of a character can look like a backslash. */
+    private static Decoded<String> malformed(String line, JsonProcessingException failure) {
+        return EncodedText.hasBadBytes(line)
+                ? Decoded.rejected(
+                        RejectionReason.MALFORMED_JSON,
+                        "malformed JSON with bytes that are not valid text; the log may have another encoding")
+                : JsonFields.malformed(failure);
+    }
+
     private static int offset(JsonParser parser) {
         return (int) parser.currentLocation().getCharOffset();
     }
 
-    /** The lines of its further members belong to it, but no line that begins an object does. */
-    private void skipBrokenObject() {
-        var unused = restOfElement(inArray ? ",}" : "}");
+    /** Returns its first line. The lines of its further members belong to it, but no line that begins an object does. */
+    private String skipBrokenObject() {
+        String first = restOfElement(inArray ? ",}" : "}");
         while (text.peek(text.span(0, Character::isWhitespace)) == '"') {
             text.skipLines(1);
         }
+        return first;
     }
 
     /** Returns the rest of the line, or less if one of these characters stands in front of a further object. */

@@ -122,6 +122,17 @@ class EncodingsTest {
     }
 
     @Test
+    void jsonThatAnotherEncodingBreaksIsSkippedWithThatCause() throws IOException {
+        String line = "{\"time\":1767254400,\"customer\":\"a\",\"region\":\"eu\",\"note\":\"%s\"}\n";
+        String log = line.formatted("plan").repeat(9) + line.formatted("予定表");
+        Files.writeString(folder.resolve("log"), log, Charset.forName("Shift_JIS"));
+
+        String printed = run(WhatIf.commandLine(), 0);
+
+        assertTrue(printed.contains("the log may have another encoding"), printed);
+    }
+
+    @Test
     void aColumnWithBadBytesInItsNameIsPrintedAsTextAndItsHeaderMayRepeat() throws IOException {
         String log = "Größe,time,customer,region\n1,1767254400,a,eu\n".repeat(2);
         assertEquals(List.of("a", "a"), customers(log.getBytes(ISO_8859_1), UTF_8));
