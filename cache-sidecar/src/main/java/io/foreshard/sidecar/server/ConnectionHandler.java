@@ -82,7 +82,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
         this.session = session;
         this.authenticated = session.user().isPresent();
         this.parser = new RequestParser(authenticated ? shared.limits() : RequestLimits.UNAUTHENTICATED);
-        this.pipeline = new Pipeline(shared.pipelineDepth(), shared.requests(), shared.replies());
+        this.pipeline = new Pipeline(shared.pipelineDepth(), new PipelineMemory(shared.requests(), shared.replies()));
         this.writes = services.runner().newSequence();
         this.replyBuffer = new ReplyBuffer(channel, session, services.log(), services.slowLog(), services.clock());
     }
@@ -272,7 +272,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
                                 // The reads of a run share one value, which is counted for the first of them.
                                 complete(
                                         run.get(i),
-                                        run.get(0).isTooLarge ? Pipeline.OUT_OF_MEMORY : replies.get(i),
+                                        run.get(0).isTooLarge ? PipelineMemory.OUT_OF_MEMORY : replies.get(i),
                                         null);
                             }
                         },

@@ -1,11 +1,8 @@
 package io.foreshard.sidecar.server;
 
 import io.foreshard.sidecar.command.Plan;
-import io.foreshard.sidecar.command.Replies;
 import io.foreshard.sidecar.items.Key;
-import io.foreshard.sidecar.memory.ByteBudget;
 import io.foreshard.sidecar.resp.Reply;
-import io.foreshard.sidecar.routing.HomeException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -23,14 +20,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class Pipeline {
 
-    /** What writes in work may hold in memory, and one command. */
-    private static final long MAX_WRITE_BYTES = 1 << 20;
-
-    /** Changes in work, and one command: others use the same homes. */
-    private static final int MAX_CHANGES = 512;
-
-    static final Reply OUT_OF_MEMORY = Replies.failed(HomeException.noRoom());
-
     private final Deque<PendingCommand> commands = new ArrayDeque<>();
     private final Deque<PendingCommand> ready = new ArrayDeque<>();
 
@@ -38,24 +27,16 @@ final class Pipeline {
     private final Map<Key, PendingCommand> latest = new HashMap<>();
 
     private final int maxDepth;
-    private final ByteBudget requests;
-    private final ByteBudget replies;
+    private final PipelineMemory memory;
     private boolean closed;
-
-    /** A request that no budget covers. Nothing more is read until it is answered. */
-    private @Nullable PendingCommand refused;
 
     /** The number of postponed reads. Nothing more is read meanwhile, so no command waits for one of them. */
     private int postponed;
 
-    private int changes;
-    private long writeBytes;
     private boolean exclusive;
 
-    /** Creates an empty pipeline. Both budgets are shared by all connections. */
-    Pipeline(int maxDepth, ByteBudget requests, ByteBudget replies) {
-        this.requests = requests;
-        this.replies = replies;
+    Pipeline(int maxDepth, PipelineMemory memory) {
+        this.memory = memory;
         this.maxDepth = maxDepth;
     }
 
@@ -64,11 +45,7 @@ final class Pipeline {
     }
 
     boolean isFull() {
-        return refused != null
-                || postponed > 0
-                || commands.size() >= maxDepth
-                || changes >= MAX_CHANGES
-                || writeBytes >= MAX_WRITE_BYTES;
+        return postponed > 0 || commands.size() >= maxDepth || memory.isFull();
     }
 
     /** Returns whether a command with this plan may be added now; else nothing after it may be either. */
@@ -83,24 +60,15 @@ final class Pipeline {
     /** Appends a command. It is started by {@link #pollReady}, or has its reply afterwards. */
     void add(PendingCommand pending) {
         commands.add(pending);
-        if (pending.plan instanceof Plan.Answer) {
+        memory.added(pending);
+        if (pending.reply != null) {
             return;
         }
-        long bytes = pending.plan instanceof Plan.Read ? 0 : ByteBudget.counted(bytesOf(pending));
-        if (!requests.take(bytes)) {
-            pending.reply = OUT_OF_MEMORY;
-            refused = pending;
-            return;
-        }
-        pending.chargedBytes = bytes;
         for (Key key : pending.keys) {
             queue(pending, key);
         }
         if (!hasKeys(pending.plan)) {
             exclusive = true;
-        } else if (!(pending.plan instanceof Plan.Read)) {
-            changes += pending.keys.size();
-            writeBytes += bytesOf(pending);
         }
         if (pending.blockers == 0) {
             ready.add(pending);
@@ -129,19 +97,6 @@ final class Pipeline {
         List<PendingCommand> all = blocked.isEmpty() ? new ArrayList<>(2) : blocked;
         all.add(pending);
         return all;
-    }
-
-    private static long bytesOf(PendingCommand pending) {
-        long bytes = 0;
-        if (pending.plan instanceof Plan.Update update) {
-            bytes = update.heldBytes();
-        } else if (pending.plan instanceof Plan.Steps steps) {
-            bytes = steps.heldBytes();
-        }
-        for (byte[] argument : pending.request) {
-            bytes += argument.length;
-        }
-        return bytes;
     }
 
     /** Returns the next commands to start together, or none. */
@@ -190,7 +145,7 @@ final class Pipeline {
 
     /** Takes note that the command has its reply. Those of a run are completed in their order. */
     void completed(PendingCommand pending) {
-        chargeReply(pending);
+        memory.completed(pending);
         if (pending.foundNoRoom() && mayPostpone(pending)) {
             postpone(pending);
             return;
@@ -198,9 +153,6 @@ final class Pipeline {
         pending.keys.forEach(key -> latest.remove(key, pending));
         if (!hasKeys(pending.plan)) {
             exclusive = false;
-        } else if (!(pending.plan instanceof Plan.Read)) {
-            changes -= pending.keys.size();
-            writeBytes -= bytesOf(pending);
         }
         if (pending.isInDoubt()) {
             Stream.concat(pending.afterStart.stream(), pending.afterEnd.stream())
@@ -246,8 +198,7 @@ final class Pipeline {
 
     private void postpone(PendingCommand pending) {
         pending.reply = null;
-        pending.loadedBytes = 0;
-        pending.isTooLarge = false;
+        memory.postponed(pending);
         pending.isPostponed = true;
         postponed++;
     }
@@ -263,25 +214,10 @@ final class Pipeline {
         }
     }
 
-    private void chargeReply(PendingCommand pending) {
-        requests.giveBack(pending.chargedBytes);
-        pending.chargedBytes = closed || pending.isRepeated ? 0 : ByteBudget.counted(pending.loadedBytes);
-        if (closed || !replies.take(pending.chargedBytes)) {
-            pending.chargedBytes = 0;
-            pending.isTooLarge = pending.loadedBytes > 0;
-        }
-        if (pending.isTooLarge) {
-            pending.reply = OUT_OF_MEMORY;
-            pending.hit = null;
-        }
-    }
-
     /** Discards the replies of a client that has gone. Commands that are in work still end. */
     void close() {
         closed = true;
-        commands.stream()
-                .filter(pending -> pending.reply != null)
-                .forEach(pending -> replies.giveBack(pending.chargedBytes));
+        memory.close(commands);
         commands.clear();
     }
 
@@ -307,10 +243,7 @@ final class Pipeline {
                 return null;
             }
         }
-        replies.giveBack(head.chargedBytes);
-        if (head == refused) {
-            refused = null;
-        }
+        memory.removed(head);
         return commands.poll();
     }
 }

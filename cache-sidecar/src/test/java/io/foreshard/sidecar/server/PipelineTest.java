@@ -22,7 +22,8 @@ import org.junit.jupiter.api.Test;
 
 class PipelineTest {
 
-    private final Pipeline pipeline = new Pipeline(16, new ByteBudget(1 << 20), new ByteBudget(1 << 20));
+    private final Pipeline pipeline =
+            new Pipeline(16, new PipelineMemory(new ByteBudget(1 << 20), new ByteBudget(1 << 20)));
     private final PendingCommand read = new PendingCommand(
             "get",
             new byte[0][],
