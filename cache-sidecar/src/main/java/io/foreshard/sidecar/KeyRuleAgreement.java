@@ -7,6 +7,7 @@ import io.foreshard.controlplane.members.KeyRuleRegister;
 import io.foreshard.core.DefaultRule;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.keys.ClientKey;
+import io.foreshard.core.keys.KeyLayout;
 import io.foreshard.core.keys.KeyRules;
 import io.foreshard.core.recovery.PolicySnapshotHead;
 import io.foreshard.core.store.PartitionStore;
@@ -48,7 +49,9 @@ final class KeyRuleAgreement {
     private final LocalPolicySnapshots snapshots;
     private final LimitedLog mismatches = LimitedLog.oncePerOutage(LOG);
     private volatile boolean agreed = true;
+    private volatile KeyLayout layout = KeyLayout.CHANGING;
     private boolean hasHeardEtcd;
+    private boolean wasConverted;
 
     KeyRuleAgreement(
             ForeshardConfiguration configuration,
@@ -84,7 +87,9 @@ final class KeyRuleAgreement {
             try {
                 mayStart = tryToJoin(sidecar, lease, System.nanoTime() < deadlineNanos);
                 if (mayStart) {
-                    snapshots.replaceOtherThan(register.read().rules());
+                    KeyRuleRegister.Registered joined = register.read();
+                    layout = joined.layout();
+                    snapshots.replaceOtherThan(joined.rules());
                 }
             } catch (ControlPlaneException e) {
                 waiting.warn("sidecar.keyRules cannot be compared with those in etcd yet: {}", e.getMessage());
@@ -107,6 +112,7 @@ final class KeyRuleAgreement {
                     own.rules());
             return false;
         }
+        heads.forEach(this::takeLayout);
         return !heads.isEmpty() || own.equals(KeyRules.NONE);
     }
 
@@ -197,14 +203,30 @@ final class KeyRuleAgreement {
 
     /** Refuses all keys if a store has got other rules. Only etcd lifts that, since a second store may just be behind. */
     synchronized void compareWithSnapshot(PolicySnapshotHead head) {
+        takeLayout(head);
         if (agreed && !hasHeardEtcd && !head.hasKeyRules(own)) {
             LOG.error("sidecar.keyRules is {}, but the stores have got other rules; all keys are refused", own.rules());
             agreed = false;
         }
     }
 
-    private synchronized void compare(KeyRules registered) {
+    private synchronized void takeLayout(PolicySnapshotHead head) {
+        if (!hasHeardEtcd && layout == KeyLayout.CHANGING) {
+            layout = KeyLayout.in(head.keyRules());
+        }
+    }
+
+    /** Returns CHANGING until etcd or a snapshot has said more. */
+    KeyLayout layout() {
+        return layout;
+    }
+
+    private synchronized void compare(KeyRuleRegister.Registered seen) {
         hasHeardEtcd = true;
+        wasConverted |= layout.isConverted();
+        // An etcd that returns from a backup does not bring the former items back.
+        layout = wasConverted && seen.layout() == KeyLayout.FORMER ? KeyLayout.CHANGING : seen.layout();
+        KeyRules registered = seen.rules();
         boolean same = registered.equals(own);
         if (agreed && !same) {
             LOG.error(

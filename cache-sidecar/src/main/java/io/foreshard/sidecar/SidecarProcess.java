@@ -17,6 +17,7 @@ import io.foreshard.controlplane.controls.ListeningAddress;
 import io.foreshard.controlplane.controls.PolicyAcks;
 import io.foreshard.controlplane.controls.PolicyRegister;
 import io.foreshard.controlplane.members.Election;
+import io.foreshard.controlplane.members.KeyLayoutRegister;
 import io.foreshard.controlplane.members.KeyRuleRegister;
 import io.foreshard.controlplane.shardmap.ShardMapReader;
 import io.foreshard.core.DefaultRule;
@@ -26,6 +27,7 @@ import io.foreshard.core.Region;
 import io.foreshard.core.Topology;
 import io.foreshard.core.access.Staleness;
 import io.foreshard.core.capacity.PartitionChooser;
+import io.foreshard.core.keys.FormerItems;
 import io.foreshard.core.keys.KeyRules;
 import io.foreshard.core.policy.AllowedHomes;
 import io.foreshard.core.store.StoreException;
@@ -138,6 +140,7 @@ final class SidecarProcess implements Service {
     private final HomeCommands directory;
     private final Listeners listeners;
     private final KeyRuleAgreement keyRules;
+    private final KeyLayoutGate keyLayout;
     private final Readiness readiness;
     private volatile boolean ready;
     private volatile boolean stopping;
@@ -202,6 +205,7 @@ final class SidecarProcess implements Service {
                 map.rule().orElseThrow(),
                 snapshots);
         agreeOnKeyRules(lease, etcdAnswers);
+        keyLayout = followKeyLayout(lease);
         ChangeLogWatermarks watermarks = new ChangeLogWatermarks(
                 stores.keySet(),
                 new ChangePartitioner(
@@ -271,6 +275,21 @@ final class SidecarProcess implements Service {
             resources.close();
             throw e;
         }
+    }
+
+    /** A layout that is converted never becomes FORMER again, so most sidecars need no permit. */
+    private KeyLayoutGate followKeyLayout(SessionLease lease) {
+        SidecarSettings settings = configuration.sidecar();
+        var gate = new KeyLayoutGate(
+                new FormerItems(new KeyRules(settings.keyRules())),
+                keyRules::layout,
+                new KeyLayoutRegister(etcd),
+                lease,
+                settings.requestTimeout());
+        if (!keyRules.layout().isConverted()) {
+            supervisor.start(gate.following());
+        }
+        return gate;
     }
 
     /** In a container, every sidecar is process 1. */
@@ -346,12 +365,14 @@ final class SidecarProcess implements Service {
                         newCustomers)
                 .withReachability(partitions::reachability);
         HomeRouter all = new HomeRouter(stores, homes, asking, watermarks, timer, clock);
+        all.restrictTo(keyLayout::mayUse);
         return resources.add(new DataPlane(settings, all, regional, shadows, policies::allows, timer, clock));
     }
 
     private HomeCommands directory(HomeMap homes, RegionPolicies policies, LocalStarts starts) {
         KeyRules rules = new KeyRules(configuration.sidecar().keyRules());
-        KeySpace keys = new KeySpace(rules, configuration.tables().keySet(), keyRules::holds, starts::startsHere);
+        KeySpace keys =
+                new KeySpace(rules, keyLayout, configuration.tables().keySet(), keyRules::holds, starts::startsHere);
         HomeCommands.Report report = (key, write, home, micros) ->
                 metrics.reported(key, write, plane.homes().tierOf(home.partition()), micros);
         return new HomeCommands(keys, homes, partitions, partitions.spellings()::of, signUps(policies, homes), report);

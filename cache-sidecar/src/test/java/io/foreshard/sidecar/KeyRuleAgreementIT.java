@@ -12,13 +12,16 @@ import io.foreshard.configuration.policies.PolicyJson;
 import io.foreshard.controlplane.client.ConfiguredEtcd;
 import io.foreshard.controlplane.client.ControlPlaneException;
 import io.foreshard.controlplane.client.EtcdClient;
+import io.foreshard.controlplane.client.Ops;
 import io.foreshard.controlplane.client.SessionLease;
 import io.foreshard.controlplane.controls.ListeningAddress;
 import io.foreshard.controlplane.controls.PolicyAcks;
 import io.foreshard.controlplane.controls.PolicyRegister;
+import io.foreshard.controlplane.members.KeyLayoutRegister;
 import io.foreshard.controlplane.members.KeyRuleRegister;
 import io.foreshard.controlplane.shardmap.ShardMap;
 import io.foreshard.core.DefaultRule;
+import io.foreshard.core.keys.KeyLayout;
 import io.foreshard.core.keys.KeyRule;
 import io.foreshard.core.keys.KeyRules;
 import io.foreshard.core.policy.PolicyVersion;
@@ -119,6 +122,7 @@ class KeyRuleAgreementIT {
             try (SidecarProcess alone = startCutOff(world, silent, SESSIONS);
                     RawConnection client = SidecarWorld.connect(alone)) {
                 assertEquals("+OK\r\n", client.call("MSET", "sess:anna", "v", "utah-1:cart", "w"));
+                assertEquals("+OK\r\n", client.call("SET", "utah-1:" + "q".repeat(600), "v"));
                 assertNotCreated(client, "sess:ohio-1", "a placement policy forbids its home");
 
                 setBehindItsBack(world, etcd, onlyInAmerica("utah"));
@@ -134,6 +138,46 @@ class KeyRuleAgreementIT {
                 assertNotCreated(client, "anna:new", "does not know the placement policies");
             }
         }
+    }
+
+    @Test
+    void a_long_key_has_its_former_item_until_a_conversion_begins_and_is_refused_until_that_ends() throws Exception {
+        String key = "anna:" + "q".repeat(600);
+        try (SidecarWorld world = new SidecarWorld();
+                EtcdClient etcd = EtcdClient.connect(
+                        ConfiguredEtcd.options(world.configuration().etcd(), SidecarWorld.EU))) {
+            var layouts = new KeyLayoutRegister(etcd);
+            etcd.change("as in release 0.6", List.of(), Ops.delete(etcd.keys().keyLayout()));
+            layouts.keepFormer();
+            try (SidecarProcess sidecar = start(world, List.of(), "");
+                    RawConnection client = SidecarWorld.connect(sidecar);
+                    RawConnection queued = SidecarWorld.connect(sidecar)) {
+                awaitReply(client, "+OK", "SET", key, "former");
+                assertTrue(client.call("FORESHARD.KEY", key).contains("\r\nanna%3Aqqq"));
+                assertEquals(1, layouts.permits());
+                assertEquals("+OK\r\n", queued.call("MULTI"));
+                assertEquals("+QUEUED\r\n", queued.call("SET", key, "late"));
+
+                var conversion = layouts.begin(new KeyRuleRegister(etcd).read()).orElseThrow();
+
+                SidecarWorld.await("the permit's return", Duration.ofSeconds(60), () -> layouts.permits() == 0);
+                assertTrue(client.call("GET", key).startsWith("-TRYAGAIN"));
+                assertEquals("+OK\r\n", client.call("SET", "anna:cart", "v"));
+
+                assertTrue(layouts.finish(conversion, KeyLayout.CURRENT));
+
+                awaitReply(client, "+OK", "SET", key, "present");
+                String late = queued.call("EXEC");
+                assertTrue(late.contains("TRYAGAIN"), late);
+                assertTrue(client.call("FORESHARD.KEY", key).contains("\r\nanna\r\n"));
+                assertTrue(client.call("KEYS", "anna:q*").startsWith("*1\r\n"));
+            }
+        }
+    }
+
+    private static void awaitReply(RawConnection client, String start, String... command) throws Exception {
+        SidecarWorld.await(
+                start, Duration.ofSeconds(60), () -> client.call(command).startsWith(start));
     }
 
     private static void stopStoreThatHasSnapshot(SidecarWorld world) throws InterruptedException {

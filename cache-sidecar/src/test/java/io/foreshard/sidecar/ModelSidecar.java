@@ -151,7 +151,8 @@ final class ModelSidecar implements AutoCloseable {
                 new HomeRouter(distant(distanceMillis), map, asking, ChangeLogWatermarks.none(), timer, clock);
         LocalShadows shadows = new LocalShadows(Map.of(), map, key -> true, new SimpleMeterRegistry());
         plane = new DataPlane(settings, homes, RegionalCache.NONE, shadows, key -> true, timer, clock);
-        KeySpace keys = new KeySpace(new KeyRules(settings.keyRules()), Set.of(), acceptsKeys::get, key -> false);
+        KeySpace keys = new KeySpace(
+                new KeyRules(settings.keyRules()), KeySpace.Layout.CURRENT, Set.of(), acceptsKeys::get, key -> false);
         HomeCommands directory = new HomeCommands(
                 keys,
                 map,

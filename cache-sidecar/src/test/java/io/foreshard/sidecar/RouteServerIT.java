@@ -127,7 +127,8 @@ class RouteServerIT implements HomeMap {
         all.put("sidecars.eu-west.forwardingPort", port);
         ForeshardConfiguration configuration = Configured.with(all);
         HomeCommands homes = new HomeCommands(
-                new KeySpace(new KeyRules(List.of()), Set.of("shop"), () -> true, key -> false),
+                new KeySpace(
+                        new KeyRules(List.of()), KeySpace.Layout.CURRENT, Set.of("shop"), () -> true, key -> false),
                 this,
                 partition -> Optional.ofNullable(Map.of(
                                 EU.partition(),

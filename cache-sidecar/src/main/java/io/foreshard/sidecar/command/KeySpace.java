@@ -17,16 +17,28 @@ import java.util.function.Predicate;
 public final class KeySpace {
 
     private final KeyRules rules;
+    private final Layout layout;
     private final Set<String> tableGroups;
     private final BooleanSupplier agreed;
     private final Predicate<Key> startsHere;
+
+    /** Knows whether {@code foreshard init} has converted the keys that earlier releases stored under other items. */
+    @FunctionalInterface
+    public interface Layout {
+        Layout CURRENT = (database, key, present) -> Optional.of(present);
+
+        /** Returns the item that holds the key now, or empty while it may be converted. */
+        Optional<ItemId> itemOf(int database, byte[] key, ItemId present);
+    }
 
     /**
      * @param agreed whether the other sidecars use the same rules; no key is accepted while they do not
      * @param startsHere whether a new key would be created in this region without any distant server
      */
-    public KeySpace(KeyRules rules, Set<String> tableGroups, BooleanSupplier agreed, Predicate<Key> startsHere) {
+    public KeySpace(
+            KeyRules rules, Layout layout, Set<String> tableGroups, BooleanSupplier agreed, Predicate<Key> startsHere) {
         this.rules = rules;
+        this.layout = layout;
         this.tableGroups = Set.copyOf(tableGroups);
         this.agreed = agreed;
         this.startsHere = startsHere;
@@ -44,7 +56,16 @@ public final class KeySpace {
         if (rules.isPlain(database, name)) {
             return new Key(name);
         }
-        return Key.of(rules.map(database, name));
+        KeyRules.Mapped mapped = stored(database, name);
+        return Key.of(mapped);
+    }
+
+    private KeyRules.Mapped stored(int database, byte[] name) throws CommandException {
+        KeyRules.Mapped present = rules.map(database, name);
+        ItemId item = layout.itemOf(database, name, present.item())
+                .orElseThrow(() -> new CommandException(
+                        "TRYAGAIN long and binary keys may be under conversion; if this lasts, see foreshard status"));
+        return item.equals(present.item()) ? present : new KeyRules.Mapped(item, present.strict(), false);
     }
 
     /** FORESHARD.KEY, with which a user checks the rules. */
@@ -74,7 +95,10 @@ public final class KeySpace {
     ItemId itemOf(int database, byte[] name) {
         return KeyRules.spelledBy(name)
                 .filter(item -> tableGroups.contains(item.itemId()))
-                .orElseGet(() -> rules.map(database, name).item());
+                .orElseGet(() -> {
+                    ItemId present = rules.map(database, name).item();
+                    return layout.itemOf(database, name, present).orElse(present);
+                });
     }
 
     /** See {@link KeyRules#customersOf}. */

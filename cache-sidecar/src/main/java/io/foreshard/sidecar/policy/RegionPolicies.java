@@ -134,8 +134,9 @@ public final class RegionPolicies {
         onChange.accept(forbiddenGlobs);
     }
 
+    /** The pattern for items is left out, since it also matches keys that are encoded in their items' ids. */
     private static String glob(OperatorPolicy policy) {
-        return escaped(policy.customerPattern()) + ":" + escaped(policy.itemPattern());
+        return escaped(policy.customerPattern()) + ":*";
     }
 
     /** Unlike Redis, policies have no character classes, and take a backslash at the end literally. One character can be several bytes of a key. */

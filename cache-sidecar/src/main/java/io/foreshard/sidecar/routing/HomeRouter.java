@@ -40,6 +40,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -56,6 +57,7 @@ public final class HomeRouter implements AutoCloseable {
     private final HomeMap map;
     private final MissedMoves missedMoves;
     private volatile BiConsumer<Key, Home> redirects = (key, home) -> {};
+    private volatile Predicate<Key> mayUse = key -> true;
     private final ByteBudget loaded = new ByteBudget(HeapShare.FROM_HOMES.bytes());
     private final Map<PartitionId, HomeConnection> connections = new HashMap<>();
     private final RouterSettings settings;
@@ -134,6 +136,20 @@ public final class HomeRouter implements AutoCloseable {
     /** @param listener gets each read that is sent again, with its new home; must not block */
     public void onRedirect(BiConsumer<Key, Home> listener) {
         redirects = listener;
+    }
+
+    /** @param mayUse is asked before a request is sent, and again before its answer counts; must not block */
+    public void restrictTo(Predicate<Key> mayUse) {
+        this.mayUse = mayUse;
+    }
+
+    /** Fails the request if its key has another item by now, or may have. */
+    private boolean isWithdrawn(HomeRequest<?> request, Routing.Reason reason) {
+        boolean isWithdrawn = !mayUse.test(request.key());
+        if (isWithdrawn) {
+            request.fail(request.failure(request.reported(reason), "foreshard init may be converting it"));
+        }
+        return isWithdrawn;
     }
 
     /** Operations that wait for this partition. */
@@ -307,7 +323,7 @@ public final class HomeRouter implements AutoCloseable {
 
     /** Returns whether the request may still be sent, and fails it if its time is up. One that was given up during its call is never sent again. */
     boolean isInTime(HomeRequest<?> request) {
-        if (request.result().isDone() || request.isHandedOver()) {
+        if (request.result().isDone() || request.isHandedOver() || isWithdrawn(request, Routing.Reason.MOVING)) {
             return false;
         }
         boolean inTime = request.elapsedMillis() < routing.deadline().toMillis();
@@ -322,6 +338,9 @@ public final class HomeRouter implements AutoCloseable {
 
     /** @param asOfMillis clock time before the home was asked */
     void onRead(HomeRequest.Read read, ReadOutcome outcome, long asOfMillis) {
+        if (isWithdrawn(read, Routing.Reason.MOVING)) {
+            return;
+        }
         if (outcome instanceof ReadOutcome.Answered answered) {
             Watermark watermark = watermarks.of(read.home().partition(), read.key());
             read.result().complete(ItemCopy.of(read.key(), answered, read.home(), asOfMillis, watermark));
@@ -332,6 +351,9 @@ public final class HomeRouter implements AutoCloseable {
 
     /** @param outcomes of its remaining writes; after the first that was not accepted nothing was done */
     void onWrite(HomeRequest.Write write, List<WriteOutcome> outcomes) {
+        if (isWithdrawn(write, Routing.Reason.UNKNOWN)) {
+            return;
+        }
         for (WriteOutcome outcome : outcomes) {
             if (outcome instanceof WriteOutcome.Accepted accepted) {
                 if (RememberedReplies.isLost(write.remaining().get(0).mutation(), accepted.reply())) {

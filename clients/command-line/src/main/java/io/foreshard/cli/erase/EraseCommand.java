@@ -9,11 +9,13 @@ import io.foreshard.core.store.StoreException;
 import io.foreshard.operations.OperationException;
 import io.foreshard.operations.OperationsJson;
 import io.foreshard.operations.Servers;
+import io.foreshard.operations.steps.KeyStep;
 import io.foreshard.runtime.VisibleText;
 import io.foreshard.workflows.erasure.ErasurePlan;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.TreeSet;
 import org.apache.kafka.common.KafkaException;
 import picocli.CommandLine.Command;
@@ -75,6 +77,8 @@ public final class EraseCommand extends DeploymentCommand {
             if (!yes) {
                 confirm(plan(erasure));
             }
+            // A conversion that ends during the erasure can give the customer further keys, so this is asked before.
+            Optional<String> missed = missedKeys(servers);
             // The question may have waited for long, so the plan is made again.
             ErasureRecord record = perform(erasure, plan(erasure));
             if (json) {
@@ -82,10 +86,21 @@ public final class EraseCommand extends DeploymentCommand {
             } else {
                 record.print(out());
             }
+            if (missed.isPresent()) {
+                throw new CommandFailure("keys may be left, so repeat the erasure later: " + missed.get());
+            }
             if (requireJobs && !record.unconfirmed().isEmpty()) {
                 return UNCONFIRMED;
             }
             return record.known() ? 0 : UNKNOWN_CUSTOMER;
+        }
+    }
+
+    private Optional<String> missedKeys(Servers servers) {
+        try {
+            return KeyStep.doubtAbout(customer, servers.etcd()).map(VisibleText::of);
+        } catch (ControlPlaneException e) {
+            throw new CommandFailure("nothing was changed: " + e.getMessage(), e);
         }
     }
 

@@ -5,7 +5,6 @@ import io.foreshard.cli.erase.ErasureRecord.Expiring;
 import io.foreshard.cli.erase.ErasureRecord.Staying;
 import io.foreshard.configuration.DurationText;
 import io.foreshard.configuration.ForeshardConfiguration;
-import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.Region;
 import io.foreshard.schemas.CustomerReport;
@@ -90,11 +89,6 @@ final class RecordWriter {
                     "the names of keys in SLOWLOG",
                     "when later commands replace them, or at SLOWLOG RESET",
                     null));
-            stays.add(new Staying(
-                    "stores",
-                    "keys that begin with the id, but are binary or longer than " + ItemId.MAX_BYTES + " bytes",
-                    "unless a key rule covers them, each is a customer of its own; list them with KEYS ID*, and erase the"
-                            + " customer that FORESHARD.KEY names for each"));
         }
     }
 

@@ -8,6 +8,7 @@ import io.foreshard.configuration.PartitionConfiguration;
 import io.foreshard.configuration.policies.PoliciesInForce;
 import io.foreshard.controlplane.client.ControlPlaneException;
 import io.foreshard.controlplane.client.EtcdClient;
+import io.foreshard.core.Glob;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.policy.AllowedHomes;
 import io.foreshard.core.policy.OperatorPolicy;
@@ -15,6 +16,7 @@ import io.foreshard.core.policy.PolicySet;
 import io.foreshard.core.store.PartitionStore;
 import io.foreshard.core.store.StoreException;
 import io.foreshard.operations.actions.PolicyConfirmation;
+import io.foreshard.operations.steps.KeyStep;
 import io.foreshard.partitions.redis.CachedCopies;
 import io.foreshard.runtime.VisibleText;
 import io.foreshard.workflows.residency.ResidencyViolation;
@@ -22,6 +24,7 @@ import io.foreshard.workflows.residency.ViolationScan;
 import io.foreshard.workflows.residency.ViolationScan.Count;
 import io.foreshard.workflows.residency.ViolationScan.Findings;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -81,11 +84,29 @@ final class ViolationsCommand extends DeploymentCommand {
             if (!storesOnly) {
                 unknown.addAll(unconfirmed(etcd));
             }
+            unknown.addAll(unconverted(content, etcd));
             print(content, found, cached, status);
             unknown.forEach(why -> err().println("UNKNOWN " + VisibleText.of(why)));
             return found.isClean() && cached.isEmpty() && unknown.isEmpty() ? 0 : VIOLATED;
         } finally {
             stores.forEach(PartitionStore::close);
+        }
+    }
+
+    /** A key that is stored under another customer than that of its prefix escapes the policies. */
+    private List<String> unconverted(PolicyRecords.Content content, EtcdClient etcd) {
+        try {
+            return content.byId().values().stream()
+                    .map(PoliciesInForce::toPolicy)
+                    .filter(policy ->
+                            policy.restricts() && (name.isEmpty() || policy.id().equals(name)))
+                    .map(policy -> new Glob(policy.customerPattern()).prefix())
+                    .max(Comparator.comparingInt(String::length))
+                    .flatMap(longest -> KeyStep.doubtAbout(longest, etcd))
+                    .stream()
+                    .toList();
+        } catch (ControlPlaneException e) {
+            return List.of("whether all keys belong to their customers is not known: " + e.getMessage());
         }
     }
 

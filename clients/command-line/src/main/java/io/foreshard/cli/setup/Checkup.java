@@ -25,6 +25,7 @@ import io.foreshard.operations.Servers;
 import io.foreshard.operations.actions.KnownPolicies;
 import io.foreshard.operations.status.ServerChecks;
 import io.foreshard.operations.steps.InitSteps;
+import io.foreshard.operations.steps.KeyStep;
 import io.foreshard.partitions.AsyncPartitionStore;
 import io.foreshard.runtime.VisibleText;
 import io.foreshard.schemas.codec.Topic;
@@ -160,7 +161,8 @@ public abstract class Checkup extends DeploymentCommand {
     private void takeSteps(Servers servers) {
         try {
             new InitSteps(servers, initialized, this::printWait)
-                    .take(change -> out().printf("CHANGED %s%n", change).flush());
+                    .take(change -> out().printf("CHANGED %s%n", change).flush())
+                    .ifPresent(later -> out().println("WARNING keys: " + later));
         } catch (RuntimeException e) {
             fail("steps", e);
         }
@@ -221,6 +223,9 @@ public abstract class Checkup extends DeploymentCommand {
         EtcdCheck check = new EtcdCheck(client);
         Stream.concat(check.warnings().stream(), create ? Stream.empty() : check.versionWarnings().stream())
                 .forEach(warning -> out().println("WARNING etcd: " + warning));
+        if (!create) {
+            KeyStep.reminder(client).ifPresent(missing -> out().println("WARNING keys: " + missing));
+        }
         return create ? found : found + compareMembers(client);
     }
 

@@ -46,6 +46,7 @@ final class UpgradeRun {
     private final Release previous;
     private final ProgressLog progress;
     private final NamedPause namedPause;
+    private final LongKeys longKeys;
     private final ScoreWatch scores = new ScoreWatch();
     private final List<Violation> violations = new ArrayList<>();
 
@@ -54,6 +55,7 @@ final class UpgradeRun {
         this.previous = previous;
         this.progress = progress;
         this.namedPause = new NamedPause(stack, previous);
+        this.longKeys = new LongKeys(stack);
     }
 
     /** Jobs that are stopped. */
@@ -74,6 +76,7 @@ final class UpgradeRun {
             requireStamps();
             violations.addAll(scores.violations());
             violations.addAll(namedPause.violations());
+            violations.addAll(longKeys.end());
             // The final audit waits for all moves to end, and a planner would go on requesting new ones.
             stopJobs();
             tables.stopShop();
@@ -112,6 +115,10 @@ final class UpgradeRun {
         restart(sidecarsFirst, second, load);
         tables.awaitMove();
         observe(load, "this build again");
+
+        progress.log("foreshard init, now that release 0.6 has gone");
+        stack.initialize();
+        longKeys.count();
     }
 
     private void requireForgetting(boolean expected) {
@@ -156,6 +163,7 @@ final class UpgradeRun {
             if (stack.installed().equals(Release.CURRENT) && service.startsWith("sidecar ")) {
                 violations.addAll(load.probe(service));
             }
+            longKeys.count();
         }
         progress.log("flink run -s");
         scores.onStart(savepoint.items(), System.currentTimeMillis());
@@ -165,6 +173,7 @@ final class UpgradeRun {
 
     private void observe(CheckedLoad load, String release) throws InterruptedException {
         Thread.sleep(OBSERVATION.toMillis());
+        longKeys.count();
         progress.log("all of " + release + "; " + load.summary());
     }
 }

@@ -11,11 +11,16 @@ import java.io.IOException;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import redis.clients.jedis.Jedis;
 
 /** What {@link ReleasedStoresIT} requires of a running deployment, and the operator's steps that it takes there. */
 final class DeploymentChecks {
+
+    /** By the beginning of the item under which the releases have stored a long or binary key. */
+    private static final Map<String, String> OWNERS_OF_CONVERTED_KEYS =
+            Map.of("edge%3A", "edge", "long%3A", "long", "bin%FF%00%3A", "bin%FF%00");
 
     private DeploymentChecks() {}
 
@@ -43,11 +48,20 @@ final class DeploymentChecks {
                 () -> StoredAnswers.query(shop, "us-east-1", oldCopies).equals("0"));
     }
 
-    /** Key rules make the same item of each key as in the release, and the sidecar finds it at the same home. */
+    /** Key rules make the same item of each key as in the release, and the sidecar finds it at the same home. Only converted keys differ. */
     static void requireItemsAndHomes(ReleasedDeployment deployment, List<StoredItem.Line> manifest) {
         try (Jedis sidecar = deployment.connect()) {
             for (StoredItem.Line line : manifest) {
                 sidecar.select(line.database());
+                Optional<String> owner = OWNERS_OF_CONVERTED_KEYS.entrySet().stream()
+                        .filter(one -> line.itemName().startsWith(one.getKey()))
+                        .map(Map.Entry::getValue)
+                        .findFirst();
+                if (owner.isPresent()) {
+                    assertEquals(
+                            owner.get(), ReleasedDeployment.field(sidecar, "FORESHARD.KEY", line.key(), "customer"));
+                    continue;
+                }
                 assertEquals(line.itemName(), ReleasedDeployment.field(sidecar, "FORESHARD.KEY", line.key(), "item"));
                 assertEquals(
                         line.home(),

@@ -227,6 +227,16 @@ public record EtcdKeys(String prefix) {
         return prefix + "/key-rules";
     }
 
+    /** {@code foreshard init} records here under which items long and binary keys are stored. It lies below the key rules, so that one watch follows both. */
+    public String keyLayout() {
+        return keyRules() + "/layout";
+    }
+
+    /** A sidecar has a key here under its lease while it may use the former items of such keys, which keeps {@code foreshard init} from converting them. */
+    public String formerItemUsers() {
+        return prefix + "/former-item-user/";
+    }
+
     /** Each running sidecar has a key here under its lease, which keeps the key rules from being changed. */
     public String sidecars() {
         return prefix + "/sidecar/";

@@ -2,6 +2,7 @@ package io.foreshard.controlplane.client;
 
 import io.etcd.jetcd.KeyValue;
 import io.etcd.jetcd.op.Op;
+import io.foreshard.core.keys.KeyLayout;
 import java.util.List;
 import java.util.Optional;
 
@@ -11,11 +12,17 @@ public record StepRecord(EtcdClient client) {
     /** The number of steps that this release knows, and needs. */
     public static final int LATEST = 5;
 
+    /** The field of {@link EtcdKeys#keyLayout}. That conversion has no number, because the processes start without it. */
+    public static final String LAYOUT = "layout";
+
     private static final String STEP = "step";
 
     /** Returns the writes that a new deployment makes together with its default rule, since it has nothing to convert. */
     public List<Op> ofNewDeployment() {
-        return List.of(put(LATEST), Ops.put(client.keys().forgetting(), Json.bytes(Json.object())));
+        return List.of(
+                put(LATEST),
+                Ops.put(client.keys().forgetting(), Json.bytes(Json.object())),
+                Ops.put(client.keys().keyLayout(), Json.of(LAYOUT, KeyLayout.CURRENT.name())));
     }
 
     public long reached() {

@@ -22,25 +22,36 @@ import java.util.TreeSet;
 /** The calls by which the steps convert etcd. Each may be repeated, and may run beside the services. Thread-safe; calls block. */
 public record EtcdConversion(EtcdClient client) {
 
+    private static final int LEVEL_WITH_PINS = 3;
+
     /** Returns the executors and sidecars that hold a lease and do not know version floors and pins, such as {@code sidecar eu-west-17}. */
     public Set<String> processesWithoutPins() {
+        return processesBelow(LEVEL_WITH_PINS);
+    }
+
+    /** Returns the executors and sidecars of all earlier releases that hold a lease. */
+    public Set<String> earlierProcesses() {
+        return processesBelow(Membership.PROTOCOL_LEVEL);
+    }
+
+    private Set<String> processesBelow(int level) {
         EtcdKeys keys = client.keys();
         Set<String> found = new TreeSet<>();
         client.list(keys.members()).stream()
-                .filter(member -> !knowsPins(member))
+                .filter(member -> levelOf(member) < level)
                 .forEach(member -> found.add("executor " + Json.text(member, "id")));
         // The first sidecars did not register, and show only while they publish a change log.
         List<String> sidecars = new ArrayList<>();
         client.list(keys.election("change-publisher-")).forEach(role -> sidecars.add(Json.text(role, "leader")));
         List<KeyValue> registered = client.list(keys.sidecars());
         registered.forEach(sidecar -> sidecars.removeIf(Json.text(sidecar, "id")::equals));
-        registered.stream().filter(one -> !knowsPins(one)).forEach(one -> sidecars.add(Json.text(one, "id")));
+        registered.stream().filter(one -> levelOf(one) < level).forEach(one -> sidecars.add(Json.text(one, "id")));
         sidecars.forEach(name -> found.add("sidecar " + name));
         return found;
     }
 
-    private static boolean knowsPins(KeyValue member) {
-        return Json.read(member, node -> node.path(Membership.LEVEL).asLong()) >= Membership.PROTOCOL_LEVEL;
+    private static long levelOf(KeyValue member) {
+        return Json.read(member, node -> node.path(Membership.LEVEL).asLong());
     }
 
     public boolean isForgetting() {

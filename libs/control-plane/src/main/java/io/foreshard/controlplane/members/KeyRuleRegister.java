@@ -6,10 +6,12 @@ import io.etcd.jetcd.KeyValue;
 import io.etcd.jetcd.op.Op;
 import io.foreshard.configuration.StartOptions;
 import io.foreshard.controlplane.client.EtcdClient;
+import io.foreshard.controlplane.client.EtcdKeys;
 import io.foreshard.controlplane.client.Json;
 import io.foreshard.controlplane.client.Ops;
 import io.foreshard.controlplane.client.SessionLease;
 import io.foreshard.controlplane.client.WatchedKeys;
+import io.foreshard.core.keys.KeyLayout;
 import io.foreshard.core.keys.KeyRule;
 import io.foreshard.core.keys.KeyRules;
 import java.util.ArrayList;
@@ -30,6 +32,7 @@ import org.slf4j.LoggerFactory;
 public final class KeyRuleRegister {
 
     private static final Logger LOG = LoggerFactory.getLogger(KeyRuleRegister.class);
+    private static final String ONLY_NEW_SIDECARS = "onlyNewSidecars";
 
     private final EtcdClient client;
     private final String key;
@@ -39,8 +42,19 @@ public final class KeyRuleRegister {
      * What etcd holds. A deployment without the key has no rules.
      *
      * @param revision changes whenever a sidecar joins
+     * @param hasOnlyNewSidecars false once a sidecar of release 0.6 has joined, which rewrites the rules without this field
+     * @param recordedLayout what {@code foreshard init} has last recorded
      */
-    public record Registered(KeyRules rules, long revision) {}
+    public record Registered(
+            KeyRules rules, long revision, boolean hasOnlyNewSidecars, Optional<KeyLayout> recordedLayout) {
+
+        /** A sidecar of release 0.6 that has joined after a conversion writes former items again, so the conversion has to be repeated. */
+        public KeyLayout layout() {
+            return recordedLayout
+                    .filter(layout -> layout == KeyLayout.FORMER || hasOnlyNewSidecars)
+                    .orElse(KeyLayout.CHANGING);
+        }
+    }
 
     public KeyRuleRegister(EtcdClient client) {
         this(client, new StartOptions(Map.of()));
@@ -54,9 +68,25 @@ public final class KeyRuleRegister {
     }
 
     public Registered read() {
-        return client.find(key)
-                .map(stored -> new Registered(decode(stored), stored.getModRevision()))
-                .orElseGet(() -> new Registered(KeyRules.NONE, 0));
+        Map<String, KeyValue> stored = new HashMap<>();
+        client.list(key)
+                .forEach(entry -> stored.put(EtcdKeys.text(entry.getKey()).substring(key.length()), entry));
+        return registered(stored);
+    }
+
+    /** @param stored by what follows the key of the rules */
+    private Registered registered(Map<String, KeyValue> stored) {
+        Optional<KeyLayout> layout = Optional.ofNullable(
+                        stored.get(client.keys().keyLayout().substring(key.length())))
+                .map(KeyLayoutRegister::layoutOf);
+        KeyValue rules = stored.get("");
+        return rules == null
+                ? new Registered(KeyRules.NONE, 0, true, layout)
+                : new Registered(
+                        decode(rules),
+                        rules.getModRevision(),
+                        Json.read(rules, node -> node.path(ONLY_NEW_SIDECARS).asBoolean()),
+                        layout);
     }
 
     /** The names of the running sidecars. */
@@ -86,13 +116,10 @@ public final class KeyRuleRegister {
      * @return false if another sidecar has joined since {@code seen} was read, in which case nothing is recorded
      */
     public boolean join(Registered seen, KeyRules rules, String sidecar, SessionLease lease) {
-        ObjectNode value = Json.object();
-        ArrayNode texts = value.putArray("rules");
-        rules.rules().forEach(rule -> texts.add(rule.toString()));
         return client.change(
                         "register the key rules of sidecar " + sidecar,
                         List.of(Ops.unchanged(key, seen.revision())),
-                        Ops.put(key, Json.bytes(value)),
+                        put(rules, seen.hasOnlyNewSidecars()),
                         member(sidecar, lease.require()))
                 .isSucceeded();
     }
@@ -116,13 +143,20 @@ public final class KeyRuleRegister {
         });
     }
 
-    /** The listener gets the recorded rules whenever they may have changed, and must not block. */
-    public WatchedKeys<KeyRules> watch(Consumer<KeyRules> listener) {
-        return new WatchedKeys<>(
-                client,
-                key,
-                KeyRuleRegister::decode,
-                snapshot -> Optional.ofNullable(snapshot.values().get("")).ifPresent(listener));
+    /** The listener gets what is recorded whenever that may have changed, but not while etcd has lost the rules. It must not block. */
+    public WatchedKeys<KeyValue> watch(Consumer<Registered> listener) {
+        return new WatchedKeys<>(client, key, entry -> entry, snapshot -> {
+            if (snapshot.values().containsKey("")) {
+                listener.accept(registered(snapshot.values()));
+            }
+        });
+    }
+
+    Op put(KeyRules rules, boolean hasOnlyNewSidecars) {
+        ObjectNode value = Json.object().put(ONLY_NEW_SIDECARS, hasOnlyNewSidecars);
+        ArrayNode texts = value.putArray("rules");
+        rules.rules().forEach(rule -> texts.add(rule.toString()));
+        return Ops.put(key, Json.bytes(value));
     }
 
     private Op member(String sidecar, long leaseId) {

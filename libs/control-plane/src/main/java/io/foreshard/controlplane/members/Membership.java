@@ -23,8 +23,8 @@ public final class Membership implements AutoCloseable {
     /** The field in which executors and sidecars declare {@link #PROTOCOL_LEVEL}. */
     public static final String LEVEL = "protocolLevel";
 
-    /** An executor of release 0.6 stops evacuations, parking and retirements beside a member with a lower level, or with none. */
-    public static final int PROTOCOL_LEVEL = 3;
+    /** Release 0.6 has level 3. Its executors stop evacuations, parking and retirements beside a member with a lower level than that, or with none. */
+    public static final int PROTOCOL_LEVEL = 4;
 
     private static final Logger LOG = LoggerFactory.getLogger(Membership.class);
 

@@ -10,6 +10,6 @@ class MembershipTest {
     void aMemberDeclaresTheLevelThatRelease06WaitsFor() {
         var member = Membership.encode(new Membership.Member("present", "here", 1));
 
-        assertEquals(3, member.path("protocolLevel").asInt());
+        assertEquals(4, member.path("protocolLevel").asInt());
     }
 }

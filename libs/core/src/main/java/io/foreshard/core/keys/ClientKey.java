@@ -3,6 +3,7 @@ package io.foreshard.core.keys;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.foreshard.core.Glob;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.store.Bytes;
 import java.security.MessageDigest;
@@ -36,10 +37,20 @@ public record ClientKey(int database, Bytes name, boolean complete) {
 
     private static final Pattern ENCODED =
             Pattern.compile(MARKER + "(\\d|1[0-5])#((?:[^%]|%[0-9A-F]{2})*+)(%%[0-9a-f]{64})?");
-    private static final int MAX_CUSTOMER_BYTES = 128;
+    private static final Pattern GLOB_SYNTAX = Pattern.compile("[*?\\\\]");
+
+    /** The longest customer that is its own id. It leaves room for a shortened key. */
+    public static final int MAX_CUSTOMER_BYTES = 400;
+
+    static final int MAX_ESCAPED_ID_BYTES = 128;
+
+    /** The bytes of a shortened key's identity beside its customer and its beginning. */
+    private static final int SHORTENED_OVERHEAD = 84;
+
+    private static final int CUSTOMER_DIGEST = 32;
 
     /** The bytes that are kept of a long key or customer. Escaping makes them three times as many at worst. */
-    private static final int KEY_BEGINNING = 100;
+    static final int KEY_BEGINNING = 100;
 
     private static final int CUSTOMER_BEGINNING = 30;
 
@@ -48,29 +59,79 @@ public record ClientKey(int database, Bytes name, boolean complete) {
         return decode(item).orElseGet(() -> new ClientKey(0, Bytes.utf8(item.key()), true));
     }
 
+    /**
+     * Returns whether a policy's pattern for items matches. A key that begins with its customer and a colon also matches by what follows the colon, as it would
+     * if it were its own identity. Of a long key only the beginning is known, so it matches if any continuation would.
+     */
+    public static boolean matchesItem(Glob pattern, ItemId item) {
+        return pattern.matches(item.itemId())
+                || decode(item)
+                        .filter(key -> key.matchesAfter(item.customerId(), pattern))
+                        .isPresent();
+    }
+
+    private boolean matchesAfter(String customerId, Glob pattern) {
+        byte[] key = name.array();
+        int colon = KeyRules.colonOf(key);
+        if (colon == key.length || !customerId(Arrays.copyOf(key, colon)).equals(customerId)) {
+            return false;
+        }
+        String rest = new String(key, colon + 1, key.length - colon - 1, UTF_8);
+        return complete
+                ? pattern.matches(rest)
+                : pattern.overlaps(new Glob(GLOB_SYNTAX.matcher(rest).replaceAll("\\\\$0") + "*"));
+    }
+
     /** Empty if the item's id holds no encoded key. */
     static Optional<ClientKey> decode(ItemId item) {
         if (!item.itemId().startsWith(MARKER)) {
             return Optional.empty();
         }
-        String unchecked = item.itemId().substring(0, item.itemId().lastIndexOf('#'));
+        String unchecked = withoutChecksum(item);
         Matcher parts = ENCODED.matcher(unchecked);
-        return parts.matches() && item.itemId().equals(withChecksum(item.customerId(), unchecked))
-                ? Optional.of(new ClientKey(
-                        Integer.parseInt(parts.group(1)), unescape(parts.group(2)), parts.group(3) == null))
-                : Optional.empty();
+        if (!parts.matches() || !item.itemId().equals(withChecksum(item.customerId(), unchecked))) {
+            return Optional.empty();
+        }
+        boolean complete = parts.group(3) == null;
+        Bytes name = unescape(parts.group(2));
+        return Optional.of(new ClientKey(
+                Integer.parseInt(parts.group(1)), complete ? name : longerBeginning(name, item), complete));
     }
 
-    static ItemId encode(String customerId, int database, byte[] key) {
+    /** What was kept of a key may end within its customer, whose id then says more. */
+    private static Bytes longerBeginning(Bytes kept, ItemId item) {
+        byte[] prefix = (item.customerId() + ':').getBytes(UTF_8);
+        return Arrays.equals(kept.array(), beginning(prefix, kept.length())) ? Bytes.wrap(prefix) : kept;
+    }
+
+    /** @param formerCustomerId a key that was too long beside this id stays shortened, since its item could not be converted otherwise */
+    static ItemId encode(String customerId, String formerCustomerId, int database, byte[] key) {
         String head = MARKER + database + "#";
         if (key.length <= ItemId.MAX_BYTES) {
             String whole = withChecksum(customerId, head + escape(key, '%'));
-            if (ItemId.violation(customerId, whole).isEmpty()) {
+            if (ItemId.violation(customerId, whole).isEmpty()
+                    && ItemId.violation(formerCustomerId, whole).isEmpty()) {
                 return new ItemId(customerId, whole);
             }
         }
-        String shortened = head + escape(beginning(key, KEY_BEGINNING), '%') + "%%" + digest(key);
+        int room = ItemId.MAX_BYTES - SHORTENED_OVERHEAD - customerId.getBytes(UTF_8).length;
+        String shortened = head + escape(beginning(key, Math.min(KEY_BEGINNING, room / 3)), '%') + "%%" + digest(key);
         return new ItemId(customerId, withChecksum(customerId, shortened));
+    }
+
+    /** Returns the item of the same encoded key for another customer. */
+    static ItemId withCustomer(ItemId item, String customerId) {
+        return new ItemId(customerId, withChecksum(customerId, withoutChecksum(item)));
+    }
+
+    /** Returns whether the customer of this shortened key is the whole key. Both then have the same digest. */
+    static boolean isOwnCustomer(ItemId shortened) {
+        int digest = shortened.itemId().lastIndexOf("%%") + 2;
+        return shortened.customerId().endsWith("~" + shortened.itemId().substring(digest, digest + CUSTOMER_DIGEST));
+    }
+
+    private static String withoutChecksum(ItemId item) {
+        return item.itemId().substring(0, item.itemId().lastIndexOf('#'));
     }
 
     private static String withChecksum(String customerId, String itemId) {
@@ -79,16 +140,24 @@ public record ClientKey(int database, Bytes name, boolean complete) {
         return itemId + '#' + HexFormat.of().toHexDigits((int) checksum.getValue());
     }
 
-    /** The id of the customer that these bytes name. Two customers that get the same id share their home, and nothing else. */
-    static String customerId(byte[] customer) {
+    /** The id of the customer that these bytes name: their text if that can be an id, and otherwise their {@link #escapedId}. */
+    public static String customerId(byte[] customer) {
+        boolean fits = customer.length > 0
+                && customer.length <= MAX_CUSTOMER_BYTES
+                && KeyRules.colonOf(customer) == customer.length;
+        return (fits ? text(customer) : Optional.<String>empty()).orElseGet(() -> escapedId(customer));
+    }
+
+    /** An id for any bytes. It equals their text if that is short and has neither a colon nor a control character. */
+    static String escapedId(byte[] customer) {
         if (customer.length == 0) {
             return "%";
         }
-        String whole = escape(beginning(customer, MAX_CUSTOMER_BYTES + 1), ':');
-        return whole.getBytes(UTF_8).length <= MAX_CUSTOMER_BYTES
+        String whole = escape(beginning(customer, MAX_ESCAPED_ID_BYTES + 1), ':');
+        return whole.getBytes(UTF_8).length <= MAX_ESCAPED_ID_BYTES
                 ? whole
                 : escape(beginning(customer, CUSTOMER_BEGINNING), ':') + "~"
-                        + digest(customer).substring(0, 32);
+                        + digest(customer).substring(0, CUSTOMER_DIGEST);
     }
 
     /** Empty if the bytes are not UTF-8. */

@@ -11,8 +11,8 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Maps the keys of clients to items. The first rule that matches names the customer. Without one, a key of the form {@code customerId:itemId} is its own
- * identity, and any other key is a customer of its own, which starts at its hash and is read strictly. Immutable.
+ * Maps the keys of clients to items. The first rule that matches names the customer. Without one, the customer is what stands before the first colon,
+ * and a key of the form {@code customerId:itemId} is its own identity. A key without such a prefix is a customer of its own, which starts at its hash and is read strictly. Immutable.
  */
 public record KeyRules(List<KeyRule> rules) {
 
@@ -45,6 +45,7 @@ public record KeyRules(List<KeyRule> rules) {
         }
         return all >= 0
                 && colon > 0
+                && colon <= ClientKey.MAX_CUSTOMER_BYTES
                 && colon < key.length - 1
                 && key[colon + 1] != '#'
                 && firstMatch(key).isEmpty();
@@ -54,18 +55,38 @@ public record KeyRules(List<KeyRule> rules) {
     public Mapped map(int database, byte[] key) {
         Optional<ItemId> spelled = spelledBy(key);
         if (spelled.flatMap(ClientKey::decode).isPresent()) {
-            return new Mapped(spelled.orElseThrow(), true, false);
+            // Listings and exports of earlier releases spell former items.
+            return new Mapped(presentItem(spelled.orElseThrow()), true, false);
         }
         Optional<Match> match = firstMatch(key);
-        byte[] customer = match.map(found -> found.customer().array())
-                .orElseGet(() -> spelled.isPresent() ? Arrays.copyOf(key, colonOf(key)) : key);
+        int colon = colonOf(key);
+        boolean hasPrefix = colon > 0 && colon < key.length;
+        Optional<byte[]> byRule = match.map(found -> found.customer().array());
+        byte[] customer = byRule.orElseGet(() -> hasPrefix ? Arrays.copyOf(key, colon) : key);
         boolean isOwnIdentity = database == 0
                 && spelled.isPresent()
-                && Arrays.equals(customer, 0, customer.length, key, 0, colonOf(key));
+                && colon <= ClientKey.MAX_CUSTOMER_BYTES
+                && Arrays.equals(customer, 0, customer.length, key, 0, colon);
+        ItemId item = isOwnIdentity
+                ? spelled.orElseThrow()
+                : ClientKey.encode(
+                        customer.length == key.length ? ClientKey.escapedId(key) : ClientKey.customerId(customer),
+                        ClientKey.escapedId(FormerItems.customerOf(key, byRule, spelled.isPresent())),
+                        database,
+                        key);
         return new Mapped(
-                isOwnIdentity ? spelled.orElseThrow() : ClientKey.encode(ClientKey.customerId(customer), database, key),
+                item,
                 match.map(found -> found.rule().isStrict()).orElse(spelled.isEmpty()),
-                match.map(found -> found.rule().isLocal()).orElse(spelled.isPresent()));
+                match.map(found -> found.rule().isLocal()).orElse(hasPrefix));
+    }
+
+    private ItemId presentItem(ItemId item) {
+        return new FormerItems(this).successorOf(item).orElse(item);
+    }
+
+    /** The customer that the first matching rule names. */
+    Optional<byte[]> customerByRule(byte[] key) {
+        return firstMatch(key).map(found -> found.customer().array());
     }
 
     /** Returns whether a cache may ever answer for a stored item. */
@@ -86,28 +107,27 @@ public record KeyRules(List<KeyRule> rules) {
         return hasForm ? ClientKey.text(key).map(ItemId::parse) : Optional.empty();
     }
 
-    /**
-     * The customers of the keys that start with these bytes, or empty if they may be any. Keys that are customers of their own are not covered: otherwise no
-     * prefix would name a customer.
-     */
+    /** The customers of the keys that start with these bytes, or empty if they may be any. Each also has the id that it has among {@link FormerItems}. */
     public Optional<Set<String>> customersOf(byte[] prefix) {
         int colon = colonOf(prefix);
-        Optional<String> first = ClientKey.text(Arrays.copyOf(prefix, colon));
-        if (colon == 0 || colon == prefix.length || first.isEmpty()) {
+        if (colon == 0 || colon == prefix.length) {
             return Optional.empty();
         }
-        Set<String> customers = new TreeSet<>(
-                List.of(first.get(), ClientKey.customerId(first.get().getBytes(UTF_8))));
+        Set<String> customers = new TreeSet<>(idsOf(Arrays.copyOf(prefix, colon)));
         for (KeyRule rule : rules) {
             KeyRule.Reach reach = rule.reachOf(prefix);
             if (reach instanceof KeyRule.Reach.AnyCustomer) {
                 return Optional.empty();
             }
             if (reach instanceof KeyRule.Reach.OneCustomer one) {
-                customers.add(ClientKey.customerId(one.customer().array()));
+                customers.addAll(idsOf(one.customer().array()));
             }
         }
         return Optional.of(customers);
+    }
+
+    private static List<String> idsOf(byte[] customer) {
+        return List.of(ClientKey.customerId(customer), ClientKey.escapedId(customer));
     }
 
     /** Whether clients would lose sight of a stored item under other rules, or see one again that these rules hide. Of a long key too little is known to say no. */
@@ -117,7 +137,7 @@ public record KeyRules(List<KeyRule> rules) {
     }
 
     private boolean reaches(ClientKey key, ItemId item) {
-        return map(key.database(), key.name().array()).item().equals(item);
+        return map(key.database(), key.name().array()).item().equals(presentItem(item));
     }
 
     /** A short name of these rules, by which an operator confirms a change to them. */
@@ -138,7 +158,7 @@ public record KeyRules(List<KeyRule> rules) {
     }
 
     /** The length of the key if it has no colon. */
-    private static int colonOf(byte[] key) {
+    static int colonOf(byte[] key) {
         int at = 0;
         while (at < key.length && key[at] != ':') {
             at++;

@@ -1,6 +1,7 @@
 package io.foreshard.core.recovery;
 
 import io.foreshard.core.PartitionId;
+import io.foreshard.core.keys.KeyLayout;
 import io.foreshard.core.keys.KeyRules;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -13,7 +14,7 @@ import java.util.regex.Pattern;
  * @param serial grows with each write, so that a writer which compares the head notices every other writer
  * @param server the {@link StoreProof#server} that was given the snapshot
  * @param policies a digest of the versions of all policies
- * @param keyRules the {@link KeyRules#fingerprint} of the registered rules
+ * @param keyRules the {@link KeyLayout#fingerprint} of the registered rules
  */
 public record PolicySnapshotHead(long serial, String server, String policies, String keyRules) {
     /** A Redis that hides its ids reports this incarnation after every start. */
@@ -58,7 +59,7 @@ public record PolicySnapshotHead(long serial, String server, String policies, St
     }
 
     public boolean hasKeyRules(KeyRules rules) {
-        return keyRules.equals(rules.fingerprint());
+        return KeyLayout.hasRules(keyRules, rules);
     }
 
     /** Returns whether the two differ at most in their serial. */

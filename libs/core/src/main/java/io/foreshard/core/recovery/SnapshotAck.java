@@ -1,6 +1,7 @@
 package io.foreshard.core.recovery;
 
 import io.foreshard.core.PartitionId;
+import io.foreshard.core.keys.KeyLayout;
 import io.foreshard.core.keys.KeyRules;
 import java.util.Optional;
 
@@ -18,7 +19,7 @@ public record SnapshotAck(PartitionId partition, long revision, Optional<String>
 
     /** Returns whether a sidecar with other rules than these could start from this store. */
     public boolean holdsBack(KeyRules registered) {
-        return !keyRules.equals(Optional.of(registered.fingerprint()));
+        return keyRules.filter(held -> KeyLayout.hasRules(held, registered)).isEmpty();
     }
 
     /**

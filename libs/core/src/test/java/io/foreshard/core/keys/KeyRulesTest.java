@@ -47,13 +47,106 @@ class KeyRulesTest {
         assertEquals("plain:#key#0#plain#67bffb03 strict", mapped(KeyRules.NONE, 0, "plain"));
         assertEquals("%3A1%3Aa:#key#0#:1:a#4836e13d strict", mapped(KeyRules.NONE, 0, ":1:a"));
         assertEquals("%:#key#0##a6cbe87c strict", mapped(KeyRules.NONE, 0, ""));
-        assertEquals("c%3A%FF%:#key#0#c:%FF%25#96cd81d5 strict", mapped(KeyRules.NONE, 0, "c:\u00ff%"));
+        assertEquals("c:#key#0#c:%FF%25#393792eb strict", mapped(KeyRules.NONE, 0, "c:\u00ff%"));
         // From: printf 'a%.0s' $(seq 600) | sha256sum
         String digest = "ba35c170729417f1499e0886e7e12fcdb4ab00ad411110ae1e888c766d4ed70d";
         assertEquals(
                 "a".repeat(30) + "~" + digest.substring(0, 32) + ":#key#0#" + "a".repeat(100) + "%%" + digest
                         + "#1c2e4193 strict",
                 mapped(KeyRules.NONE, 0, "a".repeat(600)));
+    }
+
+    @Test
+    void the_text_before_the_first_colon_is_the_customer_of_every_key() {
+        for (String customer : List.of("anna", "a%3A~b", "a\u0001b", "c".repeat(129), "c".repeat(400))) {
+            for (String rest : List.of("", "cart", "\u00ff\u00fe", "q".repeat(600), "#key#0#bert:x#00000000")) {
+                for (KeyRules rules : List.of(KeyRules.NONE, rules("{customer}:*"))) {
+                    for (int database : List.of(0, 15)) {
+                        byte[] key = (customer + ":" + rest).getBytes(ISO_8859_1);
+                        ItemId item = rules.map(database, key).item();
+                        assertEquals(customer, item.customerId());
+                        assertTrue(ClientKey.of(item).name().utf8().startsWith(customer + ":"), "as SCAN sees it");
+                    }
+                }
+            }
+        }
+    }
+
+    @Test
+    void a_customer_that_is_binary_or_too_long_for_an_id_has_one_id_for_all_its_keys() {
+        // From: printf 'a%.0s' $(seq 450) | sha256sum
+        Map.of("\u00ff\u0000", "%FF%00", "a".repeat(450), "a".repeat(30) + "~fd25d24d7b509c188fe1b2f27b271df8")
+                .forEach((customer, id) -> {
+                    for (String rest : List.of("", "x", "q".repeat(600))) {
+                        byte[] key = (customer + ":" + rest).getBytes(ISO_8859_1);
+                        assertEquals(id, KeyRules.NONE.map(0, key).item().customerId());
+                        assertFalse(KeyRules.NONE.isPlain(0, key));
+                        assertTrue(KeyRules.NONE.customersOf(key).orElseThrow().contains(id));
+                    }
+                });
+    }
+
+    /** The items are from the stored data of releases 0.3 and 0.6. */
+    @Test
+    void former_items_are_those_that_earlier_releases_have_stored() {
+        FormerItems former = new FormerItems(RULES);
+        Map.of(
+                        "edge:\u00ff\u0000binary", "edge%3A%FF%00binary:#key#0#edge:%FF%00binary#99570b1a",
+                        "bin\u00ff\u0000:\u00fe", "bin%FF%00%3A%FE:#key#0#bin%FF%00:%FE#d58078b5",
+                        "user:bert:\u00ff\u0001", "bert:#key#0#user:bert:%FF%01#2eb60b12",
+                        "no-colon", "no-colon:#key#0#no-colon#7ffd6db5",
+                        "anna:cart", "anna:cart")
+                .forEach((key, item) -> assertEquals(
+                        item, former.of(0, key.getBytes(ISO_8859_1)).key()));
+    }
+
+    @Test
+    void a_former_item_leads_to_the_present_item_of_its_key_unless_too_little_of_that_was_kept() {
+        Random random = new Random(3);
+        List<KeyRules> all = List.of(KeyRules.NONE, RULES, rules("{customer}"), rules("{customer}:*"));
+        int changed = 0;
+        for (int i = 0; i < 30_000; i++) {
+            String name = text(
+                    random,
+                    5,
+                    "user:",
+                    "sess:",
+                    "anna:",
+                    ":",
+                    "{",
+                    "}",
+                    "%".repeat(41),
+                    "~",
+                    "\u00ff",
+                    "\u00c3\u00a9",
+                    "\0",
+                    "b".repeat(140),
+                    "c".repeat(300),
+                    "\u00fe".repeat(45));
+            byte[] key = name.getBytes(ISO_8859_1);
+            int database = random.nextInt(2);
+            KeyRules rules = all.get(random.nextInt(all.size()));
+            FormerItems former = new FormerItems(rules);
+            ItemId before = former.of(database, key);
+            ItemId present = rules.map(database, key).item();
+
+            Optional<ItemId> successor = former.successorOf(before);
+
+            assertEquals(present, successor.orElse(present), name);
+            assertEquals(present, former.successorOf(present).orElse(present), "a second run changes nothing");
+            assertTrue(successor.isPresent() || !ClientKey.of(before).complete(), name);
+            if (rules.equals(KeyRules.NONE) && name.startsWith("anna:") && !name.contains("%")) {
+                assertTrue(successor.isPresent(), name);
+            }
+            if (successor.isPresent() && !ClientKey.of(before).complete()) {
+                assertEquals(
+                        present,
+                        rules.map(database, before.key().getBytes(UTF_8)).item(),
+                        "as an export has it");
+            }
+            changed += before.equals(present) ? 0 : 1;
+        }
+        assertTrue(changed > 3_000, "only " + changed);
     }
 
     @Test

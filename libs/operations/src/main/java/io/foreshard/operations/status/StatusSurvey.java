@@ -23,6 +23,7 @@ import io.foreshard.operations.moves.LiveMove;
 import io.foreshard.operations.moves.LiveMoves;
 import io.foreshard.operations.status.Status.Kind;
 import io.foreshard.operations.status.Status.Part;
+import io.foreshard.operations.steps.KeyStep;
 import io.foreshard.partitions.redis.StaleReadCounts;
 import io.foreshard.schemas.DeadLetter;
 import io.foreshard.schemas.codec.Topic;
@@ -103,7 +104,7 @@ public record StatusSurvey(
         ForeshardConfiguration configuration = servers.configuration();
         List<PendingAnswer<Part>> answers = new ArrayList<>();
         answers.add(askServer(Kind.KAFKA, "kafka", checks::kafka));
-        answers.add(askServer(Kind.ETCD, "etcd", checks::etcd));
+        answers.add(askServer(Kind.ETCD, "etcd", checks::etcd, () -> KeyStep.reminder(servers.etcd())));
         for (PartitionConfiguration partition : configuration.partitions().values()) {
             answers.add(askServer(
                     Kind.PARTITION,

@@ -4,14 +4,11 @@ import io.foreshard.controlplane.client.EtcdClient;
 import io.foreshard.controlplane.conversion.EtcdConversion;
 import io.foreshard.controlplane.homes.ErasureRegister;
 import io.foreshard.controlplane.homes.Reservations;
-import io.foreshard.controlplane.members.KeyRuleRegister;
-import io.foreshard.controlplane.members.Membership;
 import io.foreshard.controlplane.migrations.MigrationRecordStore;
 import io.foreshard.controlplane.recovery.StoreRegister;
 import io.foreshard.controlplane.shardmap.ShardMap;
 import io.foreshard.core.DefaultRule;
 import io.foreshard.core.PartitionId;
-import io.foreshard.core.Region;
 import io.foreshard.core.migration.MigrationRecord;
 import io.foreshard.core.migration.MigrationState;
 import io.foreshard.core.migration.StoredRecord;
@@ -20,7 +17,6 @@ import io.foreshard.operations.Servers;
 import io.foreshard.operations.status.ServerChecks;
 import io.foreshard.partitions.AsyncPartitionStore;
 import io.foreshard.workflows.homes.CustomerAssignments;
-import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -37,11 +33,6 @@ import java.util.function.Supplier;
  */
 record ForgettingStep(Servers servers, Map<PartitionId, AsyncPartitionStore> stores, Consumer<String> onWait) {
 
-    /** A sidecar's lease lasts five seconds, and an etcd that has just started adds its election timeout to every lease. */
-    private static final Duration LEASE_MARGIN = Duration.ofSeconds(10);
-
-    private static final Duration POLL = Duration.ofMillis(200);
-
     void convertEtcd() {
         EtcdConversion etcd = new EtcdConversion(servers.etcd());
         if (etcd.isForgetting()) {
@@ -51,7 +42,8 @@ record ForgettingStep(Servers servers, Map<PartitionId, AsyncPartitionStore> sto
         if (isUnconverted) {
             requireAllStores();
         }
-        await(() -> earlierProcesses(etcd).or(() -> isUnconverted ? silentRegions() : Optional.empty()));
+        await(() -> earlierProcesses(etcd)
+                .or(() -> isUnconverted ? new ProcessWait(servers, onWait).silentRegions() : Optional.empty()));
         etcd.rewriteRule();
         // One may have started before the rule refused it.
         await(() -> earlierProcesses(etcd));
@@ -87,21 +79,6 @@ record ForgettingStep(Servers servers, Map<PartitionId, AsyncPartitionStore> sto
         return running.isEmpty()
                 ? Optional.empty()
                 : Optional.of("a release before 0.6 is running; stop " + String.join(", ", running));
-    }
-
-    /** A region that is cut off shows no process. That is expected only of a deployment that is stopped as a whole. */
-    private Optional<String> silentRegions() {
-        Set<String> heard = new KeyRuleRegister(servers.etcd()).countByRegion().keySet();
-        List<String> silent = servers.configuration().sidecars().keySet().stream()
-                .map(Region::name)
-                .filter(region -> !heard.contains(region))
-                .toList();
-        boolean isStopped = heard.isEmpty() && Membership.list(servers.etcd()).isEmpty();
-        return isStopped || silent.isEmpty()
-                ? Optional.empty()
-                : Optional.of("no sidecar of " + String.join(", ", silent)
-                        + " is in contact with etcd, so one of a release before 0.6 may be running there;"
-                        + " start or reconnect one of release 0.6, or stop all processes");
     }
 
     private void pinSourcesOfMoves() {
@@ -145,23 +122,9 @@ record ForgettingStep(Servers servers, Map<PartitionId, AsyncPartitionStore> sto
         }
     }
 
-    /** A process that was killed, or is in a backup of etcd, shows until its lease ends. */
     private void await(Supplier<Optional<String>> obstacle) {
-        Duration timeout = servers.configuration().executor().leaseTimeToLive().plus(LEASE_MARGIN);
-        long deadline = System.nanoTime() + timeout.toNanos();
-        Optional<String> found = obstacle.get();
-        found.ifPresent(why -> onWait.accept("for up to " + timeout.toSeconds() + " s: " + why));
-        while (found.isPresent()) {
-            if (System.nanoTime() - deadline > 0) {
-                throw OperationException.refused("step 1 was not taken, because " + found.get());
-            }
-            try {
-                Thread.sleep(POLL.toMillis());
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-                throw OperationException.unavailable("interrupted; run foreshard init again", e);
-            }
-            found = obstacle.get();
-        }
+        new ProcessWait(servers, onWait).await(obstacle).ifPresent(why -> {
+            throw OperationException.refused("step 1 was not taken, because " + why);
+        });
     }
 }

@@ -12,6 +12,7 @@ import io.foreshard.partitions.StoreConversion;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
@@ -25,6 +26,7 @@ public final class InitSteps {
     private final Map<PartitionId, AsyncPartitionStore> stores;
     private final EtcdConversion etcd;
     private final List<Step> steps;
+    private final KeyStep keys;
 
     /** @param inStore returns whether the store needed the step */
     private record Step(String result, Runnable inEtcd, Predicate<StoreConversion> inStore) {}
@@ -37,6 +39,7 @@ public final class InitSteps {
         this.servers = servers;
         this.stores = stores;
         this.etcd = new EtcdConversion(servers.etcd());
+        this.keys = new KeyStep(servers, stores, onWait);
         this.steps = List.of(
                 new Step(
                         "keys that have ended are forgotten, and releases before 0.6 cannot start",
@@ -59,8 +62,9 @@ public final class InitSteps {
      * Takes the missing steps in their order, and ends at the first that fails.
      *
      * @param onChange gets a line for each step that etcd or a store has taken
+     * @return why a later run has to complete the conversion, if it has to
      */
-    public void take(Consumer<String> onChange) {
+    public Optional<String> take(Consumer<String> onChange) {
         StepRecord record = new StepRecord(servers.etcd());
         long reached = record.reached();
         for (int number = 1; number <= steps.size(); number++) {
@@ -77,6 +81,7 @@ public final class InitSteps {
                 }
             });
         }
+        return keys.take(onChange);
     }
 
     /** No process starts while a policy is lost, so no item is created where that policy forbids it. */

@@ -134,7 +134,7 @@ public final class PolicySnapshotWriter {
             }
             if (effect instanceof SnapshotEffect.ReadKeyRules) {
                 KeyRuleRegister.Registered rules = new KeyRuleRegister(etcd).read();
-                return new SnapshotSignal.KeyRulesRead(rules.rules().fingerprint(), rules.revision());
+                return new SnapshotSignal.KeyRulesRead(rules.layout().fingerprint(rules.rules()), rules.revision());
             }
             if (effect instanceof SnapshotEffect.ReadAck) {
                 return new SnapshotSignal.AckRead(acks.of(store.id()));

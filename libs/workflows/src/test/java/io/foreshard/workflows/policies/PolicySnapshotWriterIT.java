@@ -14,6 +14,7 @@ import io.foreshard.controlplane.controls.PolicyRegister;
 import io.foreshard.controlplane.controls.SnapshotAcks;
 import io.foreshard.controlplane.shardmap.ShardMap;
 import io.foreshard.core.PartitionId;
+import io.foreshard.core.keys.KeyLayout;
 import io.foreshard.core.keys.KeyRules;
 import io.foreshard.core.policy.PolicyVersion;
 import io.foreshard.core.policy.PolicyVersions;
@@ -102,8 +103,8 @@ class PolicySnapshotWriterIT {
                 .build();
         PolicyVersion theirs = PolicyVersions.NONE.change("theirs", PolicyJson.text(policy), Instant.now());
         SnapshotBody body = SnapshotBody.of(PolicyVersions.NONE.with(List.of(theirs)));
-        var head =
-                new PolicySnapshotHead(1, store.stamps().prove().server(), body.digest(), KeyRules.NONE.fingerprint());
+        var head = new PolicySnapshotHead(
+                1, store.stamps().prove().server(), body.digest(), KeyLayout.CURRENT.fingerprint(KeyRules.NONE));
         assertTrue(store.stamps().snapshot().replace(Optional.empty(), head, body.bytes()));
 
         assertTrue(writer.update(store, IfAbsent.SKIP));
