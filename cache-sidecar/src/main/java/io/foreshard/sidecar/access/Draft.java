@@ -1,5 +1,6 @@
 package io.foreshard.sidecar.access;
 
+import io.foreshard.core.access.ItemVersion;
 import io.foreshard.core.access.Watermark;
 import io.foreshard.core.store.ItemContent;
 import io.foreshard.core.store.ItemValue;
@@ -10,8 +11,11 @@ import io.foreshard.core.store.MutationResult;
 import io.foreshard.core.store.MutationRules;
 import io.foreshard.sidecar.items.ItemCopy;
 import io.foreshard.sidecar.items.Key;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.Consumer;
 
 /**
  * A private copy of an item, on which a script or transaction works. Nobody else sees its changes until they reach the home in one conditional write. Time
@@ -21,6 +25,7 @@ public final class Draft {
 
     private final ItemCopy read;
     private final long nowMillis;
+    private final List<Consumer<Optional<ItemVersion>>> siblingReaders = new ArrayList<>(0);
     private State state;
     private long largeReplyBytes;
 
@@ -106,17 +111,30 @@ public final class Draft {
         state = earlier;
     }
 
+    /**
+     * Discards this draft with all its replies, and has the work repeated.
+     *
+     * @param reader gets a strict read of an unused key of the same customer before that, or nothing if the read fails
+     */
+    public void repeatAfterReadOfSibling(Consumer<Optional<ItemVersion>> reader) {
+        siblingReaders.add(reader);
+    }
+
+    List<Consumer<Optional<ItemVersion>>> siblingReaders() {
+        return siblingReaders;
+    }
+
     /** The write that makes the home hold this draft unless the item has changed or expired since it was read. Empty if there is nothing to write. */
     Optional<Mutation> commit() {
         Optional<ItemValue> value = state.content().value();
         if (state.changes() == 0 || (value.isEmpty() && read.value() == null)) {
             return Optional.empty();
         }
-        // The version alone does not do: an ended key may be forgotten, and get the same version at another home.
+        // A value expires without a new version.
         Condition condition = read.value() == null ? Condition.IF_ABSENT : Condition.IF_PRESENT;
         Mutation change = value.isPresent()
                 ? new Mutation.Put(value.get(), state.expiry(), condition, false)
                 : new Mutation.Delete(false);
-        return Optional.of(new Mutation.IfVersion(read.version(), change));
+        return Optional.of(new Mutation.IfVersion(read.itemVersion(), change));
     }
 }

@@ -1,5 +1,7 @@
 package io.foreshard.sidecar.access;
 
+import io.foreshard.core.ItemId;
+import io.foreshard.core.access.ItemVersion;
 import io.foreshard.core.access.Routing;
 import io.foreshard.core.store.Mutation;
 import io.foreshard.runtime.Callbacks;
@@ -30,7 +32,8 @@ import java.util.function.Supplier;
 
 /**
  * Runs scripts and transactions on one item each, atomically and exactly once. A round reads the item at its home, runs the work on a {@link Draft}, and writes
- * the result if the item is still as it was read. After a conflict nothing has happened, so the round is simply repeated.
+ * the result if the item is still as it was read. After a conflict nothing has happened, so the round is simply repeated. A move
+ * between the read and the write counts as one.
  *
  * <p>A round takes two round trips to the home, and rate limiters make hot keys. All updates that wait for an item therefore share its next round, in which
  * they run one after the other. Thread-safe; nothing blocks; results fail with {@link HomeException}.
@@ -190,6 +193,10 @@ public final class Updates implements AutoCloseable {
         Draft draft = new Draft(read.copy(), writes.clock().millis());
         List<Tentative> answers = new ArrayList<>();
         round.forEach(update -> run(update, draft).ifPresent(answers::add));
+        if (!draft.siblingReaders().isEmpty()) {
+            return readSibling(draft.key())
+                    .thenAccept(sibling -> draft.siblingReaders().forEach(reader -> reader.accept(sibling)));
+        }
         Optional<Mutation> commit = draft.commit();
         if (commit.isEmpty()) {
             answer(answers, read, Optional.empty());
@@ -202,6 +209,15 @@ public final class Updates implements AutoCloseable {
                         answer(answers, read, Optional.of(written));
                     }
                 });
+    }
+
+    /** The customer's home may be down while the key's is not, which must not fail the round's other updates. */
+    private CompletableFuture<Optional<ItemVersion>> readSibling(Key key) {
+        Key sibling = Key.of(new ItemId(key.item().customerId(), ItemId.WHOLE_CUSTOMER));
+        return writes.homes()
+                .read(List.of(sibling))
+                .get(0)
+                .handle((copy, failure) -> failure == null ? Optional.of(copy.itemVersion()) : Optional.empty());
     }
 
     /** Empty if the update has failed, which leaves the draft as it was. */

@@ -46,19 +46,24 @@ record Rename(Key from, Key to, Plan.Items items) {
         if (!(copy.reply() instanceof Mutation.Reply.Done) || copies > MAX_COPIES) {
             return CompletableFuture.completedFuture(UNFINISHED);
         }
-        return items.write(from, new Mutation.IfVersion(source.version(), new Mutation.Delete(false)))
+        return items.write(from, new Mutation.IfVersion(source.itemVersion(), new Mutation.Delete(false)))
                 .thenCompose(deleted -> deleted.reply() instanceof Mutation.Reply.Done
                         ? CompletableFuture.completedFuture(Reply.OK)
-                        : copyAgain(copy, copies));
+                        : copyAgain(source, copy, copies));
     }
 
     /** If the old key is gone meanwhile, the new one stays: another RENAME of the same keys may have deleted it. */
-    private CompletableFuture<Reply> copyAgain(WriteResult earlier, int copies) {
-        return items.read(from)
-                .thenCompose(source -> source.value() == null
-                        ? CompletableFuture.completedFuture(Reply.OK)
-                        : items.write(to, new Mutation.IfVersion(earlier.version(), copyOf(source)))
-                                .thenCompose(copy -> delete(source, copy, copies + 1)));
+    private CompletableFuture<Reply> copyAgain(ItemCopy copied, WriteResult earlier, int copies) {
+        return items.read(from).thenCompose(source -> {
+            if (source.value() == null) {
+                return CompletableFuture.completedFuture(Reply.OK);
+            }
+            // The conflict may have been a mere move, and the new key may have moved too.
+            CompletableFuture<WriteResult> written = copyOf(source).equals(copyOf(copied))
+                    ? CompletableFuture.completedFuture(earlier)
+                    : items.write(to, new Mutation.IfVersion(earlier.itemVersion(), copyOf(source)));
+            return written.thenCompose(copy -> delete(source, copy, copies + 1));
+        });
     }
 
     private static Mutation copyOf(ItemCopy source) {

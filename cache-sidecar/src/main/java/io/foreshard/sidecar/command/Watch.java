@@ -1,6 +1,6 @@
 package io.foreshard.sidecar.command;
 
-import io.foreshard.core.store.ForgettingRules;
+import io.foreshard.core.access.KeyWatch;
 import io.foreshard.sidecar.access.Draft;
 import io.foreshard.sidecar.items.ItemCopy;
 import io.foreshard.sidecar.items.Key;
@@ -10,25 +10,8 @@ import org.jspecify.annotations.Nullable;
 final class Watch {
 
     private final Key key;
-    private volatile @Nullable Seen seen;
+    private volatile @Nullable KeyWatch seen;
     private volatile boolean broken;
-
-    /** An item expires without getting a new version, so its presence counts too. */
-    private record Seen(long version, boolean present, long epoch, long asOfMillis) {
-
-        static Seen of(ItemCopy copy) {
-            return new Seen(copy.version(), copy.value() != null, copy.home().epoch(), copy.asOfMillis());
-        }
-
-        /** Given enough time, a key can end, be forgotten, and reach the same version at another home. Until then, one without a record has not been written. */
-        boolean isStateOf(Seen later) {
-            boolean isSame = version == later.version && present == later.present;
-            if (later.asOfMillis - asOfMillis >= ForgettingRules.MIN_KEPT.toMillis()) {
-                return isSame && epoch == later.epoch;
-            }
-            return isSame || (!ForgettingRules.hasRecord(version) && !ForgettingRules.hasRecord(later.version));
-        }
-    }
 
     Watch(Key key) {
         this.key = key;
@@ -39,7 +22,7 @@ final class Watch {
     }
 
     void saw(ItemCopy copy) {
-        seen = Seen.of(copy);
+        seen = KeyWatch.of(copy.itemVersion(), copy.value() != null);
     }
 
     /** The client wanted to watch more than this key, so its transaction must not run even if it ignores the refusal. */
@@ -51,13 +34,18 @@ final class Watch {
         return broken;
     }
 
-    /** False also if the key could not be read. */
+    /** Returns false also if the key could not be read, and if the draft's round has to be repeated before the answer is known. */
     boolean isUnchangedIn(Draft draft) {
-        return isUnchangedIn(draft.copy());
-    }
-
-    boolean isUnchangedIn(ItemCopy present) {
-        Seen first = seen;
-        return first != null && first.isStateOf(Seen.of(present));
+        KeyWatch before = seen;
+        if (before == null) {
+            return false;
+        }
+        ItemCopy present = draft.copy();
+        KeyWatch next = before.afterRead(present.itemVersion(), present.value() != null);
+        seen = next;
+        if (next.stage() == KeyWatch.Stage.IN_DOUBT) {
+            draft.repeatAfterReadOfSibling(sibling -> seen = next.afterReadOfSibling(sibling));
+        }
+        return next.stage() == KeyWatch.Stage.HOLDS;
     }
 }

@@ -382,7 +382,10 @@ public final class HomeRouter implements AutoCloseable {
     private void place(HomeRequest.Write write) {
         Callbacks.onSuccess(settings.newCustomers().place(write.key().item(), write.home()), home -> {
             write.customerIsPlaced = true;
-            write.startClockAt(System.nanoTime());
+            // An earlier attempt is remembered only for the retry window, however long this process was paused.
+            if (!write.isInDoubt()) {
+                write.startClockAt(System.nanoTime());
+            }
             dispatch(write, home);
         });
     }

@@ -74,6 +74,10 @@ enum Bug {
     POLICY_MOVES_NOTHING,
     /** A conditional write takes effect whatever the version is. */
     VERSION_NOT_COMPARED,
+    /** A conditional write compares only the version, which the next life of its key can have too. */
+    PAUSED_TRANSACTION_COMMITS,
+    /** A watch takes the same version under another epoch for a move, without a look at the customer's epoch. */
+    SECOND_LIFE_TAKEN_FOR_MOVE,
 
     /** The old copy is deleted after the cooldown without a look at the new home. */
     COOLDOWN_DELETES_UNCONFIRMED,

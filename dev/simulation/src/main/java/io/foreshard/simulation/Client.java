@@ -98,7 +98,7 @@ final class Client extends Actor {
         operations++;
         OperationId id = new OperationId(name.hashCode(), operations);
         ItemVersion floor = checks.floor(item);
-        attempt(new Write(item, id, mutation(floor.version()), floor), 1);
+        attempt(new Write(item, id, mutation(floor), floor), 1);
     }
 
     /** @param tries 1 for the first */
@@ -131,8 +131,8 @@ final class Client extends Actor {
         afterBetween(1_000, MAX_RETRY_MICROS, () -> attempt(write, tries + 1));
     }
 
-    /** @param seen the latest version that any client was answered, which a script would have read */
-    private Mutation mutation(long seen) {
+    /** @param seen the latest state that any client was answered, which a script would have read */
+    private Mutation mutation(ItemVersion seen) {
         if (world.forgets && dice.chance(deletes)) {
             return new Mutation.Delete(false);
         }

@@ -158,6 +158,9 @@ final class Cluster {
         if (world.forgets) {
             stores.forEach(store -> new Sweeper(this, store).start());
         }
+        if (world.transacts) {
+            new Transactions(new Sidecar(this, skewedNode("paused-sidecar"))).start();
+        }
         if (world.retires) {
             retirers.add(new Retirer(this));
             retirers.forEach(Retirer::start);

@@ -247,6 +247,13 @@ final class Invariants {
                     at.id() + " replaced version " + truth.version() + " of " + write.item()
                             + " for a client that knew " + conditional.version());
         }
+        ItemVersion read = truth.computedFrom.get(write.operation());
+        if (read != null && !truth.isLatest(read)) {
+            throw new Violation(
+                    "a conditional write never hits another life of its key",
+                    at.id() + " made version " + accepted.version() + " of " + write.item() + " at epoch "
+                            + write.epoch() + " for a transaction that had read " + read);
+        }
         MutationResult expected = MutationRules.apply(write.mutation(), truth.content(), present, at.nowMillis());
         ModelItem now = at.store.item(write.item());
         boolean same = expected.change().filter(now.content()::equals).isPresent()

@@ -203,8 +203,12 @@ final class Sidecar extends Actor {
         @Override
         Network.Service<WriteOutcome> request(StoreServer store, long epoch) {
             boolean mustBeRemembered = earlier.mustBeRemembered() && !world.has(Bug.IDLE_REPETITION_FORGOTTEN);
+            Mutation mutation = world.has(Bug.PAUSED_TRANSACTION_COMMITS)
+                            && write.mutation() instanceof Mutation.IfVersion conditional
+                    ? new Mutation.IfVersion(new ItemVersion(epoch, conditional.version()), conditional.change())
+                    : write.mutation();
             PartitionStore.Write attempt = new PartitionStore.Write(
-                    write.item(), epoch, write.id(), write.mutation(), mayBeFirst(epoch), mustBeRemembered);
+                    write.item(), epoch, write.id(), mutation, mayBeFirst(epoch), mustBeRemembered);
             return answer -> store.write(attempt, outcome -> {
                 if (isForbidden(store.id())) {
                     cluster.invariants.wroteWhereForbidden(store, write.item(), write.id(), outcome);

@@ -13,6 +13,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -41,6 +42,9 @@ final class Truth {
 
     /** The writes whose retry window is over. Stores ignore their late attempts. */
     final Set<OperationId> pastDeadline = new HashSet<>();
+
+    /** The states from which transactions have computed their writes. */
+    final Map<OperationId, ItemVersion> computedFrom = new HashMap<>();
 
     private final List<Version> versions = new ArrayList<>();
     private final Map<OperationId, Version> byOperation = new HashMap<>();
@@ -122,6 +126,15 @@ final class Truth {
 
     void noteRead(ItemVersion itemVersion) {
         positions.putIfAbsent(itemVersion, versions.size());
+    }
+
+    /** Returns how many writes, in all lives of the item, had been made when a store first answered this state. */
+    int writesBefore(ItemVersion answered) {
+        return Objects.requireNonNull(positions.get(answered));
+    }
+
+    boolean isLatest(ItemVersion answered) {
+        return writesBefore(answered) == versions.size();
     }
 
     void noteWrite(ItemVersion itemVersion, OperationId operation) {

@@ -43,6 +43,9 @@ final class World {
     /** In most of those, executors also retire keys and customers. */
     final boolean retires;
 
+    /** Wherever keys are forgotten, {@link Transactions} are paused for whole lives of them. */
+    final boolean transacts;
+
     /** Once a store has gone back in time, it may refuse commands that it would otherwise have to obey. */
     boolean hasRolledBack;
 
@@ -66,7 +69,9 @@ final class World {
         this.refreshes = bug.map(Bug.REFRESH_WITHOUT_TOKEN::equals).orElse(true);
         this.looksUp = bug.map(ModelLookUps.BUGS::contains).orElse(true);
         this.retires = bug.map(Retirer.BUGS::contains).orElse(seed % 11 < 3);
-        this.forgets = retires || bug.map(Sweeper.BUGS::contains).orElse(seed % 11 < 4);
+        this.transacts = bug.map(Transactions.BUGS::contains).orElse(seed % 11 < 4);
+        this.forgets =
+                retires || transacts || bug.filter(Sweeper.BUGS::contains).isPresent();
         this.dice = new Dice(seed);
         this.keepsStory = keepsStory;
         this.rules = new StoreRules(bug);

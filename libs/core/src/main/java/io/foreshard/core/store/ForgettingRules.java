@@ -10,7 +10,7 @@ import java.util.Optional;
  * role or a fence is removed, and whatever comes to rely on such a record gives it a fence first: the {@link #PIN}.
  *
  * <p>A key without a record has its store's <em>version floor</em> as its version, which is above every version that the store has forgotten. Versions thus
- * keep growing for caches and conditional writes. Floors are multiples of a large step, so a version also shows whether the key has a record.
+ * keep growing under each epoch, for caches and conditional writes. Floors are multiples of a large step, so a version also shows whether the key has a record.
  *
  * <p>All other records go by a retirement, see {@link io.foreshard.core.retirement.Retirement}.
  */

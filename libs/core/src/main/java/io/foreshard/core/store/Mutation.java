@@ -1,5 +1,6 @@
 package io.foreshard.core.store;
 
+import io.foreshard.core.access.ItemVersion;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -202,18 +203,34 @@ public sealed interface Mutation {
     }
 
     /**
-     * The conditional write: changes the item only if it still has this version, and replies NOT_PERFORMED otherwise. Scripts and transactions are built on it.
+     * The conditional write: changes the item only if it is still as it was read, and replies NOT_PERFORMED otherwise. Scripts and transactions are built on it.
      * An item expires without getting a new version, so a caller that has seen a value must also make its change depend on {@link Condition#IF_PRESENT}.
      *
-     * @param version 0 for an item that was never written
+     * @param read the epoch and the version of the caller's read
      * @param change a {@link Put} or a {@link Delete}
      */
-    record IfVersion(long version, Mutation change) implements Mutation {
+    record IfVersion(ItemVersion read, Mutation change) implements Mutation {
+
+        private static final long NO_ITEMS_VERSION = Long.MAX_VALUE;
+
         public IfVersion {
-            if (version < 0 || !(change instanceof Put || change instanceof Delete)) {
-                throw new IllegalArgumentException(change.kind() + " if the version is " + version
-                        + ": expected PUT or DELETE, and no negative version");
+            if (!(change instanceof Put || change instanceof Delete)) {
+                throw new IllegalArgumentException(change.kind() + " under a condition: expected PUT or DELETE");
             }
+        }
+
+        /** Returns the version that a store compares. */
+        public long version() {
+            return read.version();
+        }
+
+        /**
+         * Returns what a home gets that is asked under this epoch. Under another one than that of the read, the same version may belong to another life of the
+         * key, so the write asks for a version that no item has. It is sent nevertheless, because only the home knows whether an earlier attempt was applied
+         * before the item moved.
+         */
+        IfVersion under(long epoch) {
+            return epoch == read.epoch() ? this : new IfVersion(new ItemVersion(epoch, NO_ITEMS_VERSION), change);
         }
 
         @Override

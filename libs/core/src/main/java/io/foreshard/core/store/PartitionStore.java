@@ -312,6 +312,7 @@ public interface PartitionStore extends AutoCloseable {
     /**
      * One attempt of a write.
      *
+     * @param mutation if it is {@link Mutation.IfVersion conditional}, it can take effect only under the epoch of its read
      * @param onlyIfKnown asks the store to answer {@link Refusal.UnknownCustomer} rather than create a new customer. That is a preference, which a store
      *     ignores when it has to take the writes of a batch one at a time. It must be the same for all writes of a customer in one batch
      * @param mustBeRemembered asks the store to remember the operation even if it has no effect, because an earlier attempt may still arrive. That makes no
@@ -327,6 +328,10 @@ public interface PartitionStore extends AutoCloseable {
             boolean onlyIfKnown,
             boolean mustBeRemembered,
             OptionalLong decidedAtNanos) {
+
+        public Write {
+            mutation = mutation instanceof Mutation.IfVersion conditional ? conditional.under(epoch) : mutation;
+        }
 
         public Write(
                 ItemId item,

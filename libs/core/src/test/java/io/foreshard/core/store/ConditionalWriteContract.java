@@ -14,6 +14,7 @@ import static io.foreshard.core.store.StoreFixture.write;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.foreshard.core.ItemId;
+import io.foreshard.core.access.ItemVersion;
 import io.foreshard.core.store.Mutation.Add;
 import io.foreshard.core.store.Mutation.Condition;
 import io.foreshard.core.store.Mutation.Delete;
@@ -45,27 +46,40 @@ interface ConditionalWriteContract extends StoreFixture {
         ItemValue hash = new ItemValue.HashValue(Map.of(Bytes.utf8("f"), Bytes.utf8("v")));
 
         assertEquals(
-                CONFLICT, write(here(), item, 1, new IfVersion(1, put("early"))).reply());
+                CONFLICT,
+                write(here(), item, 1, new IfVersion(new ItemVersion(1, 1), put("early")))
+                        .reply());
         assertEquals(
                 PERFORMED,
-                write(here(), item, 1, new IfVersion(0, put("first"))).reply());
-        assertEquals(
-                CONFLICT, write(here(), item, 1, new IfVersion(0, put("late"))).reply());
+                write(here(), item, 1, new IfVersion(new ItemVersion(1, 0), put("first")))
+                        .reply());
         assertEquals(
                 CONFLICT,
-                write(here(), item, 1, new IfVersion(0, new Delete(true))).reply());
+                write(here(), item, 1, new IfVersion(new ItemVersion(1, 0), put("late")))
+                        .reply());
+        assertEquals(
+                CONFLICT,
+                write(here(), item, 1, new IfVersion(new ItemVersion(1, 0), new Delete(true)))
+                        .reply());
         assertEquals(answer(text("first"), 1), here().read(item, 1));
         assertEquals(
                 PERFORMED,
-                write(here(), item, 1, new IfVersion(1, new Put(hash, new Expiry.Keep(), Condition.IF_PRESENT, false)))
+                write(
+                                here(),
+                                item,
+                                1,
+                                new IfVersion(
+                                        new ItemVersion(1, 1),
+                                        new Put(hash, new Expiry.Keep(), Condition.IF_PRESENT, false)))
                         .reply());
         assertEquals(answer(hash, 2), here().read(item, 1));
         assertEquals(
                 PERFORMED,
-                write(here(), item, 1, new IfVersion(2, new Delete(false))).reply());
+                write(here(), item, 1, new IfVersion(new ItemVersion(1, 2), new Delete(false)))
+                        .reply());
         assertEquals(
                 CONFLICT,
-                write(here(), item, 1, new IfVersion(0, put("as if it had never existed")))
+                write(here(), item, 1, new IfVersion(new ItemVersion(1, 0), put("as if it had never existed")))
                         .reply());
     }
 
@@ -73,16 +87,17 @@ interface ConditionalWriteContract extends StoreFixture {
     default void aConditionalWriteIsDoneOnceAcrossAMove() {
         ItemId item = itemAt(HERE);
         OperationId once = operation();
-        Mutation first = new IfVersion(0, put("first"));
+        Mutation first = new IfVersion(new ItemVersion(1, 0), put("first"));
         accepted(here().apply(item, 1, once, first));
         Fence fence = new Fence(attempt(), 1);
         moveUpToCommit(here(), there(), item, fence);
         assertEquals(
-                new Refusal.Frozen(), refusal(here().apply(item, 1, operation(), new IfVersion(1, put("frozen")))));
+                new Refusal.Frozen(),
+                refusal(here().apply(item, 1, operation(), new IfVersion(new ItemVersion(1, 1), put("frozen")))));
         finishMove(here(), there(), item, fence);
         assertEquals(
                 PERFORMED,
-                write(there(), item, fence.epoch(), new IfVersion(1, put("second")))
+                write(there(), item, fence.epoch(), new IfVersion(new ItemVersion(fence.epoch(), 1), put("second")))
                         .reply());
 
         WriteOutcome.Accepted again = accepted(there().apply(item, fence.epoch(), once, first));
@@ -91,15 +106,31 @@ interface ConditionalWriteContract extends StoreFixture {
         assertEquals(answer(text("second"), 2), there().read(item, fence.epoch()));
     }
 
+    /** A store cannot tell whether the item has moved, or has reached this version in another life. */
+    @Test
+    default void aConditionalWriteMeetsAConflictUnderAnotherEpochThanThatOfItsRead() {
+        ItemId item = itemAt(HERE);
+        write(here(), item, 1, put("first"));
+        Fence fence = new Fence(attempt(), 1);
+        moveUpToCommit(here(), there(), item, fence);
+        finishMove(here(), there(), item, fence);
+        Mutation late = new IfVersion(new ItemVersion(1, 1), put("late"));
+        Write repeated = new Write(item, fence.epoch(), operation(), late, false, /* mustBeRemembered= */ true);
+
+        assertEquals(CONFLICT, write(there(), item, fence.epoch(), late).reply());
+        assertEquals(CONFLICT, accepted(there().applyOne(repeated)).reply());
+        assertEquals(answer(text("first"), 1), there().read(item, fence.epoch()));
+    }
+
     @Test
     default void aConditionalWriteSeesTheEarlierWritesOfItsBatch() {
         ItemId item = itemAt(HERE);
         List<Write> writes = Stream.of(
                         new Add(5),
-                        new IfVersion(0, put("a")),
-                        new IfVersion(1, put("b")),
-                        new IfVersion(1, put("c")),
-                        new IfVersion(2, put("d")))
+                        new IfVersion(new ItemVersion(1, 0), put("a")),
+                        new IfVersion(new ItemVersion(1, 1), put("b")),
+                        new IfVersion(new ItemVersion(1, 1), put("c")),
+                        new IfVersion(new ItemVersion(1, 2), put("d")))
                 .map(mutation -> new Write(item, 1, operation(), mutation))
                 .toList();
 
@@ -123,8 +154,11 @@ interface ConditionalWriteContract extends StoreFixture {
                         Long.parseLong(((ItemValue.StringValue) seen.value().orElseThrow())
                                 .bytes()
                                 .utf8());
-                Write next =
-                        new Write(item, 1, operation(), new IfVersion(seen.version(), put(Long.toString(count + 1))));
+                Write next = new Write(
+                        item,
+                        1,
+                        operation(),
+                        new IfVersion(new ItemVersion(1, seen.version()), put(Long.toString(count + 1))));
                 List<Write> call =
                         done % 2 == 0 ? List.of(next) : List.of(next, new Write(other, 1, operation(), new Add(1)));
                 done += accepted(here().apply(call).get(0)).reply().equals(PERFORMED) ? 1 : 0;

@@ -14,6 +14,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
+import io.foreshard.core.access.ItemVersion;
 import io.foreshard.core.store.Mutation.Expiry;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -108,12 +109,12 @@ public abstract class ForgettingContractTest implements StoreFixture {
         for (long seen : List.of(unwritten, first)) {
             assertEquals(
                     new Mutation.Reply.NotPerformed(),
-                    write(here(), item, 1, new Mutation.IfVersion(seen, put("late")))
+                    write(here(), item, 1, new Mutation.IfVersion(new ItemVersion(1, seen), put("late")))
                             .reply());
         }
         assertEquals(
                 new Mutation.Reply.Done(),
-                write(here(), item, 1, new Mutation.IfVersion(versionOf(item), put("second life")))
+                write(here(), item, 1, new Mutation.IfVersion(new ItemVersion(1, versionOf(item)), put("second life")))
                         .reply());
     }
 

@@ -16,6 +16,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
+import io.foreshard.core.access.ItemVersion;
 import io.foreshard.core.store.Mutation.Add;
 import io.foreshard.core.store.Mutation.Append;
 import io.foreshard.core.store.Mutation.Condition;
@@ -67,7 +68,7 @@ interface RepetitionContract extends StoreFixture {
                 new Idle(List.of(hash), new HashPut(Map.of(field, field), true), delete),
                 new Idle(List.of(), new HashRemove(Set.of(field)), hash),
                 new Idle(List.of(hash), new HashAdd(field, 1), delete),
-                new Idle(List.of(), new IfVersion(1, delete), put("a")));
+                new Idle(List.of(), new IfVersion(new ItemVersion(1, 1), delete), put("a")));
     }
 
     private static Write repetition(ItemId item, long epoch, OperationId operation, Mutation mutation) {

@@ -8,6 +8,7 @@ import io.foreshard.controlplane.shardmap.ShardMap;
 import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
+import io.foreshard.core.access.ItemVersion;
 import io.foreshard.core.keys.FormerItems;
 import io.foreshard.core.policy.AllowedHomes;
 import io.foreshard.core.policy.PolicySet;
@@ -268,8 +269,8 @@ final class KeyConversion {
     }
 
     private WriteOutcome write(ItemId item, Home home, long version, Mutation change) {
-        return store(home)
-                .apply(item, home.epoch(), OperationId.of(UUID.randomUUID()), new Mutation.IfVersion(version, change));
+        Mutation conditional = new Mutation.IfVersion(new ItemVersion(home.epoch(), version), change);
+        return store(home).apply(item, home.epoch(), OperationId.of(UUID.randomUUID()), conditional);
     }
 
     private static PartitionStore.Held inspect(PartitionStore store, ItemId item) {

@@ -15,6 +15,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.foreshard.core.DefaultRule;
 import io.foreshard.core.ItemId;
+import io.foreshard.core.access.ItemVersion;
 import io.foreshard.core.store.Fence;
 import io.foreshard.core.store.Mutation;
 import io.foreshard.core.store.Mutation.Expiry;
@@ -120,7 +121,7 @@ class PlainWritesIT {
                 new Mutation.Add(1),
                 new Mutation.Delete(false),
                 new Mutation.Expire(new Mutation.Expiry.After(FAR_MILLIS), false, Mutation.ExpiryCondition.IF_NONE),
-                new Mutation.IfVersion(1, put("2")));
+                new Mutation.IfVersion(new ItemVersion(1, 1), put("2")));
         try (Connection connection = initialized("late")) {
             var unused =
                     plain.apply(connection, StoreDatabases.RULE, List.of(new Write(item, 1, operation(), put("1"))));
