@@ -4,10 +4,23 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.foreshard.core.ItemId;
+import io.foreshard.core.store.Bytes;
+import io.foreshard.core.store.ItemSnapshot;
+import io.foreshard.core.store.ItemValue;
+import io.foreshard.core.store.PartitionStore;
+import io.foreshard.partitions.redis.KeyFile;
+import io.foreshard.partitions.redis.SidecarClient;
 import java.io.IOException;
+import java.net.URI;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Random;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -120,6 +133,29 @@ class TransactionsIT {
 
             assertEquals("*1\r\n:3\r\n", last(writer, "MULTI", "INCR c:n", "EXEC"));
             assertTrue(reader.call("TTL", "c:n").matches(":(1000|9\\d\\d)\r\n"));
+        }
+    }
+
+    @Test
+    void an_import_writes_values_that_exceed_the_limits_of_one_command() throws IOException {
+        Map<Bytes, Bytes> fields = new HashMap<>();
+        IntStream.range(0, 9_000).forEach(i -> fields.put(Bytes.utf8("f" + i), Bytes.utf8("v")));
+        byte[] string = new byte[(9 << 20) + 1];
+        new Random(1).nextBytes(string);
+        try (ModelSidecar sidecar = new ModelSidecar(List.of(ModelSidecar.EU_1), PATIENT);
+                SidecarClient client = new SidecarClient(URI.create("redis://127.0.0.1:" + sidecar.port()))) {
+            PartitionStore home = Objects.requireNonNull(sidecar.stores.get(ModelSidecar.EU_1));
+            for (ItemValue value :
+                    List.of(new ItemValue.HashValue(fields), new ItemValue.StringValue(Bytes.wrap(string)))) {
+                ItemId item = new ItemId("c", value.type().name());
+                OptionalLong expiry = OptionalLong.of(4_102_444_800_000L);
+
+                assertTrue(client.write(new KeyFile.Entry(0, Bytes.utf8(item.key()), value, expiry), false));
+
+                ItemSnapshot stored = home.inspect(item).snapshot().orElseThrow();
+                assertTrue(stored.value().equals(Optional.of(value)), item::key);
+                assertEquals(expiry, stored.expiresAtMillis());
+            }
         }
     }
 

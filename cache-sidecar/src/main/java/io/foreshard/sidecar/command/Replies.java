@@ -2,6 +2,7 @@ package io.foreshard.sidecar.command;
 
 import io.foreshard.core.store.Bytes;
 import io.foreshard.core.store.Mutation;
+import io.foreshard.core.store.MutationRules;
 import io.foreshard.sidecar.resp.Reply;
 import io.foreshard.sidecar.routing.HomeException;
 import java.util.ArrayList;
@@ -64,7 +65,9 @@ public final class Replies {
             case WRONG_TYPE -> WRONG_TYPE;
             case NOT_AN_INTEGER -> new Reply.Failure(Arguments.NOT_AN_INTEGER);
             case OVERFLOW -> new Reply.Failure("ERR increment or decrement would overflow");
-            case TOO_LARGE -> new Reply.Failure("ERR string exceeds maximum allowed size (proto-max-bulk-len)");
+            case TOO_LARGE ->
+                new Reply.Failure("ERR value exceeds maximum allowed size of " + (MutationRules.MAX_VALUE_BYTES >> 20)
+                        + " MiB or " + MutationRules.MAX_FIELDS + " fields");
         };
     }
 

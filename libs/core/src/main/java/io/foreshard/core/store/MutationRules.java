@@ -28,6 +28,12 @@ public final class MutationRules {
     /** The largest value, field names of a hash included: 16 MiB. */
     public static final long MAX_VALUE_BYTES = 16L << 20;
 
+    /**
+     * No hash grows beyond this many fields, because it is read and moved as a whole, and each field takes time and memory however short it is. The stores'
+     * scripts have the same number.
+     */
+    public static final int MAX_FIELDS = 250_000;
+
     private static final Reply DONE = new Reply.Done();
     private static final Reply NOT_PERFORMED = new Reply.NotPerformed();
 
@@ -52,11 +58,18 @@ public final class MutationRules {
                         : unchanged(NOT_PERFORMED);
             }
         };
-        return isTooLarge(result) ? failed(Failure.TOO_LARGE) : result;
+        return isTooLarge(result, current) ? failed(Failure.TOO_LARGE) : result;
     }
 
-    private static boolean isTooLarge(MutationResult result) {
-        return result.change().flatMap(ItemContent::value).map(ItemValue::size).orElse(0L) > MAX_VALUE_BYTES;
+    /** A hash that already has too many fields can still be changed and made smaller. */
+    private static boolean isTooLarge(MutationResult result, ItemContent current) {
+        Optional<ItemValue> next = result.change().flatMap(ItemContent::value);
+        return next.map(ItemValue::size).orElse(0L) > MAX_VALUE_BYTES
+                || fieldCount(next) > Math.max(MAX_FIELDS, fieldCount(current.value()));
+    }
+
+    private static int fieldCount(Optional<ItemValue> value) {
+        return value.orElse(null) instanceof HashValue hash ? hash.fields().size() : 0;
     }
 
     private static MutationResult put(Put put, ItemContent current, long nowMillis) {

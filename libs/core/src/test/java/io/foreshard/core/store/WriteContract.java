@@ -30,6 +30,7 @@ import io.foreshard.core.store.Mutation.Reply;
 import io.foreshard.core.store.PartitionStore.Located;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -361,6 +362,47 @@ interface WriteContract extends StoreFixture {
                 write(here(), item, 1, new Put(tooLarge, new Expiry.Never(), Condition.ALWAYS, false))
                         .reply());
         assertEquals(answer(largest, 1), here().read(item, 1));
+    }
+
+    @Test
+    default void theLargestNameAndTheLargestValueOfAFieldAreReadAndMoved() {
+        Bytes largest = Bytes.wrap(new byte[(int) MutationRules.MAX_VALUE_BYTES]);
+        for (Map<Bytes, Bytes> fields : List.of(Map.of(largest, Bytes.EMPTY), Map.of(Bytes.EMPTY, largest))) {
+            ItemId item = itemAt(HERE);
+            write(here(), item, 1, new Mutation.HashPut(fields, false));
+
+            assertIsMovedAndRead(item, new HashValue(fields));
+        }
+    }
+
+    @Test
+    default void aHashWithTheMostFieldsIsReadAndMovedAndGetsNoFurtherOne() {
+        ItemId item = itemAt(HERE);
+        Bytes one = Bytes.utf8("1");
+        Map<Bytes, Bytes> fields = new HashMap<>();
+        for (int i = 0; i < 250_000; i++) {
+            fields.put(Bytes.utf8(Integer.toString(i, Character.MAX_RADIX)), one);
+        }
+        HashValue full = new HashValue(fields);
+        write(here(), item, 1, new Put(full, new Expiry.Never(), Condition.ALWAYS, false));
+
+        assertEquals(
+                new Reply.Failed(Mutation.Failure.TOO_LARGE),
+                write(here(), item, 1, new Mutation.HashAdd(Bytes.utf8("one more"), 1))
+                        .reply());
+        assertEquals(
+                new Reply.Amount(0),
+                write(here(), item, 1, new Mutation.HashPut(Map.of(one, one), false))
+                        .reply());
+        assertIsMovedAndRead(item, full);
+    }
+
+    /** A failure must not print the value. */
+    private void assertIsMovedAndRead(ItemId item, HashValue hash) {
+        Fence fence = new Fence(attempt(), 1);
+        move(here(), there(), item, fence);
+        assertTrue(Optional.of(hash)
+                .equals(StoreFixture.answered(there().read(item, fence.epoch())).value()));
     }
 
     @Test

@@ -4,7 +4,6 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.store.Bytes;
@@ -24,13 +23,11 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Between rows and the contract's values. Field names and values of hashes travel as hexadecimal JSON. */
+/** Between rows and the contract's values. */
 public final class PostgresRows {
 
     private static final ObjectMapper JSON = new ObjectMapper();
@@ -60,7 +57,7 @@ public final class PostgresRows {
             return ItemContent.ABSENT;
         }
         ItemValue value = kind.equals("HASH")
-                ? new HashValue(fields(row.getString("fields")))
+                ? HashJson.parse(row.getBytes("fields"))
                 : new StringValue(Bytes.wrap(row.getBytes("value")));
         return new ItemContent(Optional.of(value), optionalLong(row, "expires_at"));
     }
@@ -95,12 +92,7 @@ public final class PostgresRows {
 
     /** The fields of a hash as JSON; null if it is none. */
     static @Nullable String json(@Nullable ItemValue value) {
-        if (!(value instanceof HashValue hash)) {
-            return null;
-        }
-        ObjectNode node = JSON.createObjectNode();
-        hash.fields().forEach((name, content) -> node.put(name(name), HEX.formatHex(content.array())));
-        return node.toString();
+        return value instanceof HashValue hash ? HashJson.format(hash) : null;
     }
 
     /** As the function that installs a snapshot takes them. */
@@ -134,16 +126,6 @@ public final class PostgresRows {
                     reply.reply()));
         }
         return operations;
-    }
-
-    private static Map<Bytes, Bytes> fields(String json) throws SQLException {
-        Map<Bytes, Bytes> fields = new TreeMap<>();
-        parse(json)
-                .properties()
-                .forEach(field -> fields.put(
-                        Bytes.wrap(HEX.parseHex(field.getKey())),
-                        Bytes.wrap(HEX.parseHex(field.getValue().asText()))));
-        return fields;
     }
 
     private static JsonNode parse(String json) throws SQLException {

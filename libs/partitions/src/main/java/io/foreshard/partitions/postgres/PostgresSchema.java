@@ -31,7 +31,7 @@ record PostgresSchema(PartitionId id) {
     private static final long SCHEMA_LOCK = StableHash.of("foreshard/schema");
 
     /** Raise this with every change of a function. */
-    private static final int REVISION = 7;
+    private static final int REVISION = 8;
 
     static final VersionedSql SQL = new VersionedSql(
             new VersionedSql.Schema("foreshard", "partition", 1),

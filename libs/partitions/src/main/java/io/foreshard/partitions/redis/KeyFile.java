@@ -28,17 +28,18 @@ public final class KeyFile {
                 CommandArguments fields = command(Protocol.Command.HSET);
                 hash.fields()
                         .forEach((name, content) -> fields.add(name.array()).add(content.array()));
-                return List.of(
-                        command(Protocol.Command.DEL),
-                        fields,
-                        expiresAtMillis.isPresent()
-                                ? command(Protocol.Command.PEXPIREAT).add(expiresAtMillis.getAsLong())
-                                : command(Protocol.Command.PERSIST));
+                return List.of(command(Protocol.Command.DEL), fields, expiryCommand());
             }
             CommandArguments set = command(Protocol.Command.SET)
                     .add(((ItemValue.StringValue) value).bytes().array());
             expiresAtMillis.ifPresent(millis -> set.add("PXAT").add(millis));
             return List.of(set);
+        }
+
+        CommandArguments expiryCommand() {
+            return expiresAtMillis.isPresent()
+                    ? command(Protocol.Command.PEXPIREAT).add(expiresAtMillis.getAsLong())
+                    : command(Protocol.Command.PERSIST);
         }
 
         CommandArguments command(Protocol.Command name) {

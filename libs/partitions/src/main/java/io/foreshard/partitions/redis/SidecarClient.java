@@ -2,12 +2,17 @@ package io.foreshard.partitions.redis;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.google.common.collect.Iterables;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
+import io.foreshard.core.store.Bytes;
 import io.foreshard.core.store.ItemValue;
 import io.foreshard.core.store.StoreException;
 import java.net.URI;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import redis.clients.jedis.CommandArguments;
@@ -23,6 +28,11 @@ import redis.clients.jedis.exceptions.JedisException;
 public final class SidecarClient implements AutoCloseable {
 
     private static final int TIMEOUT_MILLIS = 60_000;
+
+    /** Several writes can make a value that exceeds what a sidecar takes in one command. These sizes fit the default {@code sidecar.limits}. */
+    private static final int BYTES_PER_COMMAND = 4 << 20;
+
+    private static final int FIELDS_PER_COMMAND = 8_000;
 
     private final URI address;
     private final Jedis connection;
@@ -41,15 +51,15 @@ public final class SidecarClient implements AutoCloseable {
             if (connection.getDB() != entry.database()) {
                 connection.select(entry.database());
             }
-            if (entry.value() instanceof ItemValue.HashValue) {
-                return writeHash(entry, overwrites);
+            if (entry.value() instanceof ItemValue.HashValue || entry.value().size() > BYTES_PER_COMMAND) {
+                return writeInParts(entry, overwrites);
             }
             CommandArguments set = entry.commands().get(0);
             return send(overwrites ? set : set.add("NX")) != null;
         });
     }
 
-    private boolean writeHash(KeyFile.Entry entry, boolean overwrites) {
+    private boolean writeInParts(KeyFile.Entry entry, boolean overwrites) {
         send(new CommandArguments(Protocol.Command.UNWATCH));
         if (!overwrites) {
             send(entry.command(Protocol.Command.WATCH));
@@ -59,7 +69,9 @@ public final class SidecarClient implements AutoCloseable {
         }
         send(new CommandArguments(Protocol.Command.MULTI));
         try {
-            entry.commands().forEach(this::send);
+            send(entry.command(Protocol.Command.DEL));
+            parts(entry).forEach(this::send);
+            send(entry.expiryCommand());
         } catch (JedisDataException e) {
             send(new CommandArguments(Protocol.Command.DISCARD));
             throw e;
@@ -73,6 +85,26 @@ public final class SidecarClient implements AutoCloseable {
             }
         }
         return true;
+    }
+
+    private static List<CommandArguments> parts(KeyFile.Entry entry) {
+        List<CommandArguments> parts = new ArrayList<>();
+        if (entry.value() instanceof ItemValue.HashValue hash) {
+            for (List<Map.Entry<Bytes, Bytes>> fields :
+                    Iterables.partition(hash.fields().entrySet(), FIELDS_PER_COMMAND)) {
+                CommandArguments part = entry.command(Protocol.Command.HSET);
+                fields.forEach(field ->
+                        part.add(field.getKey().array()).add(field.getValue().array()));
+                parts.add(part);
+            }
+            return parts;
+        }
+        byte[] string = ((ItemValue.StringValue) entry.value()).bytes().array();
+        for (int from = 0; from < string.length; from += BYTES_PER_COMMAND) {
+            byte[] part = Arrays.copyOfRange(string, from, Math.min(string.length, from + BYTES_PER_COMMAND));
+            parts.add(entry.command(Protocol.Command.APPEND).add(part));
+        }
+        return parts;
     }
 
     /** Returns the home of a customer's rows, which is near the sidecar if the customer is new and its policy allows that. */

@@ -139,6 +139,9 @@ DECLARE
     v_now bigint;
     v_present boolean;
     v_size bigint;
+    v_fields bigint;
+    v_too_large boolean;
+    c_max_fields CONSTANT bigint := 250000;
 BEGIN
     PERFORM pg_advisory_xact_lock(p_item_lock);
     SELECT * INTO v_held FROM foreshard.item i WHERE i.customer = p_customer AND i.item = p_item;
@@ -205,7 +208,15 @@ BEGIN
         CASE WHEN v_present THEN v_held.fields END, CASE WHEN v_present THEN v_held.expires_at END);
     v_size := CASE v_new.kind
         WHEN 'STRING' THEN length(v_new.value) WHEN 'HASH' THEN foreshard.fields_size(v_new.fields) ELSE 0 END;
-    IF v_new.changed AND v_size > p_size_limit THEN
+    v_too_large := v_new.changed AND v_size > p_size_limit;
+    -- All fields but one take a byte, so those of a smaller hash need not be counted.
+    IF v_new.changed AND NOT v_too_large AND v_new.kind = 'HASH' AND v_size >= c_max_fields THEN
+        SELECT count(*) INTO v_fields FROM jsonb_object_keys(v_new.fields);
+        IF v_fields > c_max_fields THEN
+            SELECT v_fields > count(*) INTO v_too_large FROM jsonb_object_keys(CASE WHEN v_present THEN v_held.fields END);
+        END IF;
+    END IF;
+    IF v_too_large THEN
         reply := 'TOO_LARGE';
         RETURN;
     END IF;

@@ -2,7 +2,7 @@
 -- A call to Redis costs about as much as a whole SET, and a new table or function a good part of one. So what the writes of a batch can share is done once.
 local self, rule_epoch, limit, deadline = ARGV[1], ARGV[2], tonumber(ARGV[3]), ARGV[4]
 local now = now_millis()
-local NOTHING = {}
+local NOTHING, MAX_FIELDS = {}, 250000
 
 -- What the batch still has to store: times and entries for the index of operations, name, epoch and version of each change, and the growth of the store.
 local ages, changes, more_items, more_bytes = {}, {}, 0, 0
@@ -94,6 +94,16 @@ local function field_sizes(pairs_list, replaces)
         total = total + #pairs_list[i + 1] + (old and -#old or #pairs_list[i])
     end
     return total
+end
+
+-- Whether the hash would grow beyond the limit if these fields were set.
+local function has_too_many_fields(pairs_list, replaces)
+    local before = present and redis.call('HLEN', FIELDS .. name) or 0
+    local most, count = math.max(MAX_FIELDS, before), (replaces and 0 or before) + #pairs_list / 2
+    if count > most and present and not replaces then
+        for i = 1, #pairs_list, 2 do count = count - redis.call('HEXISTS', FIELDS .. name, pairs_list[i]) end
+    end
+    return count > most
 end
 
 -- Does the write whose arguments begin at this place, and returns its answer.
@@ -200,7 +210,9 @@ local function apply(given_terms, at, given_name)
         reply, amount, action, size = 'AMOUNT', total, 'fields', field_sizes({list[1], total}, false)
     end
     if not action then return unchanged(reply, amount, text) end
-    if action ~= 'delete' and action ~= 'expiry' and size > limit then
+    -- All fields but one take a byte, so those of a smaller hash need not be counted.
+    if action ~= 'delete' and action ~= 'expiry'
+        and (size > limit or (size >= MAX_FIELDS and #set > 0 and has_too_many_fields(set, action == 'hash'))) then
         expires = present and held_expires or ''
         return unchanged('TOO_LARGE')
     end

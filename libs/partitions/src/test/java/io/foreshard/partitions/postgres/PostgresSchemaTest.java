@@ -10,7 +10,7 @@ class PostgresSchemaTest {
     @Test
     void changedFunctionsHaveANewRevision() {
         assertEquals(
-                "7 a102c51d64b9da36",
+                "8 c8d4538293323137",
                 PostgresSchema.SQL.revision() + " " + PostgresSchema.SQL.checksum(),
                 "raise PostgresSchema.REVISION, and then record both here");
     }
