@@ -57,13 +57,28 @@ class TransactionsIT {
                 RawConnection other = new RawConnection(batching.port())) {
             assertTrue(last(one, "MULTI", "SET c:a 1", "SET c:b 1", "EXEC")
                     .matches("-EXECABORT .*sidecar.multiAsBatch.*\r\n"));
-            assertTrue(last(one, "MULTI", "GET c:a", "GET c:b", "EXEC").contains("sidecar.multiAsBatch"));
+            assertTrue(last(one, "MULTI", "EXISTS c:a", "EXISTS c:b", "EXEC").contains("set sidecar.multiAsBatch"));
             for (String second :
                     List.of("GET c:b", "SET c:b 1 NX", "GETDEL c:b", "LPUSH c:a 1", "SELECT 1", "RENAME c:a c:b")) {
                 assertTrue(
                         last(other, "MULTI", "SET c:a 1", second, "EXEC")
                                 .startsWith("-EXECABORT Transaction discarded: "),
                         second);
+            }
+            for (String pair : List.of(
+                    "DECR c:a;INCR c:b",
+                    "HINCRBY c:a n -1;HINCRBY c:b n 1",
+                    "HSET c:a f 1;HSET c:b f 1",
+                    "HDEL c:a f;HDEL c:b f",
+                    "APPEND c:a x;APPEND c:b x",
+                    "SET c:a 1;INCR c:b",
+                    "SET c:a 1;DEL c:b",
+                    "SET c:a 1;EXPIRE c:b 100",
+                    "SET c:a 1;SET c:b 1 KEEPTTL",
+                    "MSET c:a 1 c:b 1;INCR c:a",
+                    "GET c:a;GET c:b")) {
+                String reply = last(other, ("MULTI;" + pair + ";EXEC").split(";"));
+                assertTrue(reply.matches("-EXECABORT .*cannot be atomic.*\r\n"), pair + ": " + reply);
             }
             assertTrue(last(other, "WATCH c:b", "MULTI", "SET c:a 1", "EXEC").startsWith("-EXECABORT"));
             assertTrue(

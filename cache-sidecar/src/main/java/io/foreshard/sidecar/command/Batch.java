@@ -12,33 +12,13 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A transaction of unconditional writes to several keys, which is how cache libraries store many values. The changes of each key are atomic together, so no
+ * A transaction in which a cache library stores or deletes many values, see {@link BatchPattern}. The changes of each key are atomic together, so no
  * value is left without the expiry that follows it. Different keys are written independently, and each command gets the {@link WriteReply} of its own keys.
  */
 record Batch(List<Plan> plans) {
 
     Batch {
         plans = List.copyOf(plans);
-    }
-
-    /** Whether the command neither reads nor has a condition, either of which a client might rely on for other keys. */
-    static boolean accepts(Plan plan) {
-        return plan instanceof Plan.Answer
-                || (plan instanceof Plan.Write write
-                        && write.changes().stream()
-                                .map(WritePath.Change::mutation)
-                                .allMatch(Batch::isUnconditional));
-    }
-
-    private static boolean isUnconditional(Mutation mutation) {
-        if (mutation instanceof Mutation.Put put) {
-            return put.condition() == Mutation.Condition.ALWAYS && !put.returnPrevious();
-        }
-        if (mutation instanceof Mutation.Expire expire) {
-            return expire.condition() == Mutation.ExpiryCondition.ALWAYS && !expire.returnValue();
-        }
-        return !(mutation instanceof Mutation.HashPut put && put.onlyIfAbsent())
-                && !(mutation instanceof Mutation.Delete delete && delete.returnPrevious());
     }
 
     /** One change and the home's answer to it. */

@@ -11,7 +11,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The commands between MULTI and EXEC. On one key they are atomic, whatever they are. On several keys they can only be reads or a {@link Batch}. Many clients send a
+ * The commands between MULTI and EXEC. On one key they are atomic, whatever they are. On several keys they must match a {@link BatchPattern}. Many clients send a
  * whole transaction without waiting, so a refused command makes EXEC do nothing. Belongs to the connection's event loop.
  */
 final class Transaction {
@@ -25,8 +25,7 @@ final class Transaction {
     private final boolean asBatch;
     private final List<Plan> plans = new ArrayList<>();
     private final Set<Key> keys = new HashSet<>();
-    private boolean fitsBatch = true;
-    private boolean onlyReads = true;
+    private final BatchPattern pattern = new BatchPattern();
     private long bytes;
     private @Nullable Reply aborted;
 
@@ -64,8 +63,7 @@ final class Transaction {
         }
         plans.add(plan);
         keys.addAll(plan.keys());
-        fitsBatch &= Batch.accepts(plan);
-        onlyReads &= plan instanceof Plan.Read || plan instanceof Plan.Answer;
+        pattern.add(command, plan);
         if (keys.size() > 1) {
             requireBatch();
         }
@@ -88,9 +86,8 @@ final class Transaction {
         if (watch.isPresent()) {
             throw CommandException.unsupported(TransactionCommands.ONE_WATCHED_KEY);
         }
-        if (!fitsBatch && !onlyReads) {
-            throw CommandException.unsupported(
-                    "a transaction over several keys may contain either reads or unconditional writes, because keys may live in different regions");
+        if (!pattern.matches()) {
+            throw CommandException.unsupported(BatchPattern.REFUSAL);
         }
         if (!asBatch) {
             throw CommandException.unsupported(
@@ -120,7 +117,7 @@ final class Transaction {
             return new Plan.Answer(Replies.array(plans, plan -> ((Plan.Answer) plan).reply()));
         }
         if (keys.size() > 1) {
-            return onlyReads ? readAll() : new Plan.Steps(List.copyOf(keys), new Batch(plans)::run, bytes);
+            return pattern.onlyReads() ? readAll() : new Plan.Steps(List.copyOf(keys), new Batch(plans)::run, bytes);
         }
         return new Plan.Update(keys.iterator().next(), this::runOn, bytes);
     }

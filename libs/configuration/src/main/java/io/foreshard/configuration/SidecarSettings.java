@@ -41,7 +41,7 @@ public record SidecarSettings(
         @Setting(
                 value = "false",
                 text =
-                        "Accepts MULTI with either reads or unconditional writes of several keys, which is atomic per key only")
+                        "Accepts the MULTI in which cache libraries set, delete or look up several keys, which is atomic per key only")
         boolean multiAsBatch,
 
         @Setting(
