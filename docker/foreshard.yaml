@@ -34,6 +34,10 @@ sidecars:
   eu-west: {bindAddress: 0.0.0.0, port: 6400, metricsPort: 9400}
   ap-northeast: {bindAddress: 0.0.0.0, port: 6400, metricsPort: 9400}
 
+# Caches and prefetching serve the keys that may be a few seconds stale. All other reads are strict.
+sidecar:
+  boundedKeys: ["*:profile"]
+
 executor:
   bindAddress: 0.0.0.0
   port: 8090

@@ -67,11 +67,11 @@ sidecars:
   ap-south: {bindAddress: 0.0.0.0, port: 6400, metricsPort: 9400}
 
 sidecar:
+  boundedKeys: ["shop-*:profile"] # caches may answer for these keys; all other reads are strict
   stalenessBound: 5s
   users:
     shop:
       passwordFile: /run/secrets/shop-password
-      defaultMode: bounded
       keyPatterns: ["shop-*"]
     ledger:
       passwordFile: /run/secrets/ledger-password

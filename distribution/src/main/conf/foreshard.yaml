@@ -26,3 +26,7 @@ etcd:
 sidecars:
   us-east: {port: 6400, metricsPort: 9400}
   eu-west: {port: 6401, metricsPort: 9401}
+
+# Caches and prefetching serve the keys that may be a few seconds stale. All other reads are strict.
+sidecar:
+  boundedKeys: ["*:profile"]

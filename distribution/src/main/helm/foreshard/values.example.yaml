@@ -33,5 +33,7 @@ configuration:
     # The member at a third site keeps the quorum when a region is lost.
     endpoints: ["etcd.us-east.example:2379", "etcd.eu-west.example:2379", "etcd.us-west.example:2379"]
   sidecar:
+    # Caches and prefetching serve the keys that may be a few seconds stale. All other reads are strict.
+    boundedKeys: ["*:profile"]
     users:
       shop: {passwordFile: /secrets/clients/shop}

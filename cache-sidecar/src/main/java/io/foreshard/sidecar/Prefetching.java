@@ -1,12 +1,12 @@
 package io.foreshard.sidecar;
 
+import io.foreshard.configuration.BoundedKeys;
 import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.configuration.SidecarSettings;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.Region;
 import io.foreshard.core.Topology;
-import io.foreshard.core.keys.KeyRules;
 import io.foreshard.core.prefetch.PrefetchSchedule;
 import io.foreshard.core.prefetch.RequestPrefetch;
 import io.foreshard.runtime.Backoff;
@@ -60,7 +60,7 @@ final class Prefetching {
     private final SidecarSettings settings;
     private final Region region;
     private final RegionPolicies policies;
-    private final KeyRules keyRules;
+    private final BoundedKeys boundedKeys;
     private final DataPlane plane;
     private final PrefetchHomes homes;
     private final SharedRequestPrefetch onRequest;
@@ -81,7 +81,7 @@ final class Prefetching {
         this.settings = configuration.sidecar();
         this.region = region;
         this.policies = policies;
-        this.keyRules = new KeyRules(settings.keyRules());
+        this.boundedKeys = settings.boundedKeys();
         this.plane = plane;
         this.metrics = metrics;
         this.clock = clock;
@@ -95,10 +95,25 @@ final class Prefetching {
         this.onRequest = new SharedRequestPrefetch(new RequestPrefetch(region, topology, learning), clock);
     }
 
+    /** A prefetched copy lies in this process, so it is of use only if the clients of this process may read it. */
     private boolean allows(ItemId item) {
-        return policies.allowsPrefetch(item)
-                && !configuration.tables().containsKey(item.itemId())
-                && keyRules.isCacheable(item);
+        return allows(item, plane.reads().servesReadOnly());
+    }
+
+    /** Only a bounded read or its client's write begins a standing copy, and that may have happened at any sidecar of the region. */
+    private boolean allowsStanding(ItemId item) {
+        return allows(item, /* servesReadOnly= */ true);
+    }
+
+    private boolean allows(ItemId item, boolean servesReadOnly) {
+        if (!policies.allowsPrefetch(item) || configuration.tables().containsKey(item.itemId())) {
+            return false;
+        }
+        return switch (boundedKeys.of(item)) {
+            case NEVER -> false;
+            case ON_REQUEST -> servesReadOnly;
+            case BY_DEFAULT -> true;
+        };
     }
 
     /** The item was written, here or elsewhere. */
@@ -133,7 +148,7 @@ final class Prefetching {
     /** Turns standing copies on, and returns the task that keeps them current. It needs an election. */
     Task keeping(
             RedisRegionalCache cache, Messaging messaging, Set<PartitionId> nearby, ChangeLogWatermarks watermarks) {
-        StandingIndex index = cache.keepStanding(settings.standingCopies(), this::allows);
+        StandingIndex index = cache.keepStanding(settings.standingCopies(), this::allowsStanding);
         CacheInvalidator invalidator = messaging.invalidator(index, nearby);
         Refresher refresher = new Refresher(index, cache, homes, onRequest, metrics.registry(), clock);
         traffic.count(refresher::fetchedBytes);

@@ -88,6 +88,9 @@ final class SidecarMetrics implements RequestLog {
         FunctionCounter.builder("foreshard.sidecar.stale.reads", path, ReadPath::staleReads)
                 .description("Items that a copy has answered under staleIfError, because their home was unreachable")
                 .register(registry);
+        FunctionCounter.builder("foreshard.sidecar.distant.strict.reads", path, ReadPath::distantStrictReads)
+                .description("Items read in another region, because no cache was allowed to answer")
+                .register(registry);
     }
 
     long staleReads() {

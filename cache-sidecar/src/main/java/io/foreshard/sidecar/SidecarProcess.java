@@ -370,9 +370,12 @@ final class SidecarProcess implements Service {
     }
 
     private HomeCommands directory(HomeMap homes, RegionPolicies policies, LocalStarts starts) {
-        KeyRules rules = new KeyRules(configuration.sidecar().keyRules());
-        KeySpace keys =
-                new KeySpace(rules, keyLayout, configuration.tables().keySet(), keyRules::holds, starts::startsHere);
+        KeySpace keys = new KeySpace(
+                configuration.sidecar().boundedKeys(),
+                keyLayout,
+                configuration.tables().keySet(),
+                keyRules::holds,
+                starts::startsHere);
         HomeCommands.Report report = (key, write, home, micros) ->
                 metrics.reported(key, write, plane.homes().tierOf(home.partition()), micros);
         return new HomeCommands(keys, homes, partitions, partitions.spellings()::of, signUps(policies, homes), report);

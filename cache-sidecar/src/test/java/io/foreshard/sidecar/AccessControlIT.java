@@ -151,7 +151,7 @@ class AccessControlIT {
             client.call("READONLY");
             assertTrue(client.call("CLIENT", "INFO").contains("mode=bounded"));
             client.call("AUTH", "open");
-            assertTrue(client.call("CLIENT", "INFO").contains("user=default resp=2 mode=bounded"));
+            assertTrue(client.call("CLIENT", "INFO").contains("user=default resp=2 mode=default"));
         }
     }
 

@@ -11,7 +11,7 @@ public final class Configured {
 
     private Configured() {}
 
-    /** The defaults, and these options; the sidecar listens on a free port. */
+    /** The defaults and these options, but caches answer for every key with a colon. The sidecar listens on a free port. */
     public static ForeshardConfiguration with(Map<String, Object> options) {
         ConfigurationDocument document = ConfigurationDocument.empty(Path.of("."))
                 .set("regions", List.of("eu-west"))
@@ -20,6 +20,7 @@ public final class Configured {
                 .set("partitions.eu-1.host", "127.0.0.1")
                 .set("partitions.eu-1.port", 1)
                 .set("sidecars.eu-west.port", SidecarWorld.freePort())
+                .set("sidecar.boundedKeys", List.of("*:*"))
                 .set("kafka.bootstrapServers", List.of("127.0.0.1:1"))
                 .set("etcd.endpoints", List.of("127.0.0.1:1"));
         options.forEach(document::set);

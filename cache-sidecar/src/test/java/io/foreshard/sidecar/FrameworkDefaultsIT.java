@@ -24,6 +24,7 @@ class FrameworkDefaultsIT {
         sidecar = new SidecarProcess(
                 world.document()
                         .set("shardMap.firstHome", "local")
+                        .set("sidecar.boundedKeys", List.of())
                         .set("sidecar.keyRules", List.of("sess:{customer}", "user:{customer}:*"))
                         .toConfiguration(Map.of()),
                 SidecarWorld.US,

@@ -3,8 +3,11 @@ package io.foreshard.sidecar;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.foreshard.configuration.SidecarSettings;
+import io.foreshard.configuration.document.SettingRecords;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -12,6 +15,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Keys as frameworks write them. Two sidecars share the stores and no change log, so only a strict read sees the other one's write immediately. */
 class FrameworkKeysIT {
@@ -19,6 +24,8 @@ class FrameworkKeysIT {
     private static final Map<String, Object> RULES = Map.of(
             "sidecar.keyRules",
             List.of("sess:{customer}", "user:{customer}:* bounded"),
+            "sidecar.boundedKeys",
+            List.of("*:cart"),
             "sidecar.stalenessBound",
             Duration.ofHours(1));
 
@@ -35,13 +42,15 @@ class FrameworkKeysIT {
     }
 
     @Test
-    void sessions_and_keys_without_a_customer_are_read_strictly() throws IOException {
+    void only_the_keys_that_may_be_stale_are_cached() throws IOException {
         try (ModelSidecar one = new ModelSidecar(List.of(ModelSidecar.EU_1), RULES);
                 ModelSidecar other = one.with(RULES);
                 RawConnection writer = new RawConnection(one.port());
                 RawConnection reader = new RawConnection(other.port())) {
             for (String key : List.of(
                     "sess:abc",
+                    "session:abc",
+                    "42:balance",
                     "plain",
                     ":1:django",
                     "c:\u00ff",
@@ -55,6 +64,79 @@ class FrameworkKeysIT {
                 assertEquals(key.endsWith(":cart") ? "$1\r\nv\r\n" : "$-1\r\n", reader.call("GET", key), key);
             }
             assertEquals(2, other.plane.local().entries(), "only the carts are cached");
+        }
+    }
+
+    /** Each turn of a lock's holder would lose an update if a cache answered it. */
+    @Test
+    void without_any_option_a_logout_stays_and_a_lock_protects_its_value() throws IOException {
+        Map<String, Object> defaults = Map.of(
+                "sidecar.boundedKeys",
+                SettingRecords.defaults(SidecarSettings.class).boundedKeyPatterns());
+        try (ModelSidecar one = new ModelSidecar(List.of(ModelSidecar.EU_1), defaults);
+                ModelSidecar other = one.with(defaults);
+                RawConnection near = new RawConnection(one.port());
+                RawConnection far = new RawConnection(other.port())) {
+            near.call("MSET", "sess:a", "logged in", "42:balance", "0");
+            far.call("GET", "sess:a");
+            near.call("DEL", "sess:a");
+            assertEquals("$-1\r\n", far.call("GET", "sess:a"));
+
+            for (int turn = 0; turn < 40; turn++) {
+                RawConnection holder = turn % 2 == 0 ? near : far;
+                int balance = Integer.parseInt(holder.call("GET", "42:balance").split("\r\n", -1)[1]);
+                holder.call("SET", "42:balance", Integer.toString(balance + 1));
+            }
+            assertEquals("$2\r\n40\r\n", near.call("GET", "42:balance"));
+            assertEquals(0, one.plane.local().entries() + other.plane.local().entries());
+        }
+    }
+
+    /** @param cached the keys whose deletion by the other sidecar a read does not show */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            PING            | 42:cart user:42:x
+            READWRITE       | ''
+            READONLY        | 42:cart user:42:x 42:balance
+            READONLY RESET  | 42:cart user:42:x
+            READWRITE RESET | 42:cart user:42:x
+            """)
+    void a_connection_can_choose_more_or_fewer_cached_reads(String commands, String cached) throws IOException {
+        try (ModelSidecar one = new ModelSidecar(List.of(ModelSidecar.EU_1), RULES);
+                ModelSidecar other = one.with(RULES);
+                RawConnection writer = new RawConnection(one.port());
+                RawConnection reader = new RawConnection(other.port())) {
+            for (String command : commands.split(" ", -1)) {
+                reader.call(command);
+            }
+            List<String> stale = new ArrayList<>();
+            for (String key : List.of("42:cart", "user:42:x", "42:balance", "sess:a", "plain")) {
+                writer.call("SET", key, "v");
+                reader.call("GET", key);
+                writer.call("DEL", key);
+                if (reader.call("EXISTS", key).equals(":1\r\n")) {
+                    stale.add(key);
+                }
+            }
+            assertEquals(cached, String.join(" ", stale));
+        }
+    }
+
+    @Test
+    void one_strict_key_makes_a_read_strict_and_no_later_read_goes_back_behind_it() throws IOException {
+        try (ModelSidecar one = new ModelSidecar(List.of(ModelSidecar.EU_1), RULES);
+                ModelSidecar other = one.with(RULES);
+                RawConnection writer = new RawConnection(one.port());
+                RawConnection reader = new RawConnection(other.port());
+                RawConnection readOnly = new RawConnection(other.port())) {
+            writer.call("MSET", "42:cart", "a", "42:balance", "1");
+            readOnly.call("READONLY");
+            readOnly.call("MGET", "42:cart", "42:balance");
+            writer.call("MSET", "42:cart", "b", "42:balance", "2");
+
+            assertEquals(List.of("2", "b"), names(reader.call("MGET", "42:cart", "42:balance")));
+            reader.call("READONLY");
+            assertEquals(List.of("2", "b"), names(reader.call("MGET", "42:cart", "42:balance")));
         }
     }
 
@@ -82,8 +164,9 @@ class FrameworkKeysIT {
                     "*8 customer 2001%3Adb8 item 2001%3Adb8:#key#0#sess:2001:db8#cbbc2aeb rule sess:{customer} reads strict ",
                     client.call("FORESHARD.KEY", "sess:2001:db8").replaceAll("\r\n(\\$\\d+\r\n)?", " "));
             assertEquals(
-                    "*8 customer session item session:a rule none reads bounded ",
+                    "*8 customer session item session:a rule none reads strict ",
                     client.call("FORESHARD.KEY", "session:a").replaceAll("\r\n(\\$\\d+\r\n)?", " "));
+            assertTrue(client.call("FORESHARD.KEY", "42:cart").endsWith("bounded\r\n"));
         }
     }
 

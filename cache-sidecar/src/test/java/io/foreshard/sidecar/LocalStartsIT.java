@@ -46,6 +46,7 @@ class LocalStartsIT {
                 .set("partitions.eu-2.host", "127.0.0.1")
                 .set("partitions.eu-2.port", added.port())
                 .set("shardMap.firstHome", "local")
+                .set("sidecar.boundedKeys", List.of())
                 .set("sidecar.keyRules", List.of("sess:{customer}"))
                 .toConfiguration(Map.of());
         map = new ShardMap(OPEN.add(EtcdClient.open(ConfiguredEtcd.options(configuration.etcd(), EU))));

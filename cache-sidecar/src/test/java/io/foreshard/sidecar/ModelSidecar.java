@@ -8,7 +8,6 @@ import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.Region;
 import io.foreshard.core.Topology;
-import io.foreshard.core.keys.KeyRules;
 import io.foreshard.core.store.Fence;
 import io.foreshard.core.store.ItemSnapshot;
 import io.foreshard.core.store.PartitionStore;
@@ -151,8 +150,8 @@ final class ModelSidecar implements AutoCloseable {
                 new HomeRouter(distant(distanceMillis), map, asking, ChangeLogWatermarks.none(), timer, clock);
         LocalShadows shadows = new LocalShadows(Map.of(), map, key -> true, new SimpleMeterRegistry());
         plane = new DataPlane(settings, homes, RegionalCache.NONE, shadows, key -> true, timer, clock);
-        KeySpace keys = new KeySpace(
-                new KeyRules(settings.keyRules()), KeySpace.Layout.CURRENT, Set.of(), acceptsKeys::get, key -> false);
+        KeySpace keys =
+                new KeySpace(settings.boundedKeys(), KeySpace.Layout.CURRENT, Set.of(), acceptsKeys::get, key -> false);
         HomeCommands directory = new HomeCommands(
                 keys,
                 map,

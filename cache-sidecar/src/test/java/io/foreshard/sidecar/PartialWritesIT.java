@@ -21,10 +21,14 @@ class PartialWritesIT {
     private final ModelSidecar sidecar = new ModelSidecar(
             List.of(ModelSidecar.EU_1),
             Map.of(
-                    "sidecar.freezeWaitBound", "100ms",
-                    "sidecar.requestTimeout", "30s",
-                    "sidecar.defaultMode", "strict",
-                    "sidecar.multiAsBatch", true));
+                    "sidecar.freezeWaitBound",
+                    "100ms",
+                    "sidecar.requestTimeout",
+                    "30s",
+                    "sidecar.boundedKeys",
+                    List.of(),
+                    "sidecar.multiAsBatch",
+                    true));
     private RawConnection client;
 
     @BeforeEach

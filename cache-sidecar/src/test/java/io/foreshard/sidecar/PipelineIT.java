@@ -90,7 +90,7 @@ class PipelineIT {
         List<List<String>> commands = IntStream.range(0, 30)
                 .mapToObj(i -> List.of(lines[i % lines.length].split(" ", -1)))
                 .toList();
-        try (ModelSidecar sidecar = new ModelSidecar(List.of(OTHER), Map.of("sidecar.defaultMode", "strict"), 400);
+        try (ModelSidecar sidecar = new ModelSidecar(List.of(OTHER), Map.of("sidecar.boundedKeys", List.of()), 400);
                 RawConnection client = new RawConnection(sidecar.port())) {
             client.send(RawConnection.encode(commands.get(0)));
             Thread.sleep(50);
@@ -230,7 +230,7 @@ class PipelineIT {
     @Test
     void random_pipelines_over_items_that_move_answer_as_one_command_at_a_time() throws Exception {
         AtomicBoolean running = new AtomicBoolean(true);
-        try (ModelSidecar sidecar = new ModelSidecar(List.of(HOME), Map.of("sidecar.defaultMode", "strict"), 1);
+        try (ModelSidecar sidecar = new ModelSidecar(List.of(HOME), Map.of("sidecar.boundedKeys", List.of()), 1);
                 RedisClient client = RedisClient.builder()
                         .hostAndPort("127.0.0.1", sidecar.port())
                         .clientConfig(DefaultJedisClientConfig.builder()

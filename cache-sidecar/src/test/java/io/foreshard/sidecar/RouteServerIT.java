@@ -11,7 +11,6 @@ import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.access.Routing;
-import io.foreshard.core.keys.KeyRules;
 import io.foreshard.runtime.FailedLogins;
 import io.foreshard.servers.SelfSigned;
 import io.foreshard.sidecar.command.ForwardingRoutes;
@@ -128,7 +127,11 @@ class RouteServerIT implements HomeMap {
         ForeshardConfiguration configuration = Configured.with(all);
         HomeCommands homes = new HomeCommands(
                 new KeySpace(
-                        new KeyRules(List.of()), KeySpace.Layout.CURRENT, Set.of("shop"), () -> true, key -> false),
+                        configuration.sidecar().boundedKeys(),
+                        KeySpace.Layout.CURRENT,
+                        Set.of("shop"),
+                        () -> true,
+                        key -> false),
                 this,
                 partition -> Optional.ofNullable(Map.of(
                                 EU.partition(),

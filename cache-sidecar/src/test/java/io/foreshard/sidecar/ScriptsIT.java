@@ -31,8 +31,8 @@ class ScriptsIT {
         sidecar = new ModelSidecar(
                 List.of(ModelSidecar.EU_1),
                 Map.of(
-                        "sidecar.defaultMode",
-                        "strict",
+                        "sidecar.boundedKeys",
+                        List.of(),
                         "sidecar.requestTimeout",
                         Duration.ofMinutes(1),
                         "shardMap.operationRetryWindow",
@@ -111,7 +111,7 @@ class ScriptsIT {
     void other_clients_are_served_while_scripts_run() throws IOException {
         try (ModelSidecar own = new ModelSidecar(
                         List.of(ModelSidecar.EU_1),
-                        Map.of("sidecar.defaultMode", "strict", "sidecar.requestTimeout", Duration.ofSeconds(20)));
+                        Map.of("sidecar.boundedKeys", List.of(), "sidecar.requestTimeout", Duration.ofSeconds(20)));
                 RawConnection busy = new RawConnection(own.port());
                 RawConnection one = new RawConnection(own.port());
                 RawConnection two = new RawConnection(own.port())) {

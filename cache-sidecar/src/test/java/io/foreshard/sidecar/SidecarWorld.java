@@ -168,6 +168,7 @@ final class SidecarWorld implements AutoCloseable {
                 .set("caches.us-east.port", usCache.port())
                 .set("sidecars.eu-west.port", freePort())
                 .set("sidecars.us-east.port", freePort())
+                .set("sidecar.boundedKeys", List.of("*:*"))
                 .set("sidecar.stalenessBound", stalenessBound)
                 .set("controlGroup.share", 0.0)
                 .set("shardMap.firstHome", "hash")

@@ -13,7 +13,7 @@ import io.foreshard.core.store.ItemSnapshot;
 import io.foreshard.core.store.PartitionStore;
 import io.foreshard.core.store.StoreCommand;
 import io.foreshard.partitions.redis.CachedCopies;
-import io.foreshard.partitions.redis.StaleReadCounts;
+import io.foreshard.partitions.redis.ReadCounts;
 import io.foreshard.schemas.codec.CopyHeader;
 import io.foreshard.schemas.codec.Topic;
 import io.foreshard.sidecar.access.ReadPath;
@@ -261,6 +261,38 @@ class StandingCopiesIT {
         assertFalse(names.contains("gus") || names.contains("session"), names);
     }
 
+    /** It runs beside sidecars whose patterns cover all these keys, as during a rolling restart. */
+    @Test
+    void a_key_that_no_pattern_names_gets_no_copy_and_its_distant_reads_are_counted() throws Exception {
+        var configuration = world.document()
+                .set("sidecar.boundedKeys", List.of("*:profile"))
+                .toConfiguration(Map.of());
+        call(eu, "MSET", "kim:profile", "p", "kim:balance", "1", "kim:token", "t");
+        try (SidecarProcess sidecar = new SidecarProcess(configuration, SidecarWorld.US, InstantSource.system())) {
+            call(sidecar, "SET", "kim:token", "u");
+            for (int read = 0; read < 3; read++) {
+                assertEquals("$1\r\n1\r\n", call(sidecar, "GET", "kim:balance"));
+            }
+            await("a standing copy of the profile", SOON, () -> {
+                call(sidecar, "SET", "kim:profile", "p");
+                call(sidecar, "GET", "kim:profile");
+                return cache.hkeys("fsc:#info").toString().contains("kim:profile");
+            });
+            var ofRegion = configuration.cache(SidecarWorld.US).orElseThrow();
+            await(
+                    "the count for foreshard status",
+                    SOON,
+                    () -> ReadCounts.read(ReadCounts.Kind.DISTANT_STRICT, ofRegion, SidecarWorld.US, Instant.now())
+                            .filter(counts -> counts.lastHour() >= 3)
+                            .isPresent());
+
+            String names = cache.keys("*") + " " + cache.hkeys("fsc:#info");
+            assertFalse(names.contains("kim:balance") || names.contains("kim:token"), names);
+            assertTrue(
+                    sidecar.metrics().registry().scrape().contains("foreshard_sidecar_distant_strict_reads_total 3.0"));
+        }
+    }
+
     /** The sidecar learns of the others as it does from the change logs, and then no longer knows which version of this item it has seen. */
     @Test
     @Tag("release")
@@ -411,7 +443,7 @@ class StandingCopiesIT {
         await(
                 "the counts of both sidecars",
                 SOON,
-                () -> StaleReadCounts.read(ofRegion, SidecarWorld.US, Instant.now())
+                () -> ReadCounts.read(ReadCounts.Kind.STALE, ofRegion, SidecarWorld.US, Instant.now())
                         .filter(counts -> counts.lastHour() >= 10)
                         .isPresent());
     }

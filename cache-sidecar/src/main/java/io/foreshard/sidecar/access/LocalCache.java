@@ -142,7 +142,7 @@ public final class LocalCache {
     }
 
     /**
-     * Records a state that this process has written.
+     * Records a state that this process has written, or has read at the home without keeping a copy.
      *
      * @param token was taken before the home was asked
      */

@@ -1,9 +1,11 @@
 package io.foreshard.sidecar.access;
 
+import io.foreshard.configuration.BoundedKeys.Caching;
 import io.foreshard.configuration.StaleBounds;
 import io.foreshard.core.Home;
 import io.foreshard.core.access.Staleness;
 import io.foreshard.core.prefetch.StandingRule;
+import io.foreshard.partitions.redis.ReadCounts;
 import io.foreshard.runtime.Callbacks;
 import io.foreshard.schemas.codec.CopyHeader;
 import io.foreshard.sidecar.items.ItemCopy;
@@ -25,6 +27,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -58,6 +61,8 @@ public final class ReadPath {
     private final InstantSource clock;
     private final Map<Key, Lookup> atHome = new ConcurrentHashMap<>();
     private final ByteBudget fromRegion = new ByteBudget(HeapShare.FROM_REGION.bytes());
+    private final LongAdder distantStrictReads = new LongAdder();
+    private volatile boolean servesReadOnly;
     private volatile MissListener listener = new MissListener() {};
 
     /** The caches, nearest first, and how old their copies may be while a home is unreachable. */
@@ -114,7 +119,7 @@ public final class ReadPath {
         });
     }
 
-    /** Returns one result for each key, in their order; a key may occur twice. If one key must be read strictly, all are. */
+    /** Returns one result for each key, in their order; a key may occur twice. */
     public List<Lookup> read(List<Key> keys, boolean strict) {
         List<Lookup> lookups = lookupsOf(keys);
         lookups.forEach(lookup -> lookup.isDemand = true);
@@ -140,11 +145,7 @@ public final class ReadPath {
     }
 
     private List<Lookup> ask(List<Lookup> lookups, boolean strict) {
-        boolean anyStrict = strict;
-        for (Lookup lookup : lookups) {
-            anyStrict |= lookup.key.isStrict();
-        }
-        if (anyStrict) {
+        if (strict) {
             for (Lookup lookup : lookups) {
                 lookup.isStrict = true;
                 if (lookup.isDemand) {
@@ -153,10 +154,24 @@ public final class ReadPath {
             }
             askHomes(lookups);
         } else {
+            noteReadOnly(lookups);
             askLocalCache(lookups);
             askShadows(unanswered(lookups));
         }
         return lookups;
+    }
+
+    private void noteReadOnly(List<Lookup> lookups) {
+        for (int i = 0; i < lookups.size() && !servesReadOnly; i++) {
+            if (lookups.get(i).isDemand && lookups.get(i).key.caching() == Caching.ON_REQUEST) {
+                servesReadOnly = true;
+            }
+        }
+    }
+
+    /** Returns whether a client has used READONLY for a key that is otherwise strict. Until then, a prefetched copy of such a key could answer no read. */
+    public boolean servesReadOnly() {
+        return servesReadOnly;
     }
 
     /**
@@ -410,6 +425,11 @@ public final class ReadPath {
         return stale.served();
     }
 
+    /** Returns how many reads have gone to another region because no cache was allowed to answer. */
+    public long distantStrictReads() {
+        return distantStrictReads.sum();
+    }
+
     private ItemCopy keep(Lookup lookup, ItemCopy read) {
         long now = clock.millis();
         ItemCopy copy = read.keptUntil(Math.max(retainedUntilMillis(now), lookup.keepUntilMillis));
@@ -419,9 +439,13 @@ public final class ReadPath {
         // A request can find the copy as soon as it is kept, and has to see that it was prefetched.
         boolean isAwaited = lookup.isPrefetch() && homes.tierOf(read.home().partition()) == Tier.REMOTE_HOME;
         ItemCopy held = isAwaited ? copy.with(lookup.keepUntilMillis, ItemCopy.Origin.AWAITED) : copy;
-        // No cache ever answers for a strict key, so a copy of it would only spread sessions over the regions.
-        if (!lookup.key.isStrict() && local.fill(held, lookup.token, now)) {
-            regionalLookups.fill(lookup, copy);
+        // A copy that no read asks for would only spread sessions over the regions.
+        if (!lookup.isStrict || lookup.key.caching() == Caching.BY_DEFAULT) {
+            if (local.fill(held, lookup.token, now)) {
+                regionalLookups.fill(lookup, copy);
+            }
+        } else if (lookup.key.caching() == Caching.ON_REQUEST) { // a read after READONLY must not go back in time
+            local.wrote(lookup.key, copy.itemVersion(), lookup.token, now);
         }
         return copy;
     }
@@ -438,6 +462,10 @@ public final class ReadPath {
         if (!lookup.isDemand) {
             lookup.complete(new ReadResult(copy, tier, CopyHeader.NONE));
             return;
+        }
+        if (lookup.isStrict && tier == Tier.REMOTE_HOME) {
+            distantStrictReads.increment();
+            regional.countRead(ReadCounts.Kind.DISTANT_STRICT);
         }
         Tier logged = tier == Tier.LOCAL_CACHE && local.markReadAfterWrite(copy) ? Tier.LOCAL_HOME : tier;
         lookup.complete(new ReadResult(copy, tier, headerOf(lookup, copy, logged), logged));
@@ -466,7 +494,7 @@ public final class ReadPath {
     }
 
     private void noteUse(Key key, Home home, long endMillis, boolean isRead) {
-        if (!key.isStrict() && StandingRule.livesLongEnough(endMillis, clock.millis())) {
+        if (StandingRule.livesLongEnough(endMillis, clock.millis())) {
             regional.used(new RegionalCache.Use(key, homes.isFar(home), isRead));
         }
     }

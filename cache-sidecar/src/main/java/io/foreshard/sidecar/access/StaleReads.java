@@ -4,6 +4,7 @@ import io.foreshard.configuration.StaleBounds;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.access.StaleIfError;
 import io.foreshard.core.access.Watermark;
+import io.foreshard.partitions.redis.ReadCounts;
 import io.foreshard.sidecar.items.ItemCopy;
 import io.foreshard.sidecar.items.Key;
 import io.foreshard.sidecar.items.RegionalCache;
@@ -100,6 +101,6 @@ final class StaleReads {
     private void noteServed(ItemCopy copy, long nowMillis) {
         local.written(copy.key(), copy.itemVersion(), nowMillis);
         served.increment();
-        regional.countStaleRead();
+        regional.countRead(ReadCounts.Kind.STALE);
     }
 }

@@ -3,6 +3,7 @@ package io.foreshard.sidecar.command;
 import io.foreshard.sidecar.resp.Reply;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -24,7 +25,7 @@ public final class ClientSession {
     private final Users users;
     private @Nullable User user;
     private String name = "";
-    private boolean strict;
+    private ReadMode readMode = ReadMode.DEFAULT;
     private boolean noTouch;
     private boolean mayRepeatPipelines = true;
     private boolean everything;
@@ -55,7 +56,7 @@ public final class ClientSession {
     Reply reset() {
         user = null;
         everything = false;
-        strict = false;
+        readMode = ReadMode.DEFAULT;
         noTouch = false;
         endTransaction();
         name = "";
@@ -68,7 +69,7 @@ public final class ClientSession {
     private void become(User changed) {
         user = changed;
         everything = changed.mayTouchEverything();
-        strict = changed.strict();
+        readMode = changed.readMode();
     }
 
     /** Empty until it logged in, where that is needed. */
@@ -110,9 +111,9 @@ public final class ClientSession {
         watch = started;
     }
 
-    /** Whether reads go to the home. They do while a key is watched: a cached value may be older than the version that WATCH has seen. */
-    public boolean isStrict() {
-        return strict || watch != null;
+    /** All reads are strict while a key is watched: a cached value may be older than the version that WATCH has seen. */
+    public ReadMode readMode() {
+        return watch == null ? readMode : ReadMode.STRICT;
     }
 
     /** Returns whether its accesses count as demand, which they do unless it has sent CLIENT NO-TOUCH ON. */
@@ -166,8 +167,8 @@ public final class ClientSession {
         return name;
     }
 
-    Reply readWrite(boolean wanted) {
-        strict = wanted;
+    Reply readMode(ReadMode wanted) {
+        readMode = wanted;
         return Reply.OK;
     }
 
@@ -230,6 +231,6 @@ public final class ClientSession {
         return "id=" + id + " addr=" + remoteAddress + " name=" + name + " flags=" + (noTouch ? "T" : "N") + " db="
                 + database + " user="
                 + (known == null ? "" : known.name()) + " resp=" + protocol + " mode="
-                + (strict ? "strict" : "bounded");
+                + readMode.name().toLowerCase(Locale.ROOT);
     }
 }

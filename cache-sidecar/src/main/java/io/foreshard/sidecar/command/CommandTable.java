@@ -145,8 +145,8 @@ final class CommandTable {
         answer("select", 2, CONNECTION, "Selects a database", ConnectionCommands::select);
         answer("client", -2, CONNECTION, "About this connection", ConnectionCommands::client);
         answer("config", -2, CONNECTION, "Returns the settings that clients need", ConnectionCommands::config);
-        answer("readonly", 1, CONNECTION, "Bounded-staleness reads", (a, s) -> s.readWrite(false));
-        answer("readwrite", 1, CONNECTION, "Strict reads", (a, s) -> s.readWrite(true));
+        answer("readonly", 1, CONNECTION, "Bounded-staleness reads", (a, s) -> s.readMode(ReadMode.BOUNDED));
+        answer("readwrite", 1, CONNECTION, "Strict reads", (a, s) -> s.readMode(ReadMode.STRICT));
     }
 
     private void addServer(CommandPlanner.Services services) {

@@ -1,5 +1,6 @@
 package io.foreshard.sidecar.command;
 
+import io.foreshard.configuration.BoundedKeys;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.keys.ClientKey;
 import io.foreshard.core.keys.KeyRule;
@@ -17,6 +18,7 @@ import java.util.function.Predicate;
 public final class KeySpace {
 
     private final KeyRules rules;
+    private final BoundedKeys bounded;
     private final Layout layout;
     private final Set<String> tableGroups;
     private final BooleanSupplier agreed;
@@ -36,8 +38,13 @@ public final class KeySpace {
      * @param startsHere whether a new key would be created in this region without any distant server
      */
     public KeySpace(
-            KeyRules rules, Layout layout, Set<String> tableGroups, BooleanSupplier agreed, Predicate<Key> startsHere) {
-        this.rules = rules;
+            BoundedKeys bounded,
+            Layout layout,
+            Set<String> tableGroups,
+            BooleanSupplier agreed,
+            Predicate<Key> startsHere) {
+        this.rules = bounded.rules();
+        this.bounded = bounded;
         this.layout = layout;
         this.tableGroups = Set.copyOf(tableGroups);
         this.agreed = agreed;
@@ -54,10 +61,10 @@ public final class KeySpace {
             throw CommandException.unsupported("a key may have at most " + KeyRules.MAX_KEY_BYTES + " bytes");
         }
         if (rules.isPlain(database, name)) {
-            return new Key(name);
+            return new Key(name, bounded.ofPlain(name));
         }
         KeyRules.Mapped mapped = stored(database, name);
-        return Key.of(mapped);
+        return Key.of(mapped, bounded.of(name, mapped));
     }
 
     private KeyRules.Mapped stored(int database, byte[] name) throws CommandException {
@@ -77,7 +84,7 @@ public final class KeySpace {
         fields.put(
                 "rule",
                 rules.ruleOf(arguments.bytes(1).array()).map(KeyRule::toString).orElse("none"));
-        fields.put("reads", key.isStrict() || arguments.session().isStrict() ? "strict" : "bounded");
+        fields.put("reads", arguments.session().readMode().isStrict(key) ? "strict" : "bounded");
         return new Plan.Answer(Replies.pairs(fields, Reply.Bulk::of));
     }
 

@@ -12,10 +12,10 @@ import java.util.stream.Stream;
 /**
  * A user, and the keys it may access. Immutable.
  *
- * @param strict whether its connections start in READWRITE mode
+ * @param readMode in which its connections start
  * @param scripts whether it may run scripts
  */
-record User(String name, boolean strict, boolean scripts, List<Keys> keys) {
+record User(String name, ReadMode readMode, boolean scripts, List<Keys> keys) {
 
     private static final String READ_ONLY = "%R~";
 
@@ -45,9 +45,9 @@ record User(String name, boolean strict, boolean scripts, List<Keys> keys) {
         keys = List.copyOf(keys);
     }
 
-    static User of(String name, boolean strict, boolean scripts, List<String> keyPatterns) {
+    static User of(String name, ReadMode readMode, boolean scripts, List<String> keyPatterns) {
         return new User(
-                name, strict, scripts, keyPatterns.stream().map(Keys::parse).toList());
+                name, readMode, scripts, keyPatterns.stream().map(Keys::parse).toList());
     }
 
     boolean mayTouchEverything() {

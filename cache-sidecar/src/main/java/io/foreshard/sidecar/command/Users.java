@@ -39,15 +39,20 @@ public final class Users {
 
     /** Those of the configuration; without any, everybody is the unrestricted default user. */
     public static Users of(SidecarSettings settings) {
-        Users result = new Users(User.of("default", settings.defaultMode() == Mode.STRICT, true, List.of("*")));
+        Users result = new Users(User.of("default", ReadMode.DEFAULT, true, List.of("*")));
         settings.users().forEach((name, user) -> {
-            result.users.put(
-                    name,
-                    User.of(user.name(), settings.modeOf(user) == Mode.STRICT, user.scripts(), user.keyPatterns()));
+            result.users.put(name, User.of(user.name(), readModeOf(user), user.scripts(), user.keyPatterns()));
             result.passwords.put(name, user.password());
         });
         result.refresh();
         return result;
+    }
+
+    private static ReadMode readModeOf(SidecarSettings.User user) {
+        if (user.modeOrNull() == null) {
+            return ReadMode.DEFAULT;
+        }
+        return user.modeOrNull() == Mode.STRICT ? ReadMode.STRICT : ReadMode.BOUNDED;
     }
 
     /** Reads the passwords' files again. A user whose file is missing, unreadable or empty cannot log in. */

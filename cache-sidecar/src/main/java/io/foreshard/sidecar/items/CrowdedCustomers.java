@@ -51,7 +51,7 @@ public final class CrowdedCustomers {
         if (created.get(customer, id -> new AtomicLong()).incrementAndGet() == CROWDED) {
             warning.accept("customer '" + customer.replaceAll("\\p{Cntrl}", "?") + "' has got " + CROWDED
                     + " new keys. If that is a prefix which the keys of all your users share,"
-                    + " they share one home, and may be read from caches, which can undo a logout;"
+                    + " they share one first home and one policy;"
                     + " say in sidecar.keyRules which part of a key is the customer; see docs/guides/redis-clients.md");
         }
     }

@@ -2,6 +2,7 @@ package io.foreshard.sidecar.items;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.foreshard.configuration.BoundedKeys.Caching;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.StableHash;
 import io.foreshard.core.keys.KeyRules;
@@ -20,18 +21,23 @@ public final class Key {
 
     private final byte[] bytes;
     private final long hash;
-    private final boolean strict;
+    private final Caching caching;
     private final boolean local;
     private volatile @Nullable ItemId item;
 
     /** Wraps without copying. */
     public Key(byte[] bytes) {
-        this(bytes, false, true);
+        this(bytes, Caching.ON_REQUEST);
     }
 
-    private Key(byte[] bytes, boolean strict, boolean local) {
+    /** Wraps the key of a client without copying. */
+    public Key(byte[] bytes, Caching caching) {
+        this(bytes, caching, true);
+    }
+
+    private Key(byte[] bytes, Caching caching, boolean local) {
         this.bytes = bytes;
-        this.strict = strict;
+        this.caching = caching;
         this.local = local;
         long h = SEED;
         for (byte b : bytes) {
@@ -42,11 +48,11 @@ public final class Key {
     }
 
     public static Key of(ItemId item) {
-        return of(new KeyRules.Mapped(item, false, true));
+        return of(new KeyRules.Mapped(item, false, true), Caching.ON_REQUEST);
     }
 
-    public static Key of(KeyRules.Mapped mapped) {
-        Key key = new Key(mapped.item().key().getBytes(UTF_8), mapped.strict(), mapped.local());
+    public static Key of(KeyRules.Mapped mapped, Caching caching) {
+        Key key = new Key(mapped.item().key().getBytes(UTF_8), caching, mapped.local());
         key.item = mapped.item();
         return key;
     }
@@ -71,9 +77,9 @@ public final class Key {
         return known;
     }
 
-    /** Whether a client's read of it must go to the home, whatever its connection has chosen. This is no part of its identity. */
-    public boolean isStrict() {
-        return strict;
+    /** Which reads of it a cache may answer. This is no part of its identity. */
+    public Caching caching() {
+        return caching;
     }
 
     /** Whether a write of it may give a new customer a home in this region. This is no part of its identity. */

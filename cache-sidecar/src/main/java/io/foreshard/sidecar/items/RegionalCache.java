@@ -2,6 +2,7 @@ package io.foreshard.sidecar.items;
 
 import io.foreshard.core.access.ItemVersion;
 import io.foreshard.core.store.Bytes;
+import io.foreshard.partitions.redis.ReadCounts;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -89,8 +90,8 @@ public interface RegionalCache extends AutoCloseable {
         return CompletableFuture.completedFuture(true);
     }
 
-    /** Counts a read that a copy has answered in place of its unreachable home, for {@code foreshard status}. */
-    default void countStaleRead() {}
+    /** Counts a read for {@code foreshard status}. */
+    default void countRead(ReadCounts.Kind kind) {}
 
     /** Sends the invalidations, uses and counts that the cache has not got yet. It is to be called every second. */
     default void catchUp() {}

@@ -27,7 +27,7 @@ public final class PrefetchHomes {
     private final LocalShadows shadows;
     private final Predicate<ItemId> allowed;
 
-    /** @param allowed whether policies, key rules and the control group allow to prefetch an item */
+    /** @param allowed whether policies, the bounded keys and the control group allow to prefetch an item */
     public PrefetchHomes(
             Topology topology, HomeMap map, HomeRouter homes, LocalShadows shadows, Predicate<ItemId> allowed) {
         this.topology = topology;

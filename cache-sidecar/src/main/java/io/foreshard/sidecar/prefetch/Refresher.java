@@ -124,7 +124,7 @@ public final class Refresher {
     /** The result never fails. It is empty if the item has to wait for its next turn. */
     private CompletableFuture<Optional<Settled>> refresh(Due due) {
         Key key = due.key();
-        if (!homes.allows(key.item())) {
+        if (!index.wants(key)) {
             return settled(key, Outcome.UNWANTED);
         }
         if (!index.rule().fetchesAgain(due.lastUseMillis(), due.unreadRefreshes(), clock.millis())) {

@@ -8,7 +8,7 @@ import io.foreshard.core.ItemId;
 import io.foreshard.core.access.ItemVersion;
 import io.foreshard.core.prefetch.StandingRule;
 import io.foreshard.core.store.Bytes;
-import io.foreshard.partitions.redis.StaleReadCounts;
+import io.foreshard.partitions.redis.ReadCounts;
 import io.foreshard.runtime.Callbacks;
 import io.foreshard.runtime.Task;
 import io.foreshard.sidecar.items.ChangeLogWatermarks;
@@ -30,6 +30,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -81,7 +82,7 @@ public final class RedisRegionalCache implements RegionalCache {
     private final RateLimit minorUses = new RateLimit(MINOR_USES_PER_SECOND);
     private final MissedInvalidations missed;
 
-    private final AtomicLong uncountedStaleReads = new AtomicLong();
+    private final Map<ReadCounts.Kind, AtomicLong> unreportedReads = new ConcurrentHashMap<>();
     private volatile @Nullable StandingIndex standing;
 
     sealed interface Change {
@@ -222,8 +223,8 @@ public final class RedisRegionalCache implements RegionalCache {
     }
 
     @Override
-    public void countStaleRead() {
-        uncountedStaleReads.incrementAndGet();
+    public void countRead(ReadCounts.Kind kind) {
+        unreportedReads.computeIfAbsent(kind, any -> new AtomicLong()).incrementAndGet();
     }
 
     @Override
@@ -241,7 +242,8 @@ public final class RedisRegionalCache implements RegionalCache {
     public void catchUp() {
         StandingIndex index = standing;
         boolean hasUses = index != null && index.localUses().hasUnsent();
-        if (hasUses || !missed.isEmpty() || uncountedStaleReads.get() > 0) {
+        boolean hasReads = unreportedReads.values().stream().anyMatch(count -> count.get() > 0);
+        if (hasUses || hasReads || !missed.isEmpty()) {
             boolean unused = change(new Change.CatchUp());
         }
     }
@@ -285,8 +287,9 @@ public final class RedisRegionalCache implements RegionalCache {
             invalidations.forEach(missed::add);
         }
         boolean isComplete = missed.repeat(this::invalidateAll, this::recordLoss);
-        reportStaleReads();
+        reportReads(ReadCounts.Kind.STALE);
         if (all.contains(new Change.CatchUp())) {
+            reportReads(ReadCounts.Kind.DISTANT_STRICT); // these are frequent, so they wait for the next second
             noteLocalUses();
         }
         only(Change.Barrier.class, all).forEach(barrier -> barrier.passed().complete(isComplete));
@@ -342,11 +345,12 @@ public final class RedisRegionalCache implements RegionalCache {
         return index == null || note(index.missing(untilMillis));
     }
 
-    private void reportStaleReads() {
-        long count = uncountedStaleReads.getAndSet(0);
+    private void reportReads(ReadCounts.Kind kind) {
+        AtomicLong unreported = unreportedReads.get(kind);
+        long count = unreported == null ? 0 : unreported.getAndSet(0);
         if (count > 0) {
             boolean unused = note(PipelinedRedisConnection.words(
-                    StaleReadCounts.adding(count, clock.millis()).toArray(String[]::new)));
+                    ReadCounts.adding(kind, count, clock.millis()).toArray(String[]::new)));
         }
     }
 

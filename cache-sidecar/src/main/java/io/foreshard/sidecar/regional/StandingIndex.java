@@ -84,7 +84,7 @@ public final class StandingIndex {
         return rule;
     }
 
-    boolean wants(Key key) {
+    public boolean wants(Key key) {
         return wanted.test(key.item());
     }
 

@@ -270,7 +270,7 @@ public final class CommandRunner {
         }
         log.written(written, tier, bytes, nanos);
         reads.demanded(written.key());
-        if (!pending.strict) {
+        if (!pending.readMode.isStrict(written.key())) {
             reads.wrote(written);
         }
     }

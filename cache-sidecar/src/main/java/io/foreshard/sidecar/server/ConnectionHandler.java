@@ -188,9 +188,8 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
     private boolean answerFromCache(String command, Plan plan, CacheHits hits, long nowMillis, long nowNanos) {
         if (!(plan instanceof Plan.Read read)
                 || read.keys().size() > 1
-                || session.isStrict()
                 || !session.isDemand()
-                || read.keys().get(0).isStrict()
+                || session.readMode().isStrict(read.keys().get(0))
                 || !pipeline.isEmpty()
                 || services.slowLog().isSlow(0)) {
             return false;

@@ -2,6 +2,7 @@ package io.foreshard.sidecar.server;
 
 import io.foreshard.sidecar.command.ClientSession;
 import io.foreshard.sidecar.command.Plan;
+import io.foreshard.sidecar.command.ReadMode;
 import io.foreshard.sidecar.items.Key;
 import io.foreshard.sidecar.items.ReadResult;
 import io.foreshard.sidecar.resp.Reply;
@@ -22,7 +23,10 @@ final class PendingCommand {
     /** Version of RESP. */
     final int protocol;
 
-    /** Whether its reads are; a later command may change that for those after it. */
+    /** A later command may change it for those after it. */
+    final ReadMode readMode;
+
+    /** Whether its reads are. */
     final boolean strict;
 
     /** Whether its accesses count as demand. */
@@ -102,7 +106,8 @@ final class PendingCommand {
         this.plan = plan;
         this.keys = plan.keys();
         this.protocol = session.protocol();
-        this.strict = session.isStrict();
+        this.readMode = session.readMode();
+        this.strict = readMode.isStrict(keys);
         this.isDemand = session.isDemand();
         this.startedNanos = startedNanos;
     }

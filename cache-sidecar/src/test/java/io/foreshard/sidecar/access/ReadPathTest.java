@@ -334,7 +334,7 @@ class ReadPathTest {
     @Test
     void only_a_write_under_stale_if_error_waits_until_the_region_has_dropped_its_copy() throws Exception {
         assertEquals(Tier.REMOTE_HOME, read());
-        StaleBounds bounds = StaleBounds.of(List.of(new KeyRuleEntry.ForKeys("*:x", Duration.ofHours(1))));
+        StaleBounds bounds = StaleBounds.of(List.of(), List.of(new KeyRuleEntry.ForKeys("*:x", Duration.ofHours(1))));
         WritePath writes = new WritePath(new ReadPath.Caches(local, regional, bounds), homes, clock);
         var covered = new WritePath.Change(KEY, new Mutation.Add(1));
         var other = new WritePath.Change(Key.of(new ItemId("german", "y")), new Mutation.Add(1));
@@ -416,7 +416,7 @@ class ReadPathTest {
 
     @Test
     void under_stale_if_error_neither_a_write_nor_a_read_succeeds_unless_the_region_has_dropped_its_copy() {
-        StaleBounds bounds = StaleBounds.of(List.of(new KeyRuleEntry.ForKeys("*:x", Duration.ofHours(1))));
+        StaleBounds bounds = StaleBounds.of(List.of(), List.of(new KeyRuleEntry.ForKeys("*:x", Duration.ofHours(1))));
         var guard = new StaleCopyGuard(new ReadPath.Caches(local, regional, bounds), homes);
         regional.flushEnded.complete(false);
 

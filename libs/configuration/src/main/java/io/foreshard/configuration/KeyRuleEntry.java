@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * An element of {@code sidecar.keyRules}. Only its {@link KeyRule} decides about the identity of keys and is recorded in etcd, so sidecars may differ in
@@ -24,6 +25,15 @@ public sealed interface KeyRuleEntry extends Serializable {
         @Override
         public String toString() {
             return rule.toString();
+        }
+    }
+
+    /** A key rule with the word {@code strict}, over which no pattern of {@code sidecar.boundedKeys} wins. */
+    record Strict(KeyRule rule) implements KeyRuleEntry {
+
+        @Override
+        public String toString() {
+            return rule + " strict";
         }
     }
 
@@ -79,6 +89,9 @@ public sealed interface KeyRuleEntry extends Serializable {
             Matcher form = Pattern.compile("\\{" + fields + "}").matcher(text.strip());
             if (form.matches()) {
                 Duration staleIfError = parseBound(form.group("bound"));
+                if (saysStrict(form.group("pattern"))) {
+                    throw new IllegalArgumentException("'" + text + "' is strict, so no copy answers for it");
+                }
                 return form.group("kind").equals("rule")
                         ? new ForRule(KeyRule.parse(form.group("pattern")), staleIfError)
                         : new ForKeys(form.group("pattern"), staleIfError);
@@ -88,7 +101,11 @@ public sealed interface KeyRuleEntry extends Serializable {
         if (text.matches("\\{(rule|keys)=.*}")) {
             throw new IllegalArgumentException("'" + text + "' lacks staleIfError");
         }
-        return new Plain(KeyRule.parse(text));
+        return saysStrict(text) ? new Strict(KeyRule.parse(text)) : new Plain(KeyRule.parse(text));
+    }
+
+    private static boolean saysStrict(String rule) {
+        return Stream.of(rule.strip().split("\\s+", -1)).skip(1).anyMatch("strict"::equals);
     }
 
     private static Duration parseBound(String text) {
@@ -110,11 +127,13 @@ public sealed interface KeyRuleEntry extends Serializable {
     }
 
     /** Returns the rules that name customers, in their order. */
-    static List<KeyRule> rulesOf(List<KeyRuleEntry> entries) {
+    static List<KeyRule> rulesOf(List<? extends KeyRuleEntry> entries) {
         return entries.stream()
                 .<KeyRule>mapMulti((entry, rules) -> {
                     if (entry instanceof Plain plain) {
                         rules.accept(plain.rule());
+                    } else if (entry instanceof Strict strict) {
+                        rules.accept(strict.rule());
                     } else if (entry instanceof ForRule withBound) {
                         rules.accept(withBound.rule());
                     }

@@ -7,29 +7,28 @@ import java.io.Serializable;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
  * What all sidecars share. Durations are clock time. Immutable.
  *
- * @param users by name; without any, connections need no AUTH and get {@code defaultMode}
+ * @param users by name; without any, connections need no AUTH
  */
 public record SidecarSettings(
         Map<String, User> users,
 
         @Setting(
-                value = "bounded",
+                key = "boundedKeys",
+                value = "",
                 text =
-                        "Consistency of reads on a new connection: bounded (from the cache, at most sidecar.stalenessBound old)"
-                                + " or strict (linearizable)")
-        Mode defaultMode,
+                        "Patterns of the keys that a cache may answer for, such as *:profile; all other reads are strict")
+        List<String> boundedKeyPatterns,
 
         @Setting(
                 key = "keyRules",
                 value = "",
                 text =
-                        "Patterns that say which part of a key is the customer, such as sess:{customer}; the first match counts, and the words bounded, local or hash may follow a pattern; staleIfError lets older copies answer while their home is unreachable")
+                        "Patterns that say which part of a key is the customer, such as sess:{customer}; the first match counts, and the words bounded, strict, local or hash may follow a pattern; staleIfError lets older copies answer while their home is unreachable")
         List<KeyRuleEntry> keyRuleEntries,
 
         @Setting(
@@ -93,11 +92,11 @@ public record SidecarSettings(
         int prefetchPerSecond)
         implements Serializable {
 
-    /** What a connection promises for its reads. */
+    /** The command with which the connections of a user begin. */
     public enum Mode {
-        /** Linearizable: reads go to the home. */
+        /** READWRITE: all reads go to the home. */
         STRICT,
-        /** Reads may come from the cache, at most the staleness bound old. */
+        /** READONLY: a cache may also answer for keys that no pattern names. */
         BOUNDED
     }
 
@@ -107,7 +106,10 @@ public record SidecarSettings(
 
             @Setting(text = "Password of this user") Secret password,
 
-            @Setting(key = "defaultMode", text = "Consistency of this user's reads; by default sidecar.defaultMode")
+            @Setting(
+                    key = "defaultMode",
+                    text =
+                            "Starts this user's connections as if they had sent READWRITE (strict) or READONLY (bounded); without it, sidecar.boundedKeys decides")
             @Nullable
             Mode modeOrNull,
 
@@ -180,6 +182,7 @@ public record SidecarSettings(
 
     public SidecarSettings {
         users = Map.copyOf(users);
+        boundedKeyPatterns = List.copyOf(boundedKeyPatterns);
         keyRuleEntries = List.copyOf(keyRuleEntries);
     }
 
@@ -189,11 +192,10 @@ public record SidecarSettings(
     }
 
     public StaleBounds staleBounds() {
-        return StaleBounds.of(keyRuleEntries);
+        return StaleBounds.of(boundedKeyPatterns, keyRuleEntries);
     }
 
-    /** The consistency of a user's reads. */
-    public Mode modeOf(User user) {
-        return Objects.requireNonNullElse(user.modeOrNull(), defaultMode);
+    public BoundedKeys boundedKeys() {
+        return new BoundedKeys(boundedKeyPatterns, keyRuleEntries);
     }
 }

@@ -38,8 +38,10 @@ class StaleBoundsTest {
     }
 
     private static Optional<Duration> boundOf(StaleBounds bounds, String key) {
-        return bounds.boundOf(
-                bounds.rules().map(0, key.getBytes(StandardCharsets.UTF_8)).item());
+        return bounds.boundOf(bounds.keys()
+                .rules()
+                .map(0, key.getBytes(StandardCharsets.UTF_8))
+                .item());
     }
 
     @Test
@@ -74,7 +76,8 @@ class StaleBoundsTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            [{rule: "sess:{customer}", staleIfError: 1h}]                      | a rule with the word bounded
+            [{rule: "sess:{customer} strict", staleIfError: 1h}]               | mappings such as
+            [], boundedKeys: ["{customer}:profile"]                            | Write * for the customer
             ["sess:{customer}", {keys: "sess:*", staleIfError: 1h}]            | These keys are strict
             [{keys: "{customer}:cart", staleIfError: 1h}]                      | Write * for the customer
             [{keys: "*", staleIfError: 5s}]                                    | above the 5s of sidecar.stalenessBound

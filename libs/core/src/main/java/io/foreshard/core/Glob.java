@@ -10,7 +10,8 @@ import java.util.stream.IntStream;
  */
 public record Glob(String pattern) {
 
-    private static final int MAX_LENGTH = 1024;
+    public static final int MAX_LENGTH = 1024;
+
     private static final int ANY_TEXT = -1;
     private static final int ANY_CHARACTER = -2;
 

@@ -19,7 +19,7 @@ import io.foreshard.partitions.ConfiguredPartitions;
 import io.foreshard.partitions.PartitionOptions;
 import io.foreshard.partitions.PartitionStores;
 import io.foreshard.partitions.redis.CacheCheck;
-import io.foreshard.partitions.redis.StaleReadCounts;
+import io.foreshard.partitions.redis.ReadCounts;
 import io.foreshard.runtime.Resources;
 import io.foreshard.schemas.codec.RecordCodec;
 import io.foreshard.schemas.codec.Topic;
@@ -311,8 +311,8 @@ public final class Servers implements AutoCloseable {
         return CacheCheck.ask(cache, from, PATIENT);
     }
 
-    public Optional<StaleReadCounts> staleReads(CacheConfiguration cache, Instant now) {
-        return StaleReadCounts.read(cache, from, now);
+    public Optional<ReadCounts> readCounts(ReadCounts.Kind kind, CacheConfiguration cache, Instant now) {
+        return ReadCounts.read(kind, cache, from, now);
     }
 
     public void scan(Topic topic, Consumer<TopicReading> work) {

@@ -35,7 +35,7 @@ import io.foreshard.operations.status.JobHealth;
 import io.foreshard.operations.status.Overview;
 import io.foreshard.operations.status.RecentFlows;
 import io.foreshard.operations.status.Status;
-import io.foreshard.partitions.redis.StaleReadCounts;
+import io.foreshard.partitions.redis.ReadCounts;
 import io.foreshard.runtime.Resources;
 import io.foreshard.schemas.LedgerEntry;
 import io.foreshard.schemas.LedgerKind;
@@ -114,6 +114,7 @@ class OperationsIT {
                 .set("partitions.eu-1.password", new Secret(eu.password()))
                 .set("caches.eu.host", "127.0.0.1")
                 .set("caches.eu.port", cache.port())
+                .set("sidecars.eu.port", 5)
                 .set("sidecar.keyRules", List.of("{keys: *:profile, staleIfError: 1h}"))
                 .set("partitions.us-1.port", us.port())
                 .toConfiguration(Map.of());
@@ -259,14 +260,16 @@ class OperationsIT {
                 .all()
                 .get();
 
-        countStaleReads(500, Duration.ofHours(2));
-        countStaleReads(40, Duration.ofMinutes(30));
-        countStaleReads(2, Duration.ZERO);
+        countReads(ReadCounts.Kind.STALE, 500, Duration.ofHours(2));
+        countReads(ReadCounts.Kind.STALE, 40, Duration.ofMinutes(30));
+        countReads(ReadCounts.Kind.STALE, 2, Duration.ZERO);
+        countReads(ReadCounts.Kind.DISTANT_STRICT, 1200, Duration.ofMinutes(5));
 
         Status status = operations.status();
         assertStaleReadsAreShown(status);
+        assertStrictReadsAreShown(status);
         assertEquals(
-                "Something has failed: partition us-1, executors, analyzer, planner.",
+                "Something has failed: partition us-1, executors, sidecars, analyzer, planner.",
                 status.summary(),
                 status::toString);
         Status.Part analyzer = status.parts().stream()
@@ -426,9 +429,19 @@ class OperationsIT {
         assertEquals(42, OperationsJson.tree(part).path("staleReads").asLong());
     }
 
-    private void countStaleReads(long reads, Duration ago) {
+    private static void assertStrictReadsAreShown(Status status) {
+        Status.Part part = status.parts().stream()
+                .filter(one -> one.name().equals("strict reads in eu"))
+                .findFirst()
+                .orElseThrow();
+        assertEquals(Health.OK, part.health());
+        assertTrue(part.text().startsWith("1,200 went to another region in the last hour"), part.text());
+        assertEquals(1200, OperationsJson.tree(part).path("distantStrictReads").asLong());
+    }
+
+    private void countReads(ReadCounts.Kind kind, long reads, Duration ago) {
         List<String> command =
-                StaleReadCounts.adding(reads, Instant.now().minus(ago).toEpochMilli());
+                ReadCounts.adding(kind, reads, Instant.now().minus(ago).toEpochMilli());
         try (Jedis client = new Jedis("127.0.0.1", cache.port(), 30_000)) {
             client.sendCommand(Protocol.Command.EVAL, command.stream().skip(1).toArray(String[]::new));
         }

@@ -1,9 +1,11 @@
 package io.foreshard.configuration.document;
 
 import io.foreshard.configuration.AccessLogConfiguration;
+import io.foreshard.configuration.BoundedKeys;
 import io.foreshard.configuration.ConfigurationException;
 import io.foreshard.configuration.DurationText;
 import io.foreshard.configuration.ForeshardConfiguration;
+import io.foreshard.configuration.KeyRuleEntry;
 import io.foreshard.configuration.NeededSecrets;
 import io.foreshard.configuration.NeededServers;
 import io.foreshard.configuration.PolicyConfiguration;
@@ -211,6 +213,18 @@ public final class ConfigurationDocument {
                 .toList();
         report(violations, warnings(reader, values));
         return SettingRecords.read(PolicyConfiguration.class, List.of(), values);
+    }
+
+    /**
+     * Returns which keys may be stale, by a file that may be incomplete.
+     *
+     * @throws IllegalArgumentException if a pattern is too long
+     */
+    public BoundedKeys boundedKeys() {
+        Values values = new ConfigurationReader(root, folder, Map.of(), path -> false).read();
+        return new BoundedKeys(
+                values.<List<String>>find("sidecar", "boundedKeys").orElse(List.of()),
+                values.<List<KeyRuleEntry>>find("sidecar", "keyRules").orElse(List.of()));
     }
 
     /** What loading this document logs as warnings. */

@@ -1,32 +1,47 @@
 package io.foreshard.configuration.document;
 
+import io.foreshard.configuration.BoundedKeys;
 import io.foreshard.configuration.DurationText;
 import io.foreshard.configuration.KeyRuleEntry;
 import io.foreshard.configuration.StaleBounds;
 import io.foreshard.configuration.Violation;
-import io.foreshard.core.keys.KeyRules;
+import io.foreshard.core.Glob;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Refuses a {@code staleIfError} that could never take effect, since its user would find that out only during an outage. */
+/** Refuses a pattern of bounded keys or a {@code staleIfError} that could never take effect, since its user would find that out only from the latency or during an outage. */
 record StaleBoundChecks(Values values, List<Violation> violations) {
 
     private static final Duration MAX_BOUND = Duration.ofDays(365);
 
     void check() {
+        List<String> patterns = values.<List<String>>find("sidecar", "boundedKeys").orElse(List.of()).stream()
+                .filter(this::checkPattern)
+                .toList();
         StaleBounds bounds = StaleBounds.of(
-                values.<List<KeyRuleEntry>>find("sidecar", "keyRules").orElse(List.of()));
+                patterns, values.<List<KeyRuleEntry>>find("sidecar", "keyRules").orElse(List.of()));
         for (KeyRuleEntry.WithBound entry : bounds.entries()) {
             checkBound(entry);
             checkCopies(entry);
             if (entry instanceof KeyRuleEntry.ForKeys keys) {
-                checkKeys(keys, bounds.rules());
-            } else if (entry instanceof KeyRuleEntry.ForRule one && one.rule().isStrict()) {
-                add(entry, "a rule with the word bounded", "No copy answers for strict keys, so remove staleIfError.");
+                checkKeys(keys, bounds.keys());
             }
         }
+    }
+
+    /** Returns whether it is a pattern. */
+    private boolean checkPattern(String pattern) {
+        boolean isValid = pattern.length() <= Glob.MAX_LENGTH && !pattern.contains("{customer}");
+        if (!isValid) {
+            violations.add(new Violation(
+                    "sidecar.boundedKeys",
+                    pattern,
+                    "patterns without {customer}, of at most " + Glob.MAX_LENGTH + " characters",
+                    "Write * for the customer, as in *:profile."));
+        }
+        return isValid;
     }
 
     private void checkBound(KeyRuleEntry.WithBound entry) {
@@ -53,19 +68,22 @@ record StaleBoundChecks(Values values, List<Violation> violations) {
         }
     }
 
-    private void checkKeys(KeyRuleEntry.ForKeys entry, KeyRules rules) {
+    private void checkKeys(KeyRuleEntry.ForKeys entry, BoundedKeys keys) {
         if (entry.glob().contains("{customer}")) {
             add(entry, "keys without {customer}", "Write * for the customer, or rule instead of keys.");
-        } else if (isStrict(entry.glob(), rules)) {
-            add(entry, "keys whose reads are bounded", "These keys are strict, so no copy answers for them.");
+        } else if (isStrict(entry.glob(), keys)) {
+            add(
+                    entry,
+                    "keys whose reads are bounded",
+                    "These keys are strict, so no copy answers for them; name them in sidecar.boundedKeys too.");
         }
     }
 
     /** Tries a key with a colon and one without in place of the stars. */
-    private static boolean isStrict(String glob, KeyRules rules) {
+    private static boolean isStrict(String glob, BoundedKeys keys) {
         return Stream.of("x", "x:x")
                 .map(text -> glob.replace("*", text).getBytes(StandardCharsets.UTF_8))
-                .allMatch(key -> rules.map(0, key).strict());
+                .allMatch(key -> keys.of(key, keys.rules().map(0, key)) == BoundedKeys.Caching.NEVER);
     }
 
     private void add(KeyRuleEntry entry, String expected, String remedy) {

@@ -52,11 +52,11 @@ final class CommonOptions {
                 "sidecar.users.*.keyPatterns",
                 "The keys that this user may access, such as `shop-*`; with `%R~` in front, for reading only.");
         sentences.put(
-                "sidecar.defaultMode",
-                "Whether reads may come from the cache (`bounded`) or always see the latest write (`strict`).");
+                "sidecar.boundedKeys",
+                "The keys that [may be stale](guides/redis-clients.md#cached-reads), such as `*:profile`; caches and prefetching serve these, and other reads are strict.");
         sentences.put(
                 "sidecar.stalenessBound",
-                "The maximum age of the data that a `bounded` read returns; raise it to serve more reads from the cache.");
+                "The maximum age of the data that a bounded read returns; raise it to serve more reads from the cache.");
         sentences.put("sidecar.localCache", "The memory that each sidecar uses for its own cache; `0B` turns it off.");
         sentences.put(
                 "executor.concurrency",

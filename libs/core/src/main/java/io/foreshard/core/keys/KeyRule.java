@@ -83,7 +83,7 @@ public final class KeyRule implements Serializable {
         return IntStream.range(0, bytes.length).map(i -> bytes[i] == '*' ? ANY_TEXT : bytes[i] & 0xff);
     }
 
-    /** Whether every read of these keys goes to the home, whatever the connection has chosen. */
+    /** Whether it lacks the word {@code bounded}, so that READONLY does not let a cache answer for its keys. */
     public boolean isStrict() {
         return strict;
     }

@@ -43,6 +43,7 @@ public record Status(
      * @param accessLog the figures of an access log; absent for other parts, and if they are not known
      * @param mode {@code act} or {@code advise}, as the running planner reports it; absent for other parts, and if it is not known
      * @param staleReads how many reads of a region were answered under {@code staleIfError} in the last hour; absent for other parts, and if it is not known
+     * @param distantStrictReads how many reads of a region went to another region in the last hour, because no cache was allowed to answer; absent for other parts, and if it is not known
      */
     public record Part(
             Kind kind,
@@ -52,7 +53,8 @@ public record Status(
             @Nullable Long lagSeconds,
             @Nullable AccessLog accessLog,
             @Nullable String mode,
-            @Nullable Long staleReads) {
+            @Nullable Long staleReads,
+            @Nullable Long distantStrictReads) {
 
         public Part(
                 Kind kind,
@@ -62,7 +64,7 @@ public record Status(
                 @Nullable Long lagSeconds,
                 @Nullable AccessLog accessLog,
                 @Nullable String mode) {
-            this(kind, name, health, text, lagSeconds, accessLog, mode, null);
+            this(kind, name, health, text, lagSeconds, accessLog, mode, null, null);
         }
 
         public Part(

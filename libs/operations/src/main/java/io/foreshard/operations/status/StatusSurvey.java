@@ -24,7 +24,7 @@ import io.foreshard.operations.moves.LiveMoves;
 import io.foreshard.operations.status.Status.Kind;
 import io.foreshard.operations.status.Status.Part;
 import io.foreshard.operations.steps.KeyStep;
-import io.foreshard.partitions.redis.StaleReadCounts;
+import io.foreshard.partitions.redis.ReadCounts;
 import io.foreshard.schemas.DeadLetter;
 import io.foreshard.schemas.codec.Topic;
 import java.time.Duration;
@@ -114,6 +114,10 @@ public record StatusSurvey(
         }
         for (CacheConfiguration cache : configuration.caches().values()) {
             answers.add(askServer(Kind.CACHE, "cache of " + cache.region(), () -> servers.askCache(cache)));
+            if (configuration.sidecar(cache.region()).isPresent()) {
+                String name = "strict reads in " + cache.region();
+                answers.add(ask(Kind.CACHE, name, () -> distantStrictReads(name, cache)));
+            }
             if (configuration.sidecar().staleBounds().isOn()) {
                 String name = "stale reads in " + cache.region();
                 answers.add(ask(Kind.CACHE, name, () -> staleReads(name, cache)));
@@ -162,7 +166,7 @@ public record StatusSurvey(
 
     private Part staleReads(String name, CacheConfiguration cache) {
         Instant now = Instant.now();
-        Optional<StaleReadCounts> counts = servers.staleReads(cache, now);
+        Optional<ReadCounts> counts = servers.readCounts(ReadCounts.Kind.STALE, cache, now);
         boolean isRecent = counts.filter(
                         reads -> reads.latest().plus(STALE_READ_PERIOD).isAfter(now))
                 .isPresent();
@@ -170,8 +174,21 @@ public record StatusSurvey(
                         Words.number(reads.lastHour()) + " in the last hour while a home was unreachable, the latest "
                                 + Words.time(reads.latest(), now))
                 .orElse("none in the last hour");
-        long count = counts.map(StaleReadCounts::lastHour).orElse(0L);
-        return new Part(Kind.CACHE, name, isRecent ? Health.WARNING : Health.OK, text, null, null, null, count);
+        long count = counts.map(ReadCounts::lastHour).orElse(0L);
+        return new Part(Kind.CACHE, name, isRecent ? Health.WARNING : Health.OK, text, null, null, null, count, null);
+    }
+
+    /** Such reads are slow but right, so they cause no warning. */
+    private Part distantStrictReads(String name, CacheConfiguration cache) {
+        long count = servers.readCounts(ReadCounts.Kind.DISTANT_STRICT, cache, Instant.now())
+                .map(ReadCounts::lastHour)
+                .orElse(0L);
+        String text = count == 0
+                ? "none went to another region in the last hour"
+                : Words.number(count)
+                        + " went to another region in the last hour, because no cache was allowed to answer;"
+                        + " sidecar.boundedKeys names the keys that may be stale";
+        return new Part(Kind.CACHE, name, Health.OK, text, null, null, null, null, count);
     }
 
     private Part executors() {

@@ -11,13 +11,25 @@ import redis.clients.jedis.Jedis;
 import redis.clients.jedis.exceptions.JedisException;
 
 /**
- * How many reads of a region were answered under {@code staleIfError} in the last hour. Its sidecars count them in the region's Redis, which they reach while
+ * How many reads of one kind a region has had in the last hour. Its sidecars count them in the region's Redis, which they reach while
  * they are cut off from etcd and Kafka, and which outlasts their restarts. Immutable.
  */
-public record StaleReadCounts(long lastHour, Instant latest) {
+public record ReadCounts(long lastHour, Instant latest) {
 
-    /** A hash with a count for each minute since 1970, and the time of the latest read. */
-    private static final String KEY = CachedCopies.PREFIX + "#stale";
+    /** Which reads are counted. */
+    public enum Kind {
+        /** A copy has answered under {@code staleIfError}. */
+        STALE("#stale"),
+        /** A home in another region has answered, because no cache was allowed to. */
+        DISTANT_STRICT("#strict");
+
+        /** Names a hash with a count for each minute since 1970, and the time of the latest read. */
+        private final String key;
+
+        Kind(String name) {
+            this.key = CachedCopies.PREFIX + name;
+        }
+    }
 
     private static final String LATEST = "latest";
     private static final long MINUTE_MILLIS = 60_000;
@@ -34,12 +46,12 @@ public record StaleReadCounts(long lastHour, Instant latest) {
             """;
 
     /** Returns the command that adds reads. */
-    public static List<String> adding(long reads, long nowMillis) {
+    public static List<String> adding(Kind kind, long reads, long nowMillis) {
         return List.of(
                 "EVAL",
                 ADD,
                 "1",
-                KEY,
+                kind.key,
                 Long.toString(nowMillis / MINUTE_MILLIS),
                 Long.toString(reads),
                 Long.toString(nowMillis));
@@ -50,9 +62,9 @@ public record StaleReadCounts(long lastHour, Instant latest) {
      *
      * @throws StoreException if the cache cannot be read
      */
-    public static Optional<StaleReadCounts> read(CacheConfiguration cache, Region from, Instant now) {
+    public static Optional<ReadCounts> read(Kind kind, CacheConfiguration cache, Region from, Instant now) {
         try (Jedis client = CacheCheck.connect(cache, from)) {
-            Map<String, String> fields = client.hgetAll(KEY);
+            Map<String, String> fields = client.hgetAll(kind.key);
             long firstMinute = now.toEpochMilli() / MINUTE_MILLIS - MINUTES;
             long reads = fields.entrySet().stream()
                     .filter(field -> !field.getKey().equals(LATEST) && Long.parseLong(field.getKey()) >= firstMinute)
@@ -60,7 +72,7 @@ public record StaleReadCounts(long lastHour, Instant latest) {
                     .sum();
             return Optional.ofNullable(fields.get(LATEST))
                     .filter(latest -> reads > 0)
-                    .map(latest -> new StaleReadCounts(reads, Instant.ofEpochMilli(Long.parseLong(latest))));
+                    .map(latest -> new ReadCounts(reads, Instant.ofEpochMilli(Long.parseLong(latest))));
         } catch (JedisException e) {
             throw CacheCheck.unusable(cache, from, e);
         }
