@@ -10,6 +10,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -49,7 +51,7 @@ final class ModelOptions {
             names = "--data",
             paramLabel = "KIND",
             description =
-                    "keys, whose reads copies may answer, or tables, which have no copies (default: keys if the log names several items and has writes)")
+                    "keys, all of which may be stale, or tables, which have no copies (default: strict reads, except for sidecar.boundedKeys of --config)")
     private @Nullable String data;
 
     @Option(
@@ -101,26 +103,26 @@ final class ModelOptions {
                 Objects.requireNonNullElse(roundTrips, usual));
     }
 
-    /** A log with one name for all items may be that of a table group, and in one without writes every copy would last for ever. */
-    Caching caching(AccessLog log, Set<String> tableGroups, double timeFactor, boolean isPlain) {
-        boolean areKeys = data != null
-                ? data.equalsIgnoreCase("keys")
-                : !isPlain
-                        && log.hasWrites()
-                        && log.accesses().stream()
-                                        .map(access -> access.item().itemId())
-                                        .distinct()
-                                        .limit(2)
-                                        .count()
-                                > 1;
-        if (!areKeys) {
+    /**
+     * As in the product, reads are strict unless the user has said otherwise.
+     *
+     * @param mayBeStale whether the configuration lets caches answer for an item
+     */
+    Caching caching(AccessLog log, Set<String> tableGroups, Predicate<ItemId> mayBeStale, double timeFactor) {
+        Set<ItemId> cacheable = "tables".equalsIgnoreCase(data)
+                ? Set.of()
+                : log.accesses().stream()
+                        .map(Access::item)
+                        .distinct()
+                        .filter(item -> !tableGroups.contains(item.itemId()))
+                        .filter(item -> data != null || mayBeStale.test(item))
+                        .collect(Collectors.toSet());
+        if (cacheable.isEmpty()) {
             return Caching.NONE;
         }
         SidecarSettings shipped = SettingRecords.defaults(SidecarSettings.class);
-        boolean wholeCustomers = data != null;
         return new Caching(
-                item -> !tableGroups.contains(item.itemId())
-                        && (wholeCustomers || !item.itemId().equals(ItemId.WHOLE_CUSTOMER)),
+                cacheable::contains,
                 cacheTime == null ? shipped.cacheTimeToLive() : DurationText.parse(cacheTime),
                 shipped.standingCopies(),
                 timeFactor);

@@ -165,8 +165,8 @@ public final class Notes {
                         : "The log reaches the planner after " + DurationText.format(assumptions.logDelay()) + ".");
         notes.add(
                 hasCopies
-                        ? "Copies answer reads, as they do for keys behind the sidecar; give --data tables for table groups, and --round-trips 1 with it for strict keys. The figures of the rules and the customers count such reads as remote."
-                        : "No cache or copy answers a read, as with table groups; give --data keys for keys behind the sidecar.");
+                        ? "Copies answer the reads of keys that may be stale, which the sidecar does only for those in sidecar.boundedKeys. The figures of the rules and the customers count such reads as remote."
+                        : "No cache or copy answers a read, since reads are strict by default. If keys may be stale, name them in sidecar.boundedKeys of --config, or give --data keys for all.");
         if (!hasCopies && assumptions.roundTripsPerAccess() == 1) {
             notes.add(
                     "A request to tables usually takes several round trips, so moves pay sooner; --data tables assumes that.");

@@ -1,9 +1,11 @@
 package io.foreshard.whatif;
 
+import io.foreshard.configuration.BoundedKeys;
 import io.foreshard.configuration.ConfigurationException;
 import io.foreshard.configuration.ConfigurationLoader;
 import io.foreshard.configuration.PolicyConfiguration;
 import io.foreshard.configuration.document.ConfigurationDocument;
+import io.foreshard.core.ItemId;
 import io.foreshard.core.Region;
 import io.foreshard.core.Topology;
 import io.foreshard.core.placement.PlacementSettings;
@@ -18,6 +20,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.concurrent.Callable;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -143,7 +146,7 @@ public final class WhatIf implements Callable<Integer> {
                 ? cost
                 : configurations.get(0).planner().placement().moveCostRoundTrips();
         StrategyCosts strategies = new StrategyCosts(log, topology, move, assumptions, input::log);
-        Caching caching = model.caching(log, tableGroups(), timeFactor(), isPlain());
+        Caching caching = model.caching(log, tableGroups(), mayBeStale(), timeFactor());
         ThresholdReplay threshold = new ThresholdReplay(
                 new StrategyCosts(log, topology, move, assumptions, input::log),
                 settings(configurations.get(0)),
@@ -192,6 +195,15 @@ public final class WhatIf implements Callable<Integer> {
                 .mapToDouble(file -> ConfigurationDocument.read(file).timeFactor())
                 .findFirst()
                 .orElse(1);
+    }
+
+    /** The first configuration decides for all replays, as it does for the time. */
+    private Predicate<ItemId> mayBeStale() {
+        if (policies.isEmpty()) {
+            return item -> false;
+        }
+        BoundedKeys keys = ConfigurationDocument.read(policies.get(0)).boundedKeys();
+        return item -> keys.of(item) == BoundedKeys.Caching.BY_DEFAULT;
     }
 
     private Set<String> tableGroups() {

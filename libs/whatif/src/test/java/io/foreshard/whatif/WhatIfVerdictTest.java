@@ -125,7 +125,7 @@ class WhatIfVerdictTest {
 
     /** Every hour, us-east writes two items twice each, and eu-west then reads each once. Only its first two reads wait if there are standing copies. */
     @Test
-    void copiesAreRecommendedForKeysAndGetNoCreditForTableGroups() throws IOException {
+    void copiesAreRecommendedOnlyForKeysThatMayBeStale() throws IOException {
         StringBuilder rows = new StringBuilder("time,customer,item,region,operation\n");
         for (int i = 0; i < 300; i++) {
             rows.append(1_767_254_400 + 600 * i)
@@ -133,7 +133,14 @@ class WhatIfVerdictTest {
                     .append(i % 6 < 4 ? "us-east,WRITE\n" : "eu-west,READ\n");
         }
         String log = Files.writeString(folder.resolve("keys.csv"), rows).toString();
-        JsonNode keys = answer(log);
+        assertEquals(4, answer(log).path("steps").size(), "reads are strict, so no row has a cache");
+        Path carts = Files.writeString(folder.resolve("carts.yaml"), "sidecar: {boundedKeys: ['*:cart']}");
+        assertEquals(
+                (1 + 50) / 300.0,
+                answer(log, "--config=" + carts).at("/steps/3/waiting_share").asDouble(),
+                "the first read of the cart waits, and each one of the list");
+
+        JsonNode keys = answer(log, "--data=keys");
         assertEquals("COPIES", keys.at("/verdict/recommendation").asText());
         assertEquals(100 / 300.0, keys.at("/steps/2/waiting_share").asDouble());
         assertEquals(2 / 300.0, keys.at("/steps/3/waiting_share").asDouble());
