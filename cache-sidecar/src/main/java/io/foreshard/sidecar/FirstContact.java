@@ -5,6 +5,7 @@ import io.foreshard.configuration.Endpoint;
 import io.foreshard.controlplane.client.ControlPlaneException;
 import io.foreshard.controlplane.client.EtcdClient;
 import io.foreshard.controlplane.client.StepRecord;
+import io.foreshard.controlplane.controls.PartitionRegions;
 import io.foreshard.controlplane.shardmap.ShardMapReader;
 import io.foreshard.core.DefaultRule;
 import io.foreshard.core.PartitionId;
@@ -86,14 +87,14 @@ final class FirstContact {
     }
 
     /**
-     * Waits while etcd lacks a step of {@code foreshard init}. Returns false if etcd stops answering. The sidecar then starts as in any outage: it uses only
+     * Waits while etcd lacks a step of {@code foreshard init}, or refuses the region of a partition. Returns false if etcd stops answering. The sidecar then starts as in any outage: it uses only
      * stores that have their steps, and checks etcd when that is back.
      */
-    static boolean awaitSteps(EtcdClient etcd) throws InterruptedException {
+    static boolean awaitSteps(EtcdClient etcd, Topology topology) throws InterruptedException {
         LimitedLog waiting = LimitedLog.oncePerOutage(LOG);
         try {
-            while (new StepRecord(etcd).lacksStep()) {
-                waiting.warn("not starting, because etcd lacks a step of this release; run foreshard init");
+            for (Optional<String> why = obstacle(etcd, topology); why.isPresent(); why = obstacle(etcd, topology)) {
+                waiting.warn("not starting, because {}", why.get());
                 TimeUnit.NANOSECONDS.sleep(ASK_EVERY.toNanos());
             }
             return true;
@@ -101,6 +102,12 @@ final class FirstContact {
             LOG.warn("starting without etcd: {}", e.getMessage());
             return false;
         }
+    }
+
+    private static Optional<String> obstacle(EtcdClient etcd, Topology topology) {
+        return new StepRecord(etcd).lacksStep()
+                ? Optional.of("etcd lacks a step of this release; run foreshard init")
+                : new PartitionRegions(etcd, topology).admitProcess();
     }
 
     private static Optional<DefaultRule> nearestRule(SidecarStores stores, Duration timeout)

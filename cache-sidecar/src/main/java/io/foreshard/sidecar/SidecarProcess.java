@@ -192,7 +192,7 @@ final class SidecarProcess implements Service {
         Duration timeout = FirstContact.timeout(topology, region);
         boolean etcdAnswers =
                 FirstContact.awaitRule(map, configuration.etcd().endpointsFrom(region), partitions, timeout)
-                        && FirstContact.awaitSteps(etcd);
+                        && FirstContact.awaitSteps(etcd, configuration.toTopology());
         SessionLease lease = resources.add(new SessionLease(etcd, leaseTime, LEASE_MARGIN).startInBackground());
         metrics.watch(region, lease);
         Set<PartitionId> reached =

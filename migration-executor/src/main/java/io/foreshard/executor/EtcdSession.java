@@ -9,6 +9,7 @@ import io.foreshard.controlplane.client.SessionLease;
 import io.foreshard.controlplane.client.StepRecord;
 import io.foreshard.controlplane.controls.ControlKeys;
 import io.foreshard.controlplane.controls.OperatorControls;
+import io.foreshard.controlplane.controls.PartitionRegions;
 import io.foreshard.controlplane.members.Election;
 import io.foreshard.controlplane.members.Membership;
 import io.foreshard.controlplane.migrations.CleanUpObstacles;
@@ -46,6 +47,7 @@ final class EtcdSession {
     private final Resources resources;
     private final EtcdClient client;
     private final ControlPlane plane;
+    private final PartitionRegions regions;
 
     private volatile Optional<DefaultRule> rule = Optional.empty();
     private volatile OperatorControls controls = OperatorControls.NONE;
@@ -57,6 +59,7 @@ final class EtcdSession {
         this.options = StartOptions.ofExecutor(configuration);
         this.resources = resources;
         this.client = resources.add(EtcdClient.open(ConfiguredEtcd.options(configuration.etcd(), self.region())));
+        this.regions = new PartitionRegions(client, configuration.toTopology());
         Duration ttl = Duration.ofSeconds(
                 Math.max(1, configuration.executor().leaseTimeToLive().toSeconds()));
         Duration quarter = ttl.dividedBy(4);
@@ -124,6 +127,9 @@ final class EtcdSession {
     private Optional<DefaultRule> ruleAfterAllSteps() {
         Optional<DefaultRule> found = plane.map().rule();
         new StepRecord(client).requireAll();
+        regions.admitProcess().ifPresent(refusal -> {
+            throw new ControlPlaneException(ControlPlaneException.Code.BROKEN, refusal);
+        });
         return found;
     }
 

@@ -40,6 +40,7 @@ import io.foreshard.core.store.StoreCommand;
 import io.foreshard.operations.steps.KeyStep;
 import io.foreshard.partitions.AsyncPartitionStore;
 import io.foreshard.runtime.Resources;
+import io.foreshard.schemas.PlacementPolicy;
 import io.foreshard.servers.Await;
 import io.foreshard.servers.ChildProcess;
 import io.foreshard.servers.PostgresServer;
@@ -112,7 +113,8 @@ class InitStepsIT {
             assertEquals(List.of(), Membership.list(etcd));
 
             assertEquals(
-                    List.of("etcd 1", "ap-1 1", "eu-1 1", "us-1 1", "etcd 2", "etcd 3", "etcd 4", "etcd 5"), init());
+                    List.of("etcd 1", "ap-1 1", "eu-1 1", "us-1 1", "etcd 2", "etcd 3", "etcd 4", "etcd 5", "etcd 6"),
+                    init());
 
             awaitLog(executor, "takes requests");
         }
@@ -198,7 +200,7 @@ class InitStepsIT {
         assertRefused(REMEDY, "policy", "list");
         succeed("policy", "remove", "gone");
 
-        assertEquals(List.of("etcd 3", "etcd 4", "etcd 5"), init());
+        assertEquals(List.of("etcd 3", "etcd 4", "etcd 5", "etcd 6"), init());
         assertEquals(List.of("kept"), new PolicyRegister(etcd).read().names());
     }
 
@@ -211,7 +213,7 @@ class InitStepsIT {
         delete(keys.initStep());
         Instant before = Instant.now().minusMillis(1);
 
-        assertEquals(List.of("etcd 1", "etcd 2", "etcd 3", "etcd 4", "etcd 5"), init());
+        assertEquals(List.of("etcd 1", "etcd 2", "etcd 3", "etcd 4", "etcd 5", "etcd 6"), init());
 
         var pauses = new ControlKeys(etcd).entries();
         assertEquals(
@@ -220,6 +222,37 @@ class InitStepsIT {
         assertEquals(Optional.of(Instant.ofEpochMilli(1000)), pauses.get(0).since());
         assertTrue(pauses.get(1).since().orElseThrow().isAfter(before));
         assertTrue(new ControlKeys(etcd).read().allPaused());
+    }
+
+    @Test
+    void the_policies_of_release_0_6_keep_their_meaning_and_those_of_this_release_get_no_exemption() throws Exception {
+        RawPolicyTopic topic = new RawPolicyTopic(configuration);
+        topic.publish(earlierPolicy("wide", "at-*", "eu-west"));
+        topic.publish(earlierPolicy("narrow", "at-1*", "us-east"));
+        topic.publish(earlierPolicy("narrowest", "at-12", "eu-west"));
+        succeed("policy", "set", "today", "--customers", "at-2", "--regions", "eu-west,us-east");
+        delete(keys.initStep());
+
+        assertTrue(init().contains("etcd 6"));
+
+        assertEquals(
+                List.of(
+                        "exempt from wide: customers at-1*, by policy narrow: only in us-east",
+                        "exempt from narrow: customers at-12, by policy narrowest: only in eu-west"),
+                Outcome.of(file, "policy", "list")
+                        .out()
+                        .lines()
+                        .filter(line -> line.startsWith("exempt"))
+                        .toList());
+        List.of("today", "wide", "narrow", "narrowest").forEach(name -> succeed("policy", "remove", name));
+    }
+
+    private static PlacementPolicy earlierPolicy(String name, String customers, String region) {
+        return PlacementPolicy.newBuilder()
+                .setId(name)
+                .setCustomerPattern(customers)
+                .setAllowedRegions(List.of(region))
+                .build();
     }
 
     /** The executor stands for processes that have stayed up, while the region's sidecar waits for the steps. */
@@ -232,7 +265,7 @@ class InitStepsIT {
         succeed("map", "restore");
         assertRefused(REMEDY, "pause");
 
-        assertEquals(List.of("etcd 1", "etcd 2", "etcd 3", "etcd 4", "etcd 5"), init());
+        assertEquals(List.of("etcd 1", "etcd 2", "etcd 3", "etcd 4", "etcd 5", "etcd 6"), init());
         succeed("pause");
     }
 

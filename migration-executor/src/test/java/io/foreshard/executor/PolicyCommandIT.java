@@ -4,6 +4,7 @@ import static io.foreshard.executor.Outcome.assertFields;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -14,9 +15,11 @@ import io.foreshard.configuration.policies.PoliciesInForce;
 import io.foreshard.configuration.policies.PolicyJson;
 import io.foreshard.controlplane.client.ConfiguredEtcd;
 import io.foreshard.controlplane.client.EtcdClient;
+import io.foreshard.controlplane.client.EtcdKeys;
 import io.foreshard.controlplane.client.Ops;
 import io.foreshard.controlplane.client.SessionLease;
 import io.foreshard.controlplane.controls.ListeningAddress;
+import io.foreshard.controlplane.controls.PartitionRegions;
 import io.foreshard.controlplane.controls.PolicyAcks;
 import io.foreshard.controlplane.controls.PolicyRegister;
 import io.foreshard.controlplane.controls.SnapshotAcks;
@@ -27,6 +30,7 @@ import io.foreshard.core.policy.OperatorPolicy;
 import io.foreshard.core.policy.PolicyVersions;
 import io.foreshard.core.recovery.PolicySnapshotHead;
 import io.foreshard.operations.Servers;
+import io.foreshard.operations.actions.KnownPolicies;
 import io.foreshard.partitions.AsyncPartitionStore;
 import io.foreshard.partitions.PolicySnapshotSlot;
 import io.foreshard.runtime.Ticker;
@@ -49,6 +53,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
@@ -101,7 +106,7 @@ class PolicyCommandIT {
         assertEquals(
                 "in force: de: customers de-*: only in eu-west, cooldown 1h\n",
                 succeed("policy", "set", "de", "--customers", "de-*", "--regions", "eu-west", "--cooldown", "1h"));
-        succeed("policy", "set", "vip", "--customers", "de-vip", "--items", "cart", "--pin", "us-1");
+        succeed("policy", "set", "vip", "--customers", "de-vip", "--items", "cart", "--pin", "us-1", "--exempt");
         assertTrue(succeed("policy", "list").contains("vip: customers de-vip, items cart: pinned to us-1"));
         JsonNode listed = new ObjectMapper().readTree(succeed("policy", "list", "--json"));
         assertEquals("de", listed.get(0).get("id").asText());
@@ -119,7 +124,7 @@ class PolicyCommandIT {
         assertEquals(true, other.at("/regions/eu-west/home").asBoolean(false));
         assertTrue(succeed("policy", "test", "fr-1:x").startsWith("policy  none"));
 
-        succeed("policy", "set", "de", "--customers", "de-*", "--regions", "eu-west,us-east");
+        succeed("policy", "set", "de", "--customers", "de-*", "--regions", "eu-west,us-east", "--exempt");
         assertTrue(succeed("policy", "show", "de").startsWith("de: customers de-*: only in eu-west, us-east\n"));
         succeed("policy", "remove", "de");
         Outcome gone = run("policy", "show", "de");
@@ -134,7 +139,7 @@ class PolicyCommandIT {
     void a_narrower_policy_keeps_the_regions_unless_it_is_exempt() throws Exception {
         succeed("policy", "set", "at", "--customers", "at-*", "--regions", "eu-west");
         assertEquals(
-                "in force: slow: customers at-2: cooldown 1h, regions and pin of wider policies\nkeeps at for customers at-*: only in eu-west\n",
+                "in force: slow: customers at-2: cooldown 1h\nkeeps at for customers at-*: only in eu-west\n",
                 succeed("policy", "set", "slow", "--customers", "at-2", "--cooldown", "1h"));
         assertFalse(allowsCopiesInAmerica("at-2:x"));
 
@@ -143,16 +148,85 @@ class PolicyCommandIT {
 
         String exemption = "exempt from at: customers at-2, by policy slow: in any region\n";
         assertEquals(
-                "warning: " + exemption,
-                run("policy", "set", "slow", "--customers", "at-2", "--exempt").err());
+                new Outcome(0, "in force: slow: customers at-2: exempt from at\n" + exemption, ""),
+                run("policy", "set", "slow", "--customers", "at-2", "--exempt"));
         assertTrue(allowsCopiesInAmerica("at-2:x"));
         assertTrue(succeed("policy", "list").endsWith(exemption));
         assertTrue(succeed("policy", "violations", "at").endsWith(exemption));
         succeed("policy", "remove", "slow");
-        assertTrue(run("policy", "set", "at", "--customers", "at-*", "--cooldown", "1h")
-                .err()
-                .contains("only in eu-west, which has ended"));
+
+        succeed("policy", "set", "carts", "--customers", "*", "--items", "cart", "--regions", "eu-west,us-east");
+        assertFalse(allowsCopiesInAmerica("at-2:cart"));
+        succeed("policy", "remove", "carts");
+        Outcome replaced = run("policy", "set", "at", "--customers", "at-*", "--cooldown", "1h");
+        assertEquals(1, replaced.code());
+        assertTrue(replaced.err().contains("policy at (") && replaced.err().contains("--exempt"), replaced::toString);
+        assertFalse(allowsCopiesInAmerica("at-2:x"));
+        succeed("policy", "set", "at", "--customers", "at-*", "--cooldown", "1h", "--exempt-from", "at");
+        assertTrue(allowsCopiesInAmerica("at-2:x"));
         succeed("policy", "remove", "at");
+    }
+
+    @Test
+    void a_partition_gets_a_region_that_a_policy_allows_only_if_the_operator_confirms_it() throws IOException {
+        succeed("policy", "set", "europe", "--customers", "eu-*", "--regions", "eu-west");
+        Path edited = servers.folder.resolve("edited.yaml");
+        ConfigurationDocument document = ConfigurationDocument.read(file).set("partitions.us-1.region", "eu-west");
+        document.write(edited);
+        try (EtcdClient client = etcd()) {
+            var regions = new PartitionRegions(
+                    client, document.toConfiguration(Map.of()).toTopology());
+            String refusal = "partition us-1 was in us-east, which policy europe forbids";
+            assertTrue(regions.admitProcess().orElseThrow().startsWith(refusal));
+            Outcome refused = Outcome.of(edited, "init");
+            assertTrue(refused.code() == 1 && refused.out().contains(refusal), refused::toString);
+
+            Outcome confirmed = Outcome.of(edited, "init", "--relocated", "us-1");
+            assertEquals(0, confirmed.code(), confirmed::toString);
+            assertEquals(Optional.empty(), regions.admitProcess());
+        } finally {
+            succeed("policy", "remove", "europe");
+            succeed("init");
+        }
+    }
+
+    @Test
+    void a_command_decides_by_the_result_of_one_that_has_begun_before() {
+        PlacementPolicy first = PlacementPolicy.newBuilder()
+                .setId("both")
+                .setCustomerPattern("both-*")
+                .setAllowedRegions(List.of("eu-west"))
+                .build();
+        CompletableFuture<Outcome> second = new CompletableFuture<>();
+        try (Servers reached = new Servers(configuration, TestServers.EU)) {
+            new KnownPolicies(reached).change(before -> {
+                var unused = second.completeAsync(
+                        () -> run("policy", "set", "both", "--customers", "both-*", "--cooldown", "1h"));
+                assertThrows(TimeoutException.class, () -> second.get(2, TimeUnit.SECONDS));
+                return Map.of("both", Optional.of(first));
+            });
+        }
+        assertTrue(second.join().err().contains("this would allow what policy both"), second.join()::toString);
+        succeed("policy", "remove", "both");
+    }
+
+    @Test
+    void policies_that_release_0_6_would_misread_wait_until_it_has_ended() {
+        succeed("policy", "set", "wide", "--customers", "old-*", "--regions", "eu-west");
+        String[] narrow = {"policy", "set", "narrow", "--customers", "old-1", "--regions", "eu-west,us-east"};
+        try (EtcdClient client = etcd();
+                SessionLease lease = lease(client)) {
+            String ack = "{\"v\":1,\"name\":\"old\",\"lease\":1,\"revision\":1,\"fences\":[]}";
+            client.change(
+                    "acknowledge as release 0.6",
+                    List.of(),
+                    Ops.putUnderLease(client.keys().policyAcks() + "1", EtcdKeys.bytes(ack), lease.require()));
+            Outcome refused = run(narrow);
+            assertTrue(refused.code() == 1 && refused.err().contains("executor old"), refused::toString);
+        }
+        succeed(narrow);
+        succeed("policy", "remove", "narrow");
+        succeed("policy", "remove", "wide");
     }
 
     @Test
@@ -318,7 +392,7 @@ class PolicyCommandIT {
 
             new SnapshotAcks(reached.etcd()).forget(store.id()); // as an etcd does that is restored
             store.stamps().snapshot().extendLease(Duration.ofSeconds(3));
-            succeed("policy", "set", "late", "--customers", "later-*", "--exclude");
+            succeed("policy", "set", "late", "--customers", "later-*", "--exclude", "--exempt");
             assertEquals(Duration.ZERO, store.stamps().snapshot().remainingLease());
             assertEquals(
                     "later-*",
@@ -332,7 +406,7 @@ class PolicyCommandIT {
 
             servers.ap.stop();
             try {
-                assertOnlyStrictChangeFails("the snapshot in partition ap-1 has revision");
+                assertMissing("the snapshot in partition ap-1 has revision");
                 assertEquals("forgotten: the snapshot in partition ap-1\n", succeed("policy", "forget", "ap-1"));
                 succeed("policy", "remove", "late");
             } finally {
@@ -359,16 +433,6 @@ class PolicyCommandIT {
         }
     }
 
-    private void assertOnlyStrictChangeFails(String line) {
-        Outcome usual = run("policy", "set", "late", "--customers", "a*", "--exclude", "--timeout", "0");
-        assertEquals(0, usual.code(), usual::toString);
-        assertTrue(usual.out().startsWith("in force") && usual.err().contains(line), usual::toString);
-
-        Outcome strict = run("policy", "set", "late", "--customers", "b*", "--exclude", "--timeout", "0", "--strict");
-        assertEquals(3, strict.code(), strict::toString);
-        assertTrue(strict.out().contains("missing: " + line), strict::toString);
-    }
-
     private void assertSidecarThatJoinsDuringReadLeaseIsMissing(EtcdClient etcd, AsyncPartitionStore store) {
         try (SessionLease lease = lease(etcd)) {
             PolicySnapshotSlot slot = store.stamps().snapshot();
@@ -386,7 +450,7 @@ class PolicyCommandIT {
     }
 
     private void assertMissing(String line) {
-        Outcome set = run("policy", "set", "late", "--customers", "late-*", "--exclude", "--timeout", "0");
+        Outcome set = run("policy", "set", "late", "--customers", "late*", "--exclude", "--timeout", "0");
         assertEquals(3, set.code(), set.out() + set.err());
         assertTrue(
                 set.out().startsWith("stored, but not confirmed: late")

@@ -115,10 +115,19 @@ class PolicyEnforcementIT {
     }
 
     private void allow(String region) {
-        Outcome excluded =
-                run("policy", "set", "only", "--customers", EXCLUDED + "*", "--regions", region, "--exclude");
+        Outcome excluded = run(
+                "policy",
+                "set",
+                "only",
+                "--customers",
+                EXCLUDED + "*",
+                "--regions",
+                region,
+                "--exclude",
+                "--exempt-from",
+                "only,de");
         assertEquals(0, excluded.code(), excluded.out());
-        Outcome all = run("policy", "set", "de", "--customers", "de-*", "--regions", region);
+        Outcome all = run("policy", "set", "de", "--customers", "de-*", "--regions", region, "--exempt");
         assertEquals(0, all.code(), all.out());
     }
 

@@ -53,10 +53,13 @@ class RegionPoliciesTest {
     }
 
     @Test
-    void the_narrowest_policy_counts() {
+    void only_an_exemption_lifts_a_wider_policy() {
         know(
                 policy("all", "*", List.of("eu-west")),
-                policy("us", "us-*", null),
+                policy("both", "c*", List.of("eu-west", "us-east")),
+                PlacementPolicy.newBuilder(policy("us", "us-*", null))
+                        .setExemptFrom(List.of("all"))
+                        .build(),
                 policy("vip", "us-vip", List.of("eu-west")));
         assertFalse(allows("c:x"));
         assertTrue(allows("us-1:x"));

@@ -14,18 +14,24 @@ export function policiesPage() {
       card('In force', policies.value && plural(policies.value.length, 'rule'),
         loaded(policies, all => all.length === 0 ? empty('There is no policy, so every item may live in any region.') : policyTable(session, all)),
         h('p', {class: 'soft small note'},
-          'Policies restrict where data may be. ', h('code', {}, 'foreshard policy'), ' changes them, and a customer\'s page shows the one that applies.')),
+          'An item may be only where all of its policies allow it. ', h('code', {}, 'foreshard policy'), ' changes them, and a customer\'s page shows those that apply.')),
     ],
   };
 }
 
+function residency(session, {pinnedPartition, regions, partlyRestrictedBy}) {
+  const places = pinnedPartition && regions?.length !== 0 ? [pinnedPartition] : regions;
+  return h('div', {},
+    places?.length > 0 ? places.map(name => [place(session, name), ' ']) : h('span', {class: 'soft'}, places ? 'no region' : 'any region'),
+    partlyRestrictedBy.length > 0 && h('div', {class: 'soft small'}, `less where ${visible(partlyRestrictedBy.join(' or '))} applies`));
+}
+
 function policyTable(session, policies) {
-  const places = policy => policy.pinnedPartition ? [policy.pinnedPartition] : policy.regions;
   return table([
     ['Name', policy => h('strong', {}, visible(policy.name)), 'name'],
     ['Customers', policy => id(policy.customers), 'labelled'],
     ['Items', policy => id(policy.items), 'labelled'],
-    ['Allowed in', policy => places(policy)?.map(name => [place(session, name), ' ']) ?? h('span', {class: 'soft'}, 'any region'), 'labelled'],
+    ['Allowed in', policy => residency(session, policy), 'labelled'],
     ['Effect', policy => sentence(capitalized(policy.demands)), 'text soft'],
     ['Changed', policy => policy.updated && time(policy.updated), 'nowrap labelled'],
   ], policies, policy => policy.name);

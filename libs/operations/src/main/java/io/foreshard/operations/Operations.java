@@ -10,6 +10,7 @@ import io.foreshard.controlplane.migrations.MigrationRecordWatch;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.Region;
 import io.foreshard.core.migration.StoredRecord;
+import io.foreshard.core.policy.PolicySet;
 import io.foreshard.core.store.StoreException;
 import io.foreshard.operations.actions.ActionResult;
 import io.foreshard.operations.actions.Author;
@@ -182,9 +183,11 @@ public final class Operations implements AutoCloseable {
 
     /** Returns the policies in force, ordered by name. */
     public List<Policy> policies() {
-        return guarded(() -> policies.read().byId().values().stream()
-                .map(KnownPolicies::describe)
-                .toList());
+        KnownPolicies.Content content = guarded(policies::read);
+        PolicySet all = content.toPolicySet();
+        return content.byId().values().stream()
+                .map(policy -> Policy.among(policy, all))
+                .toList();
     }
 
     /** Lets migrations copy the item, but not switch its home. */

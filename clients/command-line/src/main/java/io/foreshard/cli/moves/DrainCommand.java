@@ -13,6 +13,7 @@ import io.foreshard.controlplane.homes.EvacuationRegister.Progress;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.policy.AllowedHomes;
 import io.foreshard.core.policy.OperatorPolicy;
+import io.foreshard.core.policy.ResidencyConflicts;
 import io.foreshard.core.store.StoreException;
 import io.foreshard.partitions.AsyncPartitionStore;
 import io.foreshard.partitions.StoreGate;
@@ -25,6 +26,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -137,13 +139,18 @@ public final class DrainCommand extends DeploymentCommand {
             throw new CommandFailure("no other partition could take the customers of " + id + "; nothing was changed");
         }
         AllowedHomes homes = new AllowedHomes(configuration.toTopology());
-        for (OperatorPolicy policy :
-                new PolicyRecords(deployment).read().toPolicySet().deciding()) {
-            if (homes.allows(policy, id) && homes.of(policy).stream().noneMatch(stays)) {
-                throw new CommandFailure("policy " + policy.id() + " allows no other partition than " + id
-                        + " that is not drained; change the policy or add a partition first. Nothing was changed");
-            }
-        }
+        List<PartitionId> staying =
+                configuration.partitions().keySet().stream().filter(stays).toList();
+        new ResidencyConflicts(new PolicyRecords(deployment).read().toPolicySet(), homes)
+                .among(staying)
+                .filter(group -> group.stream().allMatch(policy -> homes.allows(policy, id)))
+                .findFirst()
+                .ifPresent(group -> {
+                    throw new CommandFailure("policy "
+                            + group.stream().map(OperatorPolicy::id).collect(Collectors.joining(" with "))
+                            + " allows no other partition than " + id
+                            + " that is not drained; change the policy or add a partition first. Nothing was changed");
+                });
     }
 
     private int follow(EtcdClient client, AsyncPartitionStore store) throws InterruptedException {

@@ -3,6 +3,7 @@ package io.foreshard.cli.policy;
 import io.foreshard.cli.CommandFailure;
 import io.foreshard.cli.DeploymentCommand;
 import io.foreshard.configuration.policies.PoliciesInForce;
+import io.foreshard.core.policy.AllowedHomes;
 import io.foreshard.core.policy.OperatorPolicy;
 import io.foreshard.operations.Servers;
 import io.foreshard.operations.actions.KnownPolicies;
@@ -10,10 +11,11 @@ import io.foreshard.operations.actions.PolicyConfirmation;
 import io.foreshard.runtime.VisibleText;
 import io.foreshard.schemas.PlacementPolicy;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -22,8 +24,8 @@ import picocli.CommandLine.Option;
 @Command(
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
-            "0:Every executor, sidecar and table group obeys the change, unless a warning names a store.",
-            "1:An error.",
+            "0:Every executor, sidecar, table group and snapshot in a store has the change.",
+            "1:An error, or the change was refused.",
             "2:Wrong use.",
             "3:The change is stored, but those that are named have not confirmed it."
         })
@@ -32,62 +34,49 @@ abstract class ChangeCommand extends DeploymentCommand {
     private static final int UNCONFIRMED = 3;
     private static final int MAX_TIMEOUT_SECONDS = 3_600;
 
-    /** This is enough for a store that works, even if a sidecar has just borrowed its snapshot. */
-    private static final Duration SNAPSHOTS_TIMEOUT = Duration.ofSeconds(15);
-
     @Option(
             names = "--timeout",
             paramLabel = "SECONDS",
             description = "How long to wait for the processes; default: ${DEFAULT-VALUE}")
     private long timeoutSeconds = 30;
 
-    @Option(
-            names = "--strict",
-            description =
-                    "Exit with 3 instead of warning if a store keeps earlier policies for sidecars that start during an outage.")
-    private boolean strict;
+    /** @param missing a line for each process, fence or snapshot that has not confirmed the change */
+    record Change(PolicyRecords.Content after, List<String> missing) {}
 
-    /** @param missing a line for each process or fence that has not confirmed the change */
-    record Change(PolicyRecords.Content before, PolicyRecords.Content after, List<String> missing) {}
-
-    /** @param replacement gets the present policies, and returns the new one of this name, or empty to remove it */
-    final Change change(String name, Function<PolicyRecords.Content, Optional<PlacementPolicy>> replacement)
+    /**
+     * @param mayLoosen whether a new policy may allow more than the one that it replaces
+     * @param replacement gets the present policies, and returns the new one of this name, or empty to remove it
+     */
+    final Change change(
+            String name, boolean mayLoosen, Function<PolicyRecords.Content, Optional<PlacementPolicy>> replacement)
             throws InterruptedException {
         if (timeoutSeconds < 0 || timeoutSeconds > MAX_TIMEOUT_SECONDS) {
             throw wrongUse("--timeout " + timeoutSeconds + ": expected 0 to " + MAX_TIMEOUT_SECONDS);
         }
         try (Servers servers = deployment.servers().toleratingMissingSteps()) {
             KnownPolicies policies = new KnownPolicies(servers);
-            PolicyRecords.Content before = new PolicyRecords.Content(policies.read());
-            if (!before.known().unread().isEmpty()) {
-                throw new CommandFailure("nothing was changed: "
-                        + String.join("; ", before.known().unread()));
-            }
-            PlacementPolicy policy = replacement.apply(before).orElse(null);
-            new PolicyRecords(deployment).requireCompaction();
-            long revision = policies.change(name, policy);
-            List<String> missing = awaitConfirmation(servers, revision);
+            PolicyConfirmation confirmation = new PolicyConfirmation(servers);
+            Map<String, Optional<PlacementPolicy>> decided = new HashMap<>();
+            long revision = policies.change(before -> {
+                Optional<PlacementPolicy> policy = replacement.apply(new PolicyRecords.Content(before));
+                new ChangeReview(before, name, policy.orElse(null), new AllowedHomes(servers.topology()))
+                        .refusal(mayLoosen, confirmation.processesOfEarlierRelease())
+                        .ifPresent(why -> {
+                            throw new CommandFailure("nothing was changed: " + VisibleText.of(why));
+                        });
+                new PolicyRecords(deployment).requireCompaction();
+                decided.put(name, policy);
+                return decided;
+            });
+            List<String> missing = confirmation.await(revision, Duration.ofSeconds(timeoutSeconds));
             PolicyRecords.Content after = new PolicyRecords.Content(policies.read());
+            PlacementPolicy policy =
+                    decided.getOrDefault(name, Optional.empty()).orElse(null);
             if (!demands(policy).equals(demands(after.byId().get(name)))) {
                 throw new CommandFailure("policy '" + name + "' was changed again by somebody else");
             }
-            return new Change(before, after, missing);
+            return new Change(after, missing);
         }
-    }
-
-    private List<String> awaitConfirmation(Servers servers, long revision) throws InterruptedException {
-        Duration timeout = Duration.ofSeconds(timeoutSeconds);
-        PolicyConfirmation.Unconfirmed left =
-                new PolicyConfirmation(servers).await(revision, timeout, strict ? timeout : SNAPSHOTS_TIMEOUT);
-        if (strict) {
-            return Stream.concat(left.processes().stream(), left.snapshots().stream())
-                    .toList();
-        }
-        left.snapshots()
-                .forEach(line -> err().println(
-                                "warning: a sidecar that was started without etcd and Kafka may go by earlier policies: "
-                                        + VisibleText.of(line)));
-        return left.processes();
     }
 
     private static Optional<OperatorPolicy> demands(@Nullable PlacementPolicy policy) {

@@ -29,9 +29,7 @@ import picocli.CommandLine.Parameters;
         })
 public final class PolicyCommand extends CommandGroup {
 
-    @Command(
-            name = "list",
-            description = "Shows all policies in force, and which of them exempt items from wider ones.")
+    @Command(name = "list", description = "Shows all policies in force, and which of them exempt items from others.")
     static final class ListAll extends DeploymentCommand {
 
         @Option(names = "--json", description = "As a JSON array")
@@ -48,7 +46,7 @@ public final class PolicyCommand extends CommandGroup {
                 out().println(content.known().doubts().isEmpty() ? "no policy is in force" : "no policy is known");
             } else {
                 content.byId().values().forEach(policy -> out().println(PolicyText.line(policy)));
-                content.exemptions(deployment.configuration(), "").forEach(out()::println);
+                content.exemptions("").forEach(out()::println);
             }
             content.known().unreadable().forEach(err()::println);
             content.known().doubts().forEach(err()::println);
@@ -82,7 +80,8 @@ public final class PolicyCommand extends CommandGroup {
 
     @Command(
             name = "remove",
-            description = "Ends a policy. Data that it has moved stays where it is until the planner moves it.")
+            description =
+                    "Ends a policy, and with it its residency. Data that it has moved stays where it is until the planner moves it.")
     static final class Remove extends ChangeCommand {
 
         @Parameters(paramLabel = "NAME")
@@ -90,7 +89,7 @@ public final class PolicyCommand extends CommandGroup {
 
         @Override
         protected int run() throws InterruptedException {
-            Change change = change(name, before -> {
+            Change change = change(name, false, before -> {
                 // Only foreshard init knows the names of lost policies, and fails until each is set or removed.
                 if (!before.known().lacksStep()) {
                     var unused = before.require(name);

@@ -2,8 +2,7 @@ package io.foreshard.cli.policy;
 
 import io.foreshard.cli.CommandFailure;
 import io.foreshard.cli.Deployment;
-import io.foreshard.configuration.ForeshardConfiguration;
-import io.foreshard.core.policy.AllowedHomes;
+import io.foreshard.configuration.policies.PoliciesInForce;
 import io.foreshard.core.policy.PolicySet;
 import io.foreshard.operations.OperationException;
 import io.foreshard.operations.Servers;
@@ -51,16 +50,17 @@ public final class PolicyRecords {
         }
 
         /**
-         * A line for each narrower policy that allows what a wider one forbids.
+         * A line for each policy and each other one from which it exempts its items.
          *
          * @param name only exemptions by or from this policy; empty for all
          */
-        List<String> exemptions(ForeshardConfiguration configuration, String name) {
-            return toPolicySet().exemptions(new AllowedHomes(configuration.toTopology())).stream()
-                    .filter(one -> name.isEmpty()
-                            || name.equals(one.narrow().id())
-                            || name.equals(one.wide().id()))
-                    .map(PolicyText::exemption)
+        List<String> exemptions(String name) {
+            return byId().values().stream()
+                    .map(PoliciesInForce::toPolicy)
+                    .flatMap(policy -> policy.exemptFrom().stream()
+                            .sorted()
+                            .filter(lifted -> name.isEmpty() || name.equals(policy.id()) || name.equals(lifted))
+                            .map(lifted -> PolicyText.exemption(policy, lifted)))
                     .toList();
         }
 

@@ -3,10 +3,10 @@ package io.foreshard.cli.policy;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.foreshard.configuration.policies.PoliciesInForce;
 import io.foreshard.core.Region;
 import io.foreshard.core.policy.OperatorPolicy;
-import io.foreshard.core.policy.PolicySet;
-import io.foreshard.operations.actions.KnownPolicies;
+import io.foreshard.operations.actions.Policy;
 import io.foreshard.runtime.VisibleText;
 import io.foreshard.schemas.PlacementPolicy;
 import java.io.UncheckedIOException;
@@ -21,16 +21,19 @@ final class PolicyText {
 
     /** One line: for whom, and what. */
     static String line(PlacementPolicy policy) {
-        String items = policy.getItemPattern().equals("*") ? "" : ", items " + policy.getItemPattern();
-        return VisibleText.of(policy.getId() + ": customers " + policy.getCustomerPattern() + items + ": "
-                + KnownPolicies.describe(policy).demands());
+        return VisibleText.of(
+                policy.getId() + ": " + scope(PoliciesInForce.toPolicy(policy)) + ": " + Policy.demandsOf(policy));
     }
 
-    static String exemption(PolicySet.Exemption exemption) {
-        OperatorPolicy narrow = exemption.narrow();
-        String items = narrow.itemPattern().equals("*") ? "" : ", items " + narrow.itemPattern();
-        return VisibleText.of("exempt from " + exemption.wide().id() + ": customers " + narrow.customerPattern() + items
-                + ", by policy " + narrow.id() + ": " + residency(narrow));
+    static String exemption(OperatorPolicy policy, String lifted) {
+        return VisibleText.of("exempt from " + lifted + ": " + scope(policy) + ", by policy " + policy.id() + ": "
+                + residency(policy));
+    }
+
+    /** The items that a policy matches. */
+    static String scope(OperatorPolicy policy) {
+        return "customers " + policy.customerPattern()
+                + (policy.itemPattern().equals("*") ? "" : ", items " + policy.itemPattern());
     }
 
     /** Where a policy allows the data. */

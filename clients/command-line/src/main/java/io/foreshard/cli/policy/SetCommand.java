@@ -2,15 +2,17 @@ package io.foreshard.cli.policy;
 
 import io.foreshard.configuration.DurationText;
 import io.foreshard.configuration.policies.PoliciesInForce;
-import io.foreshard.core.Region;
 import io.foreshard.core.policy.OperatorPolicy;
 import io.foreshard.core.policy.PolicySet;
 import io.foreshard.runtime.VisibleText;
 import io.foreshard.schemas.PlacementPolicy;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ITypeConverter;
@@ -21,9 +23,10 @@ import picocli.CommandLine.TypeConversionException;
 @Command(
         name = "set",
         description = {
-            "Puts a policy in force, or replaces the one of this name.",
-            "Patterns: * is any text, ? one character, \\ takes the next character literally. Of the policies that match an item"
-                    + " the narrowest counts. Without --regions, --pin or --exempt it keeps the regions and the pin of the wider ones."
+            "Puts a policy in force, or replaces the whole policy of this name.",
+            "Patterns: * is any text, ? one character, \\ takes the next character literally. The regions and pins of all policies that match an"
+                    + " item hold together, and the narrowest gives the other settings. A change is refused if it leaves items without a place, or"
+                    + " allows more than the policy that it replaces without --exempt or --exempt-from."
         })
 final class SetCommand extends ChangeCommand {
 
@@ -46,8 +49,18 @@ final class SetCommand extends ChangeCommand {
     @Option(names = "--pin", paramLabel = "PARTITION", description = "The only home allowed")
     private @Nullable String pin;
 
-    @Option(names = "--exempt", description = "Lifts the regions and pins of wider policies for these items")
+    @Option(
+            names = "--exempt",
+            description = "Lifts what the replaced policy and the present wider ones forbid for these items")
     private boolean exempt;
+
+    @Option(
+            names = "--exempt-from",
+            split = ",",
+            paramLabel = "POLICY",
+            description =
+                    "Lifts only these policies, which may be set later; the policy's own name stands for the replaced one")
+    private List<String> exemptFrom = new ArrayList<>();
 
     @Option(names = "--exclude", description = "The planner neither moves nor prefetches the items")
     private boolean exclude;
@@ -81,49 +94,34 @@ final class SetCommand extends ChangeCommand {
             throw wrongUse(violation);
         });
         Change change = change(
-                name, before -> Optional.of(exempt ? policy : keepingWiderRegions(policy, before.toPolicySet())));
+                name,
+                exempt || exemptFrom.contains(name),
+                before -> Optional.of(withExemptions(policy, before.toPolicySet())));
         PolicyRecords.Content after = change.after();
         PlacementPolicy published = after.require(name);
         out().println((change.missing().isEmpty() ? "in force: " : "stored, but not confirmed: ")
                 + PolicyText.line(published));
         OperatorPolicy now = PoliciesInForce.toPolicy(published);
-        if (now.inheritsResidency()) {
-            warnOfReplacedResidency(change.before().toPolicySet());
-            after.toPolicySet()
-                    .widerThan(now)
-                    .filter(OperatorPolicy::restricts)
-                    .forEach(wide -> out().println(VisibleText.of("keeps " + wide.id() + " for customers "
-                            + wide.customerPattern() + ": " + PolicyText.residency(wide))));
-        }
-        after.exemptions(deployment.configuration(), name).forEach(line -> err().println("warning: " + line));
+        after.toPolicySet()
+                .widerAndStricterThan(now)
+                .filter(wide -> !now.lifts(wide))
+                .forEach(wide -> out().println(VisibleText.of(
+                        "keeps " + wide.id() + " for " + PolicyText.scope(wide) + ": " + PolicyText.residency(wide))));
+        after.exemptions(name).forEach(out()::println);
         return conclude(change);
     }
 
-    /** A pin keeps the regions of the wider policy if it lies in them, since it says nothing about caches and shadows. */
-    private PlacementPolicy keepingWiderRegions(PlacementPolicy policy, PolicySet others) {
-        OperatorPolicy own = PoliciesInForce.toPolicy(policy);
-        Optional<Region> pinned =
-                own.pinnedPartition().flatMap(deployment.configuration().toTopology()::regionOf);
-        if (regions != null || pinned.isEmpty()) {
-            return policy;
+    /** An exemption names the policies that it lifts, so that one which is set later holds for these items too. */
+    private PlacementPolicy withExemptions(PlacementPolicy policy, PolicySet present) {
+        Set<String> lifted = new TreeSet<>(exemptFrom);
+        if (exempt) {
+            present.widerAndStricterThan(PoliciesInForce.toPolicy(policy)).forEach(wide -> lifted.add(wide.id()));
         }
-        return others.covering(own)
-                .flatMap(OperatorPolicy::allowedRegions)
-                .filter(allowed -> allowed.contains(pinned.get()))
-                .map(allowed -> PlacementPolicy.newBuilder(policy)
-                        .setAllowedRegions(
-                                allowed.stream().map(Region::name).sorted().toList())
-                        .build())
-                .orElse(policy);
-    }
-
-    /** Whoever adds a cooldown to a policy under its own name may not expect that this ends its regions. */
-    private void warnOfReplacedResidency(PolicySet before) {
-        before.deciding().stream()
-                .filter(replaced -> replaced.id().equals(name) && replaced.restricts())
-                .forEach(replaced -> err().println(
-                                "warning: the policy that this replaces kept its data " + PolicyText.residency(replaced)
-                                        + ", which has ended; to keep that, set it again with its --regions or --pin"));
+        lifted.remove(name);
+        return PlacementPolicy.newBuilder(policy)
+                .setExemptFrom(List.copyOf(lifted))
+                .setInheritsResidency(regions == null && pin == null && lifted.isEmpty())
+                .build();
     }
 
     private PlacementPolicy toRecord() {
@@ -139,7 +137,7 @@ final class SetCommand extends ChangeCommand {
                 .setExcluded(exclude)
                 .setScoreThreshold(threshold)
                 .setCooldownMillis(cooldown == null ? null : cooldown.toMillis())
-                .setInheritsResidency(regions == null && pin == null && !exempt)
+                .setInheritsResidency(regions == null && pin == null && !exempt && exemptFrom.isEmpty())
                 .setUpdatedAt(Instant.now().toEpochMilli())
                 .build();
     }

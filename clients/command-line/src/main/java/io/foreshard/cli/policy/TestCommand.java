@@ -23,7 +23,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "test",
         description = {
-            "Shows which policy counts for an item, what it allows in each region, and where the item lives now.",
+            "Shows which policies count for an item, what they allow in each region, and where the item lives now.",
             "For a customer without an item: the same for items that no policy with --items matches."
         })
 final class TestCommand extends DeploymentCommand {
@@ -67,9 +67,11 @@ final class TestCommand extends DeploymentCommand {
                     .toPrettyString());
         } else {
             out().println("policy  " + counts.map(PolicyText::line).orElse("none: everything is allowed"));
-            policy.filter(one -> !one.residencyId().equals(one.id()))
-                    .ifPresent(one -> out().println(
-                                    "keeps   " + VisibleText.of(one.residencyId()) + ": " + PolicyText.residency(one)));
+            policy.stream()
+                    .flatMap(one -> one.residencies().stream()
+                            .filter(other -> !other.id().equals(one.id())))
+                    .forEach(other -> out().println(
+                                    "keeps   " + VisibleText.of(other.id()) + ": " + PolicyText.residency(other)));
             if (isControl) {
                 out().println("control the customer is in the control group, which the planner never moves");
             }

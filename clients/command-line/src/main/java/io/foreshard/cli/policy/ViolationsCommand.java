@@ -38,7 +38,7 @@ import picocli.CommandLine.Parameters;
         name = "violations",
         description = {
             "Looks through all stores and caches for items that are where a policy forbids them, and shows what becomes of each.",
-            "Also lists the narrower policies that exempt items from a wider one.",
+            "Also lists the exemptions.",
             "Exit status 0 if there are none, 3 if there are or if it could not look everywhere; lines that begin with UNKNOWN say where."
         })
 final class ViolationsCommand extends DeploymentCommand {
@@ -65,9 +65,11 @@ final class ViolationsCommand extends DeploymentCommand {
         }
         PolicySet policies = content.toPolicySet();
         Function<ItemId, Optional<OperatorPolicy>> policyOf = item -> policies.of(item)
-                .filter(policy -> name.isEmpty()
-                        || policy.id().equals(name)
-                        || policy.residencyId().equals(name));
+                .flatMap(policy -> name.isEmpty() || policy.id().equals(name)
+                        ? Optional.of(policy)
+                        : policy.residencies().stream()
+                                .filter(residency -> residency.id().equals(name))
+                                .findFirst());
         ViolationScan scan = new ViolationScan(new AllowedHomes(configuration.toTopology()), policyOf, MAX_LISTED);
         List<PartitionStore> stores = new ArrayList<>();
         try (EtcdClient etcd = deployment.etcd()) {
@@ -185,7 +187,7 @@ final class ViolationsCommand extends DeploymentCommand {
                 out().println("copies in caches where they are forbidden: " + cached.size());
             }
         }
-        content.exemptions(deployment.configuration(), name).forEach((json ? err() : out())::println);
+        content.exemptions(name).forEach((json ? err() : out())::println);
         content.known().unreadable().forEach(err()::println);
     }
 

@@ -2,6 +2,7 @@ package io.foreshard.cli.setup;
 
 import io.foreshard.cli.CommandFailure;
 import io.foreshard.cli.CompactionBound;
+import io.foreshard.cli.Deployment;
 import io.foreshard.cli.DeploymentCommand;
 import io.foreshard.configuration.AccessLogConfiguration;
 import io.foreshard.configuration.DurationText;
@@ -15,6 +16,7 @@ import io.foreshard.configuration.PartitionConfiguration;
 import io.foreshard.controlplane.client.EtcdCheck;
 import io.foreshard.controlplane.client.EtcdClient;
 import io.foreshard.controlplane.client.MemberComparison;
+import io.foreshard.controlplane.controls.PartitionRegions;
 import io.foreshard.core.DefaultRule;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.recovery.StoreVerdict;
@@ -42,6 +44,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
@@ -53,6 +56,7 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.config.ConfigResource;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 
 /** Asks every server of a deployment once, and creates what is missing if it shall. One line each. For one thread. */
 public abstract class Checkup extends DeploymentCommand {
@@ -73,8 +77,24 @@ public abstract class Checkup extends DeploymentCommand {
             description =
                     "Creates topics, the default rule and every store, converts stored data for this release, and checks every server.")
     public static final class Init extends Checkup {
+
+        @Option(
+                names = "--relocated",
+                split = ",",
+                paramLabel = "PARTITION",
+                description =
+                        "Confirms that its server is now in the configured region, although a policy forbids its former one")
+        private List<String> relocated = new ArrayList<>();
+
         Init() {
             super(true);
+        }
+
+        @Override
+        Set<PartitionId> relocated() {
+            return relocated.stream()
+                    .map(name -> Deployment.known(deployment.configuration(), name))
+                    .collect(Collectors.toSet());
         }
     }
 
@@ -86,6 +106,10 @@ public abstract class Checkup extends DeploymentCommand {
         Check() {
             super(false);
         }
+    }
+
+    Set<PartitionId> relocated() {
+        return Set.of();
     }
 
     @Override
@@ -143,6 +167,7 @@ public abstract class Checkup extends DeploymentCommand {
         attempt("etcd", () -> etcd(checks, setup));
         if (failures == 0) {
             policies(new KnownPolicies(servers));
+            regions(new PartitionRegions(servers.etcd(), servers.topology()));
         }
         for (PartitionConfiguration partition : configuration.partitions().values()) {
             attempt(
@@ -181,6 +206,20 @@ public abstract class Checkup extends DeploymentCommand {
             } else {
                 fail("policies", e);
             }
+        }
+    }
+
+    /** Prints nothing unless the configuration gives a partition a region that would get around a policy. */
+    private void regions(PartitionRegions regions) {
+        try {
+            regions.refusal(relocated()).ifPresent(refusal -> {
+                throw new CommandFailure(refusal);
+            });
+            if (create) {
+                regions.record();
+            }
+        } catch (RuntimeException e) {
+            fail("regions", e);
         }
     }
 

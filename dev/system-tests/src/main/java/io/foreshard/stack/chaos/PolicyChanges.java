@@ -45,7 +45,9 @@ final class PolicyChanges implements AutoCloseable {
         String prefix = "traveller." + round + ".";
         regions.change(round, allowed -> {
             blocksEvacuation = allowed.equals(regions.leaving());
-            if (operator.run("policy", "set", POLICY, "--customers", prefix + "*", "--regions", allowed.name())) {
+            String lifted = "--exempt-from=" + POLICY + "," + Residency.POLICY;
+            if (operator.run(
+                    "policy", "set", POLICY, "--customers", prefix + "*", "--regions", allowed.name(), lifted)) {
                 createAndCheck(prefix, allowed);
             }
         });

@@ -20,7 +20,7 @@ import java.util.function.Consumer;
  */
 public final class Residency implements AutoCloseable {
 
-    private static final String POLICY = "chaos-residency";
+    static final String POLICY = "chaos-residency";
 
     /** About two fifths of the customers: counters, logs and what expires. */
     private static final String CUSTOMERS = "*-1?";

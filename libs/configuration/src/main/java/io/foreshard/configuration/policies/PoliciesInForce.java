@@ -42,8 +42,8 @@ public final class PoliciesInForce {
      * @throws IllegalArgumentException if it names what can be no region, partition or pattern
      */
     public static OperatorPolicy toPolicy(PlacementPolicy policy) {
-        List<String> allowed = policy.getAllowedRegions();
-        String pin = policy.getPinnedPartition();
+        List<String> allowed = policy.getInheritsResidency() ? null : policy.getAllowedRegions();
+        String pin = policy.getInheritsResidency() ? null : policy.getPinnedPartition();
         Long cooldown = policy.getCooldownMillis();
         Set<Region> regions =
                 allowed == null ? null : allowed.stream().map(Region::new).collect(Collectors.toUnmodifiableSet());
@@ -56,6 +56,7 @@ public final class PoliciesInForce {
                 policy.getExcluded(),
                 policy.getScoreThreshold(),
                 cooldown == null ? null : Duration.ofMillis(cooldown));
-        return policy.getInheritsResidency() ? own.inheritingResidency() : own;
+        List<String> exemptFrom = policy.getExemptFrom();
+        return exemptFrom == null ? own : own.exempting(Set.copyOf(exemptFrom));
     }
 }

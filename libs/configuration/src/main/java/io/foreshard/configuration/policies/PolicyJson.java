@@ -18,14 +18,23 @@ import org.jspecify.annotations.Nullable;
 public final class PolicyJson {
 
     private static final ObjectMapper JSON = new ObjectMapper();
+    private static final String EXEMPT_FROM = "exemptFrom";
 
     private PolicyJson() {}
 
-    /** @throws IllegalArgumentException if no process could apply the policy */
+    /**
+     * A process of release 0.6 passes a version on without its exemptions. Of two texts with one version the greater counts, so the exemptions stand where
+     * they make the text greater.
+     *
+     * @throws IllegalArgumentException if no process could apply the policy
+     */
     public static String text(PlacementPolicy policy) {
         var unused = PoliciesInForce.toPolicy(policy);
         Map<String, @Nullable Object> fields = new LinkedHashMap<>();
+        fields.put("id", policy.getId());
+        fields.put(EXEMPT_FROM, policy.getExemptFrom());
         policy.getSchema().getFields().forEach(field -> fields.put(field.name(), policy.get(field.pos())));
+        fields.remove(EXEMPT_FROM, null);
         return JSON.valueToTree(fields).toString();
     }
 
@@ -54,6 +63,8 @@ public final class PolicyJson {
                         optional(node, "movesPerMinute").map(JsonNode::asLong).orElse(null))
                 .setUpdatedAt(node.path("updatedAt").asLong())
                 .setInheritsResidency(node.path("inheritsResidency").asBoolean())
+                .setExemptFrom(
+                        optional(node, EXEMPT_FROM).map(PolicyJson::texts).orElse(null))
                 .build();
     }
 

@@ -174,6 +174,11 @@ public record EtcdKeys(String prefix) {
         return prefix + "/policy-revision";
     }
 
+    /** {@code foreshard init} records here the region of each partition, and a starting process one that has changed. */
+    public String partitionRegions() {
+        return prefix + "/partition-regions";
+    }
+
     /** Each executor and each sidecar writes its acknowledgement under its lease. */
     public String policyAcks() {
         return prefix + "/policy-receipt/";

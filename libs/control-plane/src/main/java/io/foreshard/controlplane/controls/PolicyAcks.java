@@ -24,6 +24,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PolicyAcks {
 
+    /** Marks the acknowledgement of a process for which the residencies of all matching policies hold together. */
+    private static final String COMBINES = "combinesResidencies";
+
     private final EtcdClient client;
     private final EtcdKeys keys;
 
@@ -116,6 +119,15 @@ public final class PolicyAcks {
         return new Roll(List.copyOf(leased.values()), lapsed, List.copyOf(unacknowledged.values()));
     }
 
+    /** Returns the acknowledgements of the processes of release 0.6, which go by the narrowest residency alone. */
+    public List<Ack> ofEarlierRelease() {
+        return client.list(keys.policyAcks()).stream()
+                .filter(entry -> !Json.read(entry, node -> node.has(COMBINES)))
+                .map(PolicyAcks::decode)
+                .distinct()
+                .toList();
+    }
+
     /** Returns the processes by their leases. */
     private Map<Long, String> members() {
         Map<Long, String> members = new TreeMap<>();
@@ -135,7 +147,8 @@ public final class PolicyAcks {
         ObjectNode value = Json.object()
                 .put("name", ack.participant().name())
                 .put("lease", ack.lease())
-                .put("revision", ack.revision());
+                .put("revision", ack.revision())
+                .put(COMBINES, true);
         ArrayNode fences = value.putArray("fences");
         ack.fences().forEach(fences::add);
         ack.participant()

@@ -92,7 +92,7 @@ public final class PlacementConstraints {
         Optional<OperatorPolicy> policy = policies.of(item);
         Optional<PartitionId> pin = policy.flatMap(OperatorPolicy::pinnedPartition);
         if (pin.isPresent() && !topology.regionOf(pin.get()).equals(Optional.of(target))) {
-            return Optional.of("policy " + policy.get().id() + " pins the item to " + pin.get());
+            return Optional.of("policy " + policy.get().residencyId() + " pins the item to " + pin.get());
         }
         return Optional.empty();
     }
@@ -103,6 +103,6 @@ public final class PlacementConstraints {
         }
         return policies.of(item)
                 .filter(policy -> !policy.allowsRegion(region))
-                .map(policy -> "policy " + policy.id() + " does not allow the data in " + region);
+                .map(policy -> "policy " + policy.residencyId() + " does not allow the data in " + region);
     }
 }

@@ -4,7 +4,7 @@ import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Maps customers to their {@linkplain RankedPolicy#isDecisive decisive} policies, as a shortcut for {@link PolicyIndex}. It is a hash table with linear
+ * Maps the customers that one policy names, for all their items, to that policy, as a shortcut for {@link PolicyIndex}. It is a hash table with linear
  * probing, in two flat arrays.
  *
  * <p>Among many customers, a look-up spends its time waiting for memory. A {@code HashMap} visits a node, a string, its bytes and the value, one after

@@ -55,7 +55,7 @@ final class PolicyIndex {
 
     private void file(String customer, RankedPolicy[] own) {
         byCustomer.compute(customer, (key, before) -> own.length == 0 ? null : own);
-        if (own.length > 0 && own[0].isDecisive()) {
+        if (own.length == 1 && own[0].matchesAllItems()) {
             shortcut.put(customer, own[0].policy());
         } else {
             shortcut.remove(customer);
@@ -70,7 +70,7 @@ final class PolicyIndex {
     @Nullable
     OperatorPolicy decisive(ItemId item) {
         OperatorPolicy own = shortcut.get(item.customerId());
-        return own == null || (!byPrefix.isEmpty() && mayBeOutranked(item)) ? null : own;
+        return own == null || (!byPrefix.isEmpty() && mayBeAffected(item)) ? null : own;
     }
 
     /** Returns the policies whose pattern matches the customer, the narrowest first. The caller must not change the array. */
@@ -86,9 +86,12 @@ final class PolicyIndex {
     }
 
     /** A policy that names the customer has a narrowness of at least the id's length, so only a pattern that reaches this can come before it. */
-    private boolean mayBeOutranked(ItemId item) {
+    private boolean mayBeAffected(ItemId item) {
         for (RankedPolicy other : withWildcards(item.customerId())) {
-            if (other.narrowness() >= item.customerId().length() && other.matchesItem(item.itemId())) {
+            boolean counts = other.narrowness() >= item.customerId().length()
+                    || other.policy().restricts()
+                    || !other.policy().exemptFrom().isEmpty();
+            if (counts && other.matchesItem(item.itemId())) {
                 return true;
             }
         }

@@ -2,6 +2,7 @@ package io.foreshard.core.policy;
 
 import io.foreshard.core.Glob;
 import io.foreshard.core.ItemId;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -12,8 +13,9 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * The operators' policies in force; of those that match an item the narrowest one counts, and may inherit regions and pin from a wider one. Each customer
- * may have a policy, because a look-up goes through a {@link PolicyIndex}. Any number of threads may read it while none changes it.
+ * The operators' policies in force. The residencies of all that match an item hold together, except those from which one of them exempts its items. The
+ * narrowest one gives the other settings. Each customer may have a policy, because a look-up goes through a {@link PolicyIndex}. Any number of threads may
+ * read it while none changes it.
  */
 public final class PolicySet {
 
@@ -45,70 +47,82 @@ public final class PolicySet {
         policies.forEach(this::put);
     }
 
-    /** The narrowest policy that matches, with the regions and the pin that it inherits, or empty. */
+    public Optional<OperatorPolicy> named(String id) {
+        return Optional.ofNullable(byId.get(id)).map(RankedPolicy::policy);
+    }
+
+    /** The policies as they were set, the narrowest first. */
+    public Stream<OperatorPolicy> all() {
+        return ordered.stream().map(RankedPolicy::policy);
+    }
+
+    /** The narrowest policy that matches, with the residency that holds for the item, or empty. */
     public Optional<OperatorPolicy> of(ItemId item) {
         OperatorPolicy decisive = index.decisive(item);
-        return decisive != null ? Optional.of(decisive) : resolve(item);
+        return decisive != null ? Optional.of(decisive) : resolve(item.customerId(), item.itemId());
     }
 
-    private Optional<OperatorPolicy> resolve(ItemId item) {
-        OperatorPolicy narrowest = null;
-        for (RankedPolicy ranked : index.of(item.customerId())) {
-            if (!ranked.matchesItem(item.itemId())) {
-                continue;
-            }
-            if (!ranked.inheritsResidency()) {
-                return Optional.of(narrowest == null ? ranked.policy() : narrowest.withResidencyOf(ranked.policy()));
-            }
-            narrowest = narrowest == null ? ranked.policy() : narrowest;
+    Optional<OperatorPolicy> resolve(String customerId, String itemId) {
+        RankedPolicy[] candidates = index.of(customerId);
+        if (candidates.length == 0) {
+            return Optional.empty();
         }
-        return Optional.ofNullable(narrowest);
+        List<OperatorPolicy> matching = new ArrayList<>(candidates.length);
+        for (RankedPolicy ranked : candidates) {
+            if (ranked.matchesItem(itemId)) {
+                matching.add(ranked.policy());
+            }
+        }
+        return matching.isEmpty() ? Optional.empty() : Optional.of(combine(matching.get(0), matching));
     }
 
-    /** The policies that decide where data may be, the narrowest first. The first one that matches an item decides for it. */
-    public List<OperatorPolicy> deciding() {
-        return deciding(ordered.stream()).toList();
+    private static OperatorPolicy combine(OperatorPolicy policy, List<OperatorPolicy> matching) {
+        if (matching.size() == 1) {
+            return policy;
+        }
+        List<OperatorPolicy> holding = new ArrayList<>(matching.size());
+        for (OperatorPolicy candidate : matching) {
+            if (candidate.restricts() && !isLifted(candidate, matching)) {
+                holding.add(candidate);
+            }
+        }
+        return policy.withResidencies(holding);
     }
 
-    private static Stream<OperatorPolicy> deciding(Stream<RankedPolicy> policies) {
-        return policies.filter(ranked -> !ranked.inheritsResidency()).map(RankedPolicy::policy);
+    private static boolean isLifted(OperatorPolicy policy, List<OperatorPolicy> matching) {
+        for (OperatorPolicy other : matching) {
+            if (other.lifts(policy)) {
+                return true;
+            }
+        }
+        return false;
     }
 
-    /** The policy that would decide where all items of this one may be if this one did not, or empty if no single policy matches them all. */
-    public Optional<OperatorPolicy> covering(OperatorPolicy narrow) {
-        return widerThan(narrow)
-                .filter(wide -> new Glob(wide.customerPattern()).covers(new Glob(narrow.customerPattern()))
-                        && new Glob(wide.itemPattern()).covers(new Glob(narrow.itemPattern())))
-                .findFirst();
+    /** Returns a policy of this set with the residency that follows from all policies that match every one of its items. */
+    public OperatorPolicy combinedWithCovering(OperatorPolicy policy) {
+        return combine(
+                policy,
+                overlapping(policy)
+                        .filter(other -> other.equals(policy) || other.covers(policy))
+                        .toList());
     }
 
-    /** The policies that rank below this one, decide where data may be, and match some of its items; the narrowest first. */
-    public Stream<OperatorPolicy> widerThan(OperatorPolicy narrow) {
+    /** The policies that match some items of this one, the narrowest first. It is among them if it is in the set. */
+    public Stream<OperatorPolicy> overlapping(OperatorPolicy policy) {
+        return candidatesFor(policy).map(RankedPolicy::policy).filter(policy::overlaps);
+    }
+
+    /** The policies that rank below this one, match some of its items, and forbid a place that it allows; the narrowest first. */
+    public Stream<OperatorPolicy> widerAndStricterThan(OperatorPolicy narrow) {
         RankedPolicy ranked = RankedPolicy.of(narrow);
-        Glob customers = new Glob(narrow.customerPattern());
-        Stream<RankedPolicy> candidates =
-                customers.isLiteral() ? Stream.of(index.of(customers.prefix())) : ordered.stream();
-        return deciding(candidates.filter(wide -> RankedPolicy.NARROWEST_FIRST.compare(ranked, wide) < 0))
-                .filter(wide -> !wide.id().equals(narrow.id()))
-                .filter(wide -> new Glob(wide.customerPattern()).overlaps(customers)
-                        && new Glob(wide.itemPattern()).overlaps(new Glob(narrow.itemPattern())));
+        return candidatesFor(narrow)
+                .filter(wide -> RankedPolicy.NARROWEST_FIRST.compare(ranked, wide) < 0)
+                .map(RankedPolicy::policy)
+                .filter(wide -> !wide.id().equals(narrow.id()) && narrow.allowsMoreThan(wide) && narrow.overlaps(wide));
     }
 
-    /** A narrower policy allows, for some items of a wider one, a place that the wider one forbids. */
-    public record Exemption(OperatorPolicy narrow, OperatorPolicy wide) {}
-
-    /** All exemptions, judged by the patterns alone: no such item needs to exist. */
-    public List<Exemption> exemptions(AllowedHomes homes) {
-        return deciding().stream()
-                .flatMap(narrow -> widerThan(narrow)
-                        .filter(wide -> allowsMore(narrow, wide, homes))
-                        .map(wide -> new Exemption(narrow, wide)))
-                .toList();
-    }
-
-    private static boolean allowsMore(OperatorPolicy narrow, OperatorPolicy wide, AllowedHomes homes) {
-        return !homes.of(wide).containsAll(homes.of(narrow))
-                || homes.topology().regions().stream()
-                        .anyMatch(region -> narrow.allowsRegion(region) && !wide.allowsRegion(region));
+    private Stream<RankedPolicy> candidatesFor(OperatorPolicy policy) {
+        Glob customers = new Glob(policy.customerPattern());
+        return customers.isLiteral() ? Stream.of(index.of(customers.prefix())) : ordered.stream();
     }
 }

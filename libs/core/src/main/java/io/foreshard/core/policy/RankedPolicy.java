@@ -8,22 +8,15 @@ import java.util.Comparator;
  *
  * @param narrowness see {@link OperatorPolicy#narrowness}
  * @param matchesAllItems whether its pattern for items is {@code *}
- * @param inheritsResidency copied here, because among many policies each further object that a look-up reads is a miss in the processor's cache
  */
-record RankedPolicy(OperatorPolicy policy, int narrowness, boolean matchesAllItems, boolean inheritsResidency) {
+record RankedPolicy(OperatorPolicy policy, int narrowness, boolean matchesAllItems) {
 
     static final Comparator<RankedPolicy> NARROWEST_FIRST = Comparator.comparingInt(RankedPolicy::narrowness)
             .reversed()
             .thenComparing(ranked -> ranked.policy().id());
 
     static RankedPolicy of(OperatorPolicy policy) {
-        return new RankedPolicy(
-                policy, policy.narrowness(), new Glob(policy.itemPattern()).matchesAll(), policy.inheritsResidency());
-    }
-
-    /** Whether it answers for all items of its customers, and needs nothing from wider policies. */
-    boolean isDecisive() {
-        return matchesAllItems && !inheritsResidency;
+        return new RankedPolicy(policy, policy.narrowness(), new Glob(policy.itemPattern()).matchesAll());
     }
 
     boolean matchesItem(String itemId) {

@@ -3,7 +3,6 @@ package io.foreshard.core.policy;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.foreshard.core.Glob;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.Region;
 import java.lang.management.ManagementFactory;
@@ -17,6 +16,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -49,11 +49,12 @@ class PolicyLookUpTest {
                     .toList();
             String where = "seed " + SEED + ", step " + step;
             ItemId item = new ItemId(text("ab*\\"), text("ab"));
-            assertEquals(scan(ordered, item), indexed.of(item), where);
-            if (changed.equals(all.get(changed.id()))) {
-                assertEquals(
-                        scanWider(ordered, changed), indexed.widerThan(changed).toList(), where);
-            }
+            assertEquals(scan(ordered, item), indexed.of(item).map(PolicyLookUpTest::names), where);
+            assertEquals(
+                    ordered.stream().filter(changed::overlaps).toList(),
+                    indexed.overlapping(changed).toList(),
+                    where);
+            assertFenceForbids(indexed, item, where);
         }
     }
 
@@ -90,8 +91,9 @@ class PolicyLookUpTest {
 
         assertEquals(
                 100_000,
-                policies.deciding().stream()
-                        .filter(policy -> policies.covering(policy).equals(Optional.of(wide)))
+                policies.all()
+                        .filter(policy ->
+                                policies.combinedWithCovering(policy).sources().contains(wide))
                         .count());
     }
 
@@ -142,31 +144,48 @@ class PolicyLookUpTest {
         return Integer.toString(1_000_000 + number);
     }
 
-    private static Optional<OperatorPolicy> scan(List<OperatorPolicy> ordered, ItemId item) {
+    /** Returns the name of the narrowest policy, and then those of the residencies that hold. */
+    private static Optional<List<String>> scan(List<OperatorPolicy> ordered, ItemId item) {
         List<OperatorPolicy> matching =
                 ordered.stream().filter(policy -> policy.matches(item)).toList();
+        Stream<OperatorPolicy> holding = matching.stream()
+                .filter(policy -> policy.restricts() && matching.stream().noneMatch(other -> other.lifts(policy)));
         return matching.stream()
                 .findFirst()
-                .map(first -> matching.stream()
-                        .filter(policy -> first.inheritsResidency() && !policy.inheritsResidency())
-                        .findFirst()
-                        .map(first::withResidencyOf)
-                        .orElse(first));
+                .map(first -> Stream.concat(Stream.of(first), holding)
+                        .map(OperatorPolicy::id)
+                        .toList());
     }
 
-    private static List<OperatorPolicy> scanWider(List<OperatorPolicy> ordered, OperatorPolicy narrow) {
-        return ordered.stream()
-                .skip(ordered.indexOf(narrow) + 1L)
-                .filter(wide -> !wide.inheritsResidency()
-                        && new Glob(wide.customerPattern()).overlaps(new Glob(narrow.customerPattern()))
-                        && new Glob(wide.itemPattern()).overlaps(new Glob(narrow.itemPattern())))
+    private static List<String> names(OperatorPolicy combined) {
+        return Stream.concat(Stream.of(combined), combined.residencies().stream())
+                .map(OperatorPolicy::id)
                 .toList();
     }
 
+    private static void assertFenceForbids(PolicySet policies, ItemId item, String where) {
+        boolean isFenced = FenceRules.of(policies, item.itemId(), OperatorPolicy::restricts).stream()
+                .filter(rule -> rule.customers().matches(item.customerId()))
+                .findFirst()
+                .filter(FenceRules.Rule::forbids)
+                .isPresent();
+        assertTrue(
+                isFenced || policies.of(item).filter(OperatorPolicy::restricts).isEmpty(), where);
+    }
+
     private OperatorPolicy randomPolicy() {
-        OperatorPolicy policy =
-                policy("p" + random.nextInt(40), text("aabb*?\\"), random.nextBoolean() ? "*" : text("ab*"));
-        return random.nextInt(3) == 0 ? policy.inheritingResidency() : policy;
+        OperatorPolicy policy = new OperatorPolicy(
+                "p" + random.nextInt(40),
+                text("aabb*?\\"),
+                random.nextBoolean() ? "*" : text("ab*"),
+                random.nextInt(3) == 0 ? null : EUROPE,
+                null,
+                false,
+                null,
+                null);
+        return policy.exempting(random.ints(10L * random.nextInt(2), 0, 40)
+                .mapToObj(number -> "p" + number)
+                .collect(Collectors.toSet()));
     }
 
     private static OperatorPolicy policy(String id, String customers, String items) {

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class PolicySetTest {
@@ -35,21 +36,24 @@ class PolicySetTest {
         return new OperatorPolicy(id, customers, "*", null, null, false, null, Duration.ofHours(1));
     }
 
+    private static OperatorPolicy pin(String id, String customers, String partition) {
+        return new OperatorPolicy(id, customers, "*", null, new PartitionId(partition), false, null, null);
+    }
+
     private OperatorPolicy of(String customer) {
         return policies.of(new ItemId(customer, "cart")).orElseThrow();
     }
 
     @Test
-    void an_inheriting_policy_follows_the_wider_one_as_it_comes_changes_and_goes() {
-        policies.put(cooldown("slow", "*-vip").inheritingResidency());
-        policies.put(cooldown("slower", "de-7-vip").inheritingResidency());
+    void a_policy_without_residency_follows_the_wider_one_as_it_comes_changes_and_goes() {
+        policies.put(cooldown("slow", "*-vip"));
+        policies.put(cooldown("slower", "de-7-vip"));
         policies.put(only("de", "de-*", EU));
         assertEquals("slower", of("de-7-vip").id());
         assertEquals("de", of("de-7-vip").residencyId());
         assertEquals(Duration.ofHours(1), of("de-7-vip").cooldownOrNull());
         assertEquals(Optional.of(Set.of(EU)), of("de-7-vip").allowedRegions());
         assertFalse(of("fr-vip").restricts());
-        assertEquals(List.of(), policies.exemptions(HOMES));
 
         policies.put(only("de", "de-*", US));
         assertEquals(Optional.of(Set.of(US)), of("de-7-vip").allowedRegions());
@@ -58,12 +62,57 @@ class PolicySetTest {
     }
 
     @Test
-    void a_policy_that_does_not_inherit_is_an_exemption_if_it_allows_more() {
-        OperatorPolicy wide = only("de", "de-*", EU);
-        OperatorPolicy stored = cooldown("slow", "de-7");
-        policies.replaceAll(List.of(wide, stored, only("same", "de-8", EU), only("apart", "fr-123", US)));
+    void a_narrower_policy_allows_nothing_that_a_wider_one_forbids() {
+        policies.replaceAll(List.of(
+                only("germany", "de-*", EU),
+                new OperatorPolicy("carts", "*", "cart", Set.of(EU, US), null, false, null, null),
+                pin("pinned", "de-8", "eu-1")));
+
+        assertEquals(Optional.of(Set.of(EU)), of("de-2").allowedRegions());
+        assertEquals("germany", of("de-2").residencyId());
+        assertEquals(Optional.of(Set.of(EU, US)), of("fr-2").allowedRegions());
+        OperatorPolicy pinned = policies.of(new ItemId("de-8", "profile")).orElseThrow();
+        assertEquals(List.of(new PartitionId("eu-1")), HOMES.of(pinned));
+        assertFalse(pinned.allowsRegion(US), "a pin does not free the copies");
+    }
+
+    @Test
+    void two_pins_allow_no_home() {
+        policies.replaceAll(List.of(pin("wide", "de-*", "eu-1"), pin("narrow", "de-8", "us-1")));
+        assertEquals(List.of(), HOMES.of(of("de-8")));
+    }
+
+    @Test
+    void an_exemption_lifts_only_the_policies_that_it_names() {
+        policies.replaceAll(
+                List.of(only("de", "de-*", EU), cooldown("free", "de-7").exempting(Set.of("de"))));
         assertFalse(of("de-7").restricts());
-        assertEquals(List.of(new PolicySet.Exemption(stored, wide)), policies.exemptions(HOMES));
+        assertTrue(of("de-8").restricts());
+
+        policies.put(only("later", "*", EU));
+        assertEquals(Optional.of(Set.of(EU)), of("de-7").allowedRegions());
+    }
+
+    @Test
+    void the_first_rule_of_a_fence_that_matches_decides_as_the_policies_do() {
+        policies.replaceAll(List.of(
+                only("de", "de-*", EU),
+                only("banks", "*-bank", EU),
+                only("vips", "de-vip*", US).exempting(Set.of("de")),
+                only("one", "de-7", US).exempting(Set.of("de")),
+                new OperatorPolicy("shops", "*", "shop", Set.of(EU, US), null, false, null, null),
+                new OperatorPolicy("carts", "fr-*", "cart", Set.of(EU), null, false, null, null)));
+        List<FenceRules.Rule> rules = FenceRules.of(policies, "shop", policy -> !policy.allowsRegion(US));
+
+        assertEquals(
+                List.of("de-1", "fr-bank", "de-vip-bank"),
+                Stream.of("de-1", "de-7", "de-vip1", "fr-1", "fr-bank", "de-vip-bank")
+                        .filter(customer -> rules.stream()
+                                .filter(rule -> rule.customers().matches(customer))
+                                .findFirst()
+                                .filter(FenceRules.Rule::forbids)
+                                .isPresent())
+                        .toList());
     }
 
     @Test

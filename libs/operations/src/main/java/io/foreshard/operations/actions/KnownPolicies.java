@@ -1,10 +1,11 @@
 package io.foreshard.operations.actions;
 
-import io.foreshard.configuration.DurationText;
 import io.foreshard.configuration.policies.PoliciesInForce;
 import io.foreshard.configuration.policies.PolicyJson;
 import io.foreshard.controlplane.client.ControlPlaneException;
+import io.foreshard.controlplane.client.SessionLease;
 import io.foreshard.controlplane.controls.PolicyRegister;
+import io.foreshard.controlplane.members.Election;
 import io.foreshard.core.policy.PolicySet;
 import io.foreshard.core.policy.PolicyVersion;
 import io.foreshard.core.policy.PolicyVersions;
@@ -19,12 +20,21 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Function;
 import org.apache.kafka.common.KafkaException;
-import org.jspecify.annotations.Nullable;
 
 /** Reads and changes the placement policies, which etcd and their topic both hold. Thread-safe; calls block. */
 public final class KnownPolicies {
+
+    /** A command that is killed keeps the others waiting for this long. */
+    private static final Duration TURN_LEASE = Duration.ofSeconds(15);
+
+    private static final Duration MAX_WAIT_FOR_TURN = Duration.ofMinutes(1);
+    private static final Duration TURN_POLL = Duration.ofMillis(100);
 
     private final Servers servers;
     private final PolicyTopic topic;
@@ -103,24 +113,51 @@ public final class KnownPolicies {
     }
 
     /**
-     * Sets a policy in both servers, or removes it if it is absent. The topic comes first, so that the planner has every version that etcd has.
+     * Changes policies in both servers. Commands take turns, so that each decides by the result of the one before. The topic comes first, so that the planner has
+     * every version that etcd has.
      *
+     * @param decision gets the present policies, and returns the changed ones by name, with empty for a removal. It refuses by throwing
      * @return the revision that the processes have to obey
      */
-    public long change(String name, @Nullable PlacementPolicy policy) {
-        Copies copies;
-        try {
-            copies = readBoth();
+    public long change(Function<Content, Map<String, Optional<PlacementPolicy>>> decision) {
+        boolean hasBegun = false;
+        try (SessionLease lease = new SessionLease(servers.etcd(), TURN_LEASE, TURN_LEASE.dividedBy(5)).start()) {
+            Election turn = awaitTurn(lease);
+            StoredPolicies stored = register().read();
+            PolicyTopic.Content published = readTopic();
+            Copies copies = new Copies(stored, published.policies());
+            PolicyVersions before = copies.newest();
+            List<PolicyVersion> next = new ArrayList<>();
+            decision.apply(new Content(
+                            PolicyJson.parseAll(before), published.unreadable(), stored.lacksStep(), List.of()))
+                    .forEach((name, policy) -> next.add(
+                            before.change(name, policy.map(PolicyJson::text).orElse(null), Instant.now())));
+            // The versions have their times now, so a write that is late from here on loses against a later change.
+            if (turn.term().isEmpty()) {
+                throw OperationException.refused(
+                        "nothing was changed: etcd did not answer in time, so repeat the command");
+            }
+            hasBegun = true;
+            return write(copies, before.with(next));
         } catch (ControlPlaneException | KafkaException e) {
-            throw OperationException.unavailable("nothing was changed: " + e.getMessage(), e);
+            throw OperationException.unavailable(
+                    (hasBegun ? "the change may have been made, so repeat it: " : "nothing was changed: ")
+                            + e.getMessage(),
+                    e);
         }
-        PolicyVersions before = copies.newest();
-        PolicyVersion next = before.change(name, policy == null ? null : PolicyJson.text(policy), Instant.now());
-        try {
-            return write(copies, before.with(List.of(next)));
-        } catch (ControlPlaneException | KafkaException e) {
-            throw OperationException.unavailable("the change may have been made, so repeat it: " + e.getMessage(), e);
+    }
+
+    /** The turn ends with the lease. */
+    private Election awaitTurn(SessionLease lease) {
+        Election turn = new Election(servers.etcd(), lease, "policy-change", "a command");
+        long deadline = System.nanoTime() + MAX_WAIT_FOR_TURN.toNanos();
+        while (!turn.campaign()) {
+            if (System.nanoTime() - deadline > 0 || Thread.currentThread().isInterrupted()) {
+                throw OperationException.refused("nothing was changed: other commands are changing the policies");
+            }
+            LockSupport.parkNanos(TURN_POLL.toNanos());
         }
+        return turn;
     }
 
     public Gaps gaps() {
@@ -151,41 +188,5 @@ public final class KnownPolicies {
 
     private PolicyRegister register() {
         return new PolicyRegister(servers.etcd());
-    }
-
-    /** Puts a policy into words. */
-    public static Policy describe(PlacementPolicy policy) {
-        List<String> regions = policy.getInheritsResidency() ? null : policy.getAllowedRegions();
-        String pin = policy.getInheritsResidency() ? null : policy.getPinnedPartition();
-        List<String> demands = new ArrayList<>();
-        if (regions != null) {
-            demands.add("only in " + String.join(", ", regions));
-        }
-        if (pin != null) {
-            demands.add("pinned to " + pin);
-        }
-        if (policy.getExcluded()) {
-            demands.add("neither moved nor prefetched");
-        }
-        Double threshold = policy.getScoreThreshold();
-        if (threshold != null) {
-            demands.add("moved from score " + threshold);
-        }
-        Long cooldown = policy.getCooldownMillis();
-        if (cooldown != null) {
-            demands.add("cooldown " + DurationText.format(Duration.ofMillis(cooldown)));
-        }
-        if (policy.getInheritsResidency()) {
-            demands.add("regions and pin of wider policies");
-        }
-        return new Policy(
-                policy.getId(),
-                policy.getCustomerPattern(),
-                policy.getItemPattern(),
-                regions == null ? null : List.copyOf(regions),
-                pin,
-                policy.getExcluded(),
-                policy.getUpdatedAt() == 0 ? null : Instant.ofEpochMilli(policy.getUpdatedAt()),
-                demands.isEmpty() ? "no demand" : String.join(", ", demands));
     }
 }

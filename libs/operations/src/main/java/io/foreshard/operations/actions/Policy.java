@@ -1,7 +1,17 @@
 package io.foreshard.operations.actions;
 
+import io.foreshard.configuration.DurationText;
+import io.foreshard.configuration.policies.PoliciesInForce;
+import io.foreshard.core.PartitionId;
+import io.foreshard.core.Region;
+import io.foreshard.core.policy.OperatorPolicy;
+import io.foreshard.core.policy.PolicySet;
+import io.foreshard.schemas.PlacementPolicy;
+import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -9,9 +19,11 @@ import org.jspecify.annotations.Nullable;
  *
  * @param customers a pattern
  * @param items a pattern
- * @param regions where the data may be; absent for anywhere
+ * @param regions where the data may be, by this policy and the others that hold for all of its items; absent for anywhere
+ * @param pinnedPartition the only home that these policies allow
  * @param excluded whether the items are neither moved nor prefetched
- * @param demands what it demands, in words
+ * @param demands what it demands itself, in words
+ * @param partlyRestrictedBy the wider policies that allow less for some of its items
  */
 public record Policy(
         String name,
@@ -21,4 +33,63 @@ public record Policy(
         @Nullable String pinnedPartition,
         boolean excluded,
         @Nullable Instant updated,
-        String demands) {}
+        String demands,
+        List<String> partlyRestrictedBy) {
+
+    /** Describes one of these policies for all of its items. */
+    public static Policy among(PlacementPolicy policy, PolicySet all) {
+        OperatorPolicy combined = all.combinedWithCovering(PoliciesInForce.toPolicy(policy));
+        return of(
+                policy,
+                combined,
+                all.widerAndStricterThan(combined)
+                        .filter(wide -> !wide.covers(combined) && !combined.lifts(wide))
+                        .map(OperatorPolicy::id)
+                        .toList());
+    }
+
+    /** Describes the policy that counts for an item, with the residency that holds for that item. */
+    public static Policy forItem(PlacementPolicy policy, OperatorPolicy combined) {
+        return of(policy, combined, List.of());
+    }
+
+    private static Policy of(PlacementPolicy policy, OperatorPolicy combined, List<String> partlyRestrictedBy) {
+        return new Policy(
+                policy.getId(),
+                policy.getCustomerPattern(),
+                policy.getItemPattern(),
+                combined.allowedRegions()
+                        .map(regions ->
+                                regions.stream().map(Region::name).sorted().toList())
+                        .orElse(null),
+                combined.pinnedPartition().map(PartitionId::name).orElse(null),
+                policy.getExcluded(),
+                policy.getUpdatedAt() == 0 ? null : Instant.ofEpochMilli(policy.getUpdatedAt()),
+                demandsOf(policy),
+                partlyRestrictedBy);
+    }
+
+    /** Puts a policy into words. */
+    public static String demandsOf(PlacementPolicy policy) {
+        OperatorPolicy own = PoliciesInForce.toPolicy(policy);
+        List<String> demands = new ArrayList<>();
+        if (own.allowedRegions().isPresent()) {
+            demands.add("only in " + String.join(", ", policy.getAllowedRegions()));
+        }
+        own.pinnedPartition().ifPresent(pin -> demands.add("pinned to " + pin));
+        if (own.excluded()) {
+            demands.add("neither moved nor prefetched");
+        }
+        if (own.scoreThresholdOrNull() != null) {
+            demands.add("moved from score " + own.scoreThresholdOrNull());
+        }
+        Duration cooldown = own.cooldownOrNull();
+        if (cooldown != null) {
+            demands.add("cooldown " + DurationText.format(cooldown));
+        }
+        if (!own.exemptFrom().isEmpty()) {
+            demands.add("exempt from " + String.join(" and ", new TreeSet<>(own.exemptFrom())));
+        }
+        return demands.isEmpty() ? "no demand" : String.join(", ", demands);
+    }
+}

@@ -21,7 +21,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** Finds out whether every executor, every sidecar, every snapshot in a store and every fence of a table group obeys a revision of the policies. Thread-safe; calls block. */
@@ -41,38 +40,33 @@ public final class PolicyConfirmation {
     }
 
     /**
-     * Has a line for everything that has not confirmed a revision.
+     * Waits until all obey the revision. While no executor runs, it writes the fences itself.
      *
-     * @param processes with the fences of table groups; these may place data by earlier policies now
-     * @param snapshots from these, a sidecar that starts without etcd and Kafka would take earlier policies
+     * @return a line for each process, fence or snapshot that has not confirmed the revision in time
      */
-    public record Unconfirmed(List<String> processes, List<String> snapshots) {}
+    public List<String> await(long revision, Duration timeout) throws InterruptedException {
+        long helpFromNanos = System.nanoTime() + Math.min(CATCHING_UP.toNanos(), timeout.toNanos() / 2);
+        return until(() -> attempt(revision, helpFromNanos), timeout);
+    }
 
-    /**
-     * Waits until all obey the revision, and returns those that do not in time. While no executor runs, it writes the fences itself.
-     *
-     * @param snapshotTimeout ends the wait earlier if only snapshots are missing
-     */
-    public Unconfirmed await(long revision, Duration timeout, Duration snapshotTimeout) throws InterruptedException {
-        long startNanos = System.nanoTime();
-        long helpFromNanos = startNanos + Math.min(CATCHING_UP.toNanos(), timeout.toNanos() / 2);
-        return until(
-                () -> attempt(revision, helpFromNanos),
-                left -> left.processes().isEmpty()
-                        && (left.snapshots().isEmpty() || System.nanoTime() - startNanos >= snapshotTimeout.toNanos()),
-                timeout);
+    /** Describes the processes of release 0.6 that may be running. */
+    public List<String> processesOfEarlierRelease() {
+        return acks.ofEarlierRelease().stream()
+                .filter(ack -> !hasEnded(ack))
+                .map(ack -> ack.participant().describe())
+                .toList();
     }
 
     @FunctionalInterface
-    private interface Look<T> {
-        T missing() throws InterruptedException;
+    private interface Look {
+        List<String> missing() throws InterruptedException;
     }
 
-    private static <T> T until(Look<T> look, Predicate<T> isDone, Duration timeout) throws InterruptedException {
+    private static List<String> until(Look look, Duration timeout) throws InterruptedException {
         long deadline = System.nanoTime() + timeout.toNanos();
         while (true) {
-            T missing = look.missing();
-            if (isDone.test(missing) || System.nanoTime() - deadline >= 0) {
+            List<String> missing = look.missing();
+            if (missing.isEmpty() || System.nanoTime() - deadline >= 0) {
                 return missing;
             }
             TimeUnit.NANOSECONDS.sleep(POLL.toNanos());
@@ -95,7 +89,7 @@ public final class PolicyConfirmation {
     }
 
     /** The stores can take long, so the processes are asked after them. */
-    private Unconfirmed attempt(long revision, long helpFromNanos) throws InterruptedException {
+    private List<String> attempt(long revision, long helpFromNanos) throws InterruptedException {
         try {
             List<String> stores = missingSnapshots(revision, helpFromNanos);
             Roll roll = acks.roll();
@@ -107,9 +101,10 @@ public final class PolicyConfirmation {
             if (executors.isEmpty() && !fences.isEmpty()) {
                 missing.addAll(write(fences));
             }
-            return new Unconfirmed(missing, stores);
+            missing.addAll(stores);
+            return missing;
         } catch (ControlPlaneException e) {
-            return new Unconfirmed(List.of("what the processes obey is not known: " + e.getMessage()), List.of());
+            return List.of("what the processes obey is not known: " + e.getMessage());
         }
     }
 
@@ -131,7 +126,7 @@ public final class PolicyConfirmation {
     /** Returns a line for each process that is known to obey earlier policies than those in etcd, and does not catch up within seconds. */
     public static List<String> lagging(EtcdClient etcd) throws InterruptedException {
         long revision = new PolicyRegister(etcd).revision();
-        return until(() -> lagging(new PolicyAcks(etcd).roll(), revision), List::isEmpty, CATCHING_UP);
+        return until(() -> lagging(new PolicyAcks(etcd).roll(), revision), CATCHING_UP);
     }
 
     private static List<String> lagging(Roll roll, long revision) {

@@ -12,6 +12,7 @@ import io.foreshard.core.policy.PolicySet;
 import io.foreshard.operations.Words;
 import io.foreshard.operations.actions.Control;
 import io.foreshard.operations.actions.KnownPolicies;
+import io.foreshard.operations.actions.Policy;
 import io.foreshard.operations.explain.Explanation.Stay;
 import io.foreshard.operations.moves.LiveMove;
 import io.foreshard.operations.moves.MovesUnderWay;
@@ -95,8 +96,8 @@ final class ItemExplainer {
                 partition,
                 region,
                 since.orElse(null),
-                policy.map(one -> policiesByName.get(one.id()))
-                        .map(KnownPolicies::describe)
+                policy.flatMap(one -> Optional.ofNullable(policiesByName.get(one.id()))
+                                .map(record -> Policy.forItem(record, one)))
                         .orElse(null),
                 controls,
                 demand.map(DemandReport::byRegion).orElse(List.of()),
@@ -191,11 +192,11 @@ final class ItemExplainer {
     }
 
     private List<String> describe(OperatorPolicy policy) {
-        return Stream.of(policy.id(), policy.residencyId())
+        return Stream.concat(Stream.of(policy), policy.residencies().stream())
+                .map(OperatorPolicy::id)
                 .distinct()
                 .flatMap(name -> Stream.ofNullable(policiesByName.get(name)))
-                .map(KnownPolicies::describe)
-                .map(one -> "Policy " + one.name() + " applies: " + one.demands() + ".")
+                .map(one -> "Policy " + one.getId() + " applies: " + Policy.demandsOf(one) + ".")
                 .toList();
     }
 

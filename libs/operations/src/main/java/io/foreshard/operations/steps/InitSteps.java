@@ -1,12 +1,15 @@
 package io.foreshard.operations.steps;
 
+import io.foreshard.configuration.policies.PolicyJson;
 import io.foreshard.controlplane.client.StepRecord;
 import io.foreshard.controlplane.controls.ControlKeys;
+import io.foreshard.controlplane.controls.PolicyRegister;
 import io.foreshard.controlplane.conversion.EtcdConversion;
 import io.foreshard.core.PartitionId;
 import io.foreshard.operations.OperationException;
 import io.foreshard.operations.Servers;
 import io.foreshard.operations.actions.KnownPolicies;
+import io.foreshard.operations.actions.NarrowestRule;
 import io.foreshard.partitions.AsyncPartitionStore;
 import io.foreshard.partitions.StoreConversion;
 import java.time.Instant;
@@ -55,7 +58,9 @@ public final class InitSteps {
                 new Step(
                         "named pauses have no stand-ins",
                         new ControlKeys(servers.etcd())::deleteStandIns,
-                        store -> false));
+                        store -> false),
+                // Up to release 0.6, a narrower policy lifted a wider residency without naming it.
+                new Step("every exemption from a residency is explicit", this::nameExemptions, store -> false));
     }
 
     /**
@@ -82,6 +87,16 @@ public final class InitSteps {
             });
         }
         return keys.take(onChange);
+    }
+
+    /** Kafka is needed only if there is something to convert. Each round converts at least one policy. */
+    private void nameExemptions() {
+        PolicyRegister register = new PolicyRegister(servers.etcd());
+        while (!NarrowestRule.nextConversions(
+                        PolicyJson.parseAll(register.read().versions()))
+                .isEmpty()) {
+            long unused = new KnownPolicies(servers).change(known -> NarrowestRule.nextConversions(known.byId()));
+        }
     }
 
     /** No process starts while a policy is lost, so no item is created where that policy forbids it. */

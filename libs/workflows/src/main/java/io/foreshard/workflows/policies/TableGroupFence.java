@@ -1,8 +1,8 @@
 package io.foreshard.workflows.policies;
 
-import io.foreshard.core.Glob;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.policy.AllowedHomes;
+import io.foreshard.core.policy.FenceRules;
 import io.foreshard.core.policy.PolicySet;
 import io.foreshard.partitions.TableCustomers;
 
@@ -18,10 +18,8 @@ public record TableGroupFence(PartitionId partition, String group) {
     public void write(TableCustomers tables, PolicySet policies, AllowedHomes homes) {
         tables.restrict(
                 group,
-                policies.deciding().stream()
-                        .filter(policy -> new Glob(policy.itemPattern()).matches(group))
-                        .map(policy -> new TableCustomers.Rule(
-                                new Glob(policy.customerPattern()), !homes.allows(policy, partition)))
+                FenceRules.of(policies, group, policy -> !homes.allows(policy, partition)).stream()
+                        .map(rule -> new TableCustomers.Rule(rule.customers(), rule.forbids()))
                         .toList());
     }
 }

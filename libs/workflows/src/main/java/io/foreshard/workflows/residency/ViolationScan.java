@@ -128,16 +128,23 @@ public final class ViolationScan {
         }
         ResidencyViolation suspect = new ResidencyViolation(policy.get(), listed.item(), store.id(), listed.role());
         boolean home = suspect.isHome();
-        boolean allowed = home ? homes.allows(policy.get(), store.id()) : allowsCopy(policy.get(), store);
+        boolean allowed = allows(policy.get(), store, home);
         if (!allowed && violations.size() < maxViolations && !violations.add(suspect)) {
             return; // a store may list an item twice
         }
-        Count seen = new Count(home ? 1 : 0, home && !allowed ? 1 : 0, home || allowed ? 0 : 1);
-        counts.merge(policy.get().residencyId(), seen, Count::plus);
+        for (OperatorPolicy residency : policy.get().residencies()) {
+            int violated = allows(residency, store, home) ? 0 : 1;
+            counts.merge(residency.id(), home ? new Count(1, violated, 0) : new Count(0, 0, violated), Count::plus);
+        }
     }
 
     /** A pin is about the home, regions are about every copy. */
-    private boolean allowsCopy(OperatorPolicy policy, PartitionStore store) {
-        return homes.topology().regionOf(store.id()).map(policy::allowsRegion).orElse(false);
+    private boolean allows(OperatorPolicy policy, PartitionStore store, boolean isHome) {
+        return isHome
+                ? homes.allows(policy, store.id())
+                : homes.topology()
+                        .regionOf(store.id())
+                        .map(policy::allowsRegion)
+                        .orElse(false);
     }
 }
