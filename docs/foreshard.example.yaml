@@ -85,6 +85,3 @@ analyzer:
 planner:
   policy: adaptive
   cooldown: 30m
-
-controlGroup:
-  share: 0.05

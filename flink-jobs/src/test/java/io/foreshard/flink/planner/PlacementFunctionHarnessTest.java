@@ -300,6 +300,20 @@ class PlacementFunctionHarnessTest {
     }
 
     @Test
+    void a_customer_of_a_former_control_group_moves_after_a_restore_with_the_default_share() throws Exception {
+        ItemId control = new ItemId(TestCustomers.control("control"), "doc");
+        double share = TestConfiguration.with(Map.of()).controlGroup().share();
+        assertEquals(0, share);
+        try (PlacementHarness before = taught(DEFAULTS, control);
+                PlacementHarness after =
+                        PlacementHarness.restore(Map.of("controlGroup.share", share), before.snapshot())) {
+            after.reach(MIDNIGHT.minus(Duration.ofMillis(1)));
+            after.turns(List.of(control), "eu-west-1", 3, MIDNIGHT, MIDNIGHT.plus(Duration.ofDays(3)));
+            assertTrue(after.requests().size() > 0);
+        }
+    }
+
+    @Test
     void items_of_one_customer_move_as_a_group_if_that_is_wanted() throws Exception {
         ItemId quiet = new ItemId(DOC.customerId(), "archive");
         try (PlacementHarness harness = PlacementHarness.open(Map.of("planner.groupMoves", true))) {

@@ -40,16 +40,20 @@ const summary = status => h('p', {class: `summary ${status.health.toLowerCase()}
 
 const perAccess = (group, sum) => group?.accesses > 0 ? group[sum] / group.accesses : null;
 
+/** The ledger books what each move and copy has saved, so this needs no control group. */
+const waitingWithout = group => group.accesses > 0 ? (group.waitedMillis + group.savedByMovesMillis + group.savedByCopiesMillis) / group.accesses : null;
+
 function tiles(overview) {
   const {treated, control} = overview?.benefit ?? {};
   const moves = overview?.flows.reduce((sum, flow) => sum + flow.moves, 0);
   const waiting = group => group?.accesses > 0 ? duration(perAccess(group, 'waitedMillis')) : '–';
   const local = group => group?.accesses > 0 ? `${count(100 * (1 - perAccess(group, 'remoteAccesses')))} %` : '–';
-  const beside = text => control?.accesses > 0 ? `control group: ${text}` : 'no control group yet';
+  const compared = control?.accesses > 0;
   return [
     tile('Moves', overview ? count(moves) : '–', overview && `since ${clock(overview.flowsSince)}`),
-    tile('Accesses near their data', local(treated), overview && beside(local(control))),
-    tile('Waiting per access', waiting(treated), overview && beside(waiting(control))),
+    tile('Accesses near their data', local(treated), compared && `control group: ${local(control)}`),
+    tile('Waiting per access', waiting(treated), compared ? `control group: ${waiting(control)}`
+      : treated?.accesses > 0 && `without Foreshard: ${duration(waitingWithout(treated))}`),
     tile('Waiting saved', treated?.accesses > 0 ? duration(treated.savedByMovesMillis + treated.savedByCopiesMillis) : '–', treated?.accesses > 0 && 'by moves and copies'),
   ];
 }
@@ -81,6 +85,7 @@ function benefit(ledger) {
   ];
   const bars = [
     ['Control group', 'never moved', perAccess(control, 'waitedMillis'), ''],
+    ['Without Foreshard', 'by the ledger', waitingWithout(treated), ''],
     ['With Foreshard', plural(treated.items, 'item'), perAccess(treated, 'waitedMillis'), 'accent'],
   ].filter(([, , millis]) => millis !== null);
   const longest = Math.max(1e-9, ...bars.map(([, , millis]) => millis));

@@ -4,14 +4,14 @@ import java.io.Serializable;
 
 /**
  * Customers that are never migrated or prefetched, chosen by a salted hash: the unbiased measure of what Foreshard
- * brings. Immutable.
+ * brings. It is empty unless a share is configured. Immutable.
  */
 public record ControlGroup(
         @Setting(value = "foreshard", text = "Any text; another one selects other customers")
         String salt,
 
         @Setting(
-                value = "0.05",
+                value = "0",
                 range = "0..1",
                 text = "Share of customers whose items are never migrated or prefetched, as a baseline for the benefit")
         double share)

@@ -27,7 +27,7 @@ import picocli.CommandLine.Option;
         description = {
             "Prints what placement has achieved, with predicted beside actual savings.",
             "It sums stays: a stay is the time that an item spends at one home. One that still goes on counts with its latest figures.",
-            "The columns are: treated, the customers that the planner may move; control, those that it never moves; and imposed, the stays after a move by an operator or a policy."
+            "The columns are: treated, the customers that the planner may move; control, those that it never moves, if a control group is configured; and imposed, the stays after a move by an operator or a policy."
         },
         footerHeading = "%nExamples:%n",
         footer = {"  foreshard ledger --since 7d", "  foreshard ledger --advice"})

@@ -33,13 +33,11 @@ record FirstWrites(LocalStack stack) {
         return medians;
     }
 
-    /** Leaves out the control group, whose customers stay in their default partition. */
     private List<String> customersFromAbroad(Region region, DefaultRule rule) {
         Map<PartitionId, Region> regions = stack.configuration().toTopology().partitions();
         return Stream.iterate(0, number -> number + 1)
                 .map(number -> "new-" + region + "-" + number)
                 .filter(id -> !region.equals(regions.get(rule.homeOf(id).partition())))
-                .filter(id -> !stack.configuration().controlGroup().contains(id))
                 .limit(WARM_UP + WRITES)
                 .toList();
     }

@@ -151,6 +151,7 @@ class ForwardingIT {
         StackOptions options = StackOptions.defaults(folder.resolve("run")).with(changed -> {
             changed.regions = List.of(US, EU);
             changed.roundTrips = RegionDistances.between(changed.regions, Map.of());
+            changed.settings.put("controlGroup.share", "0.05");
             changed.settings.put("tables.shop.key", "customer_id");
             changed.settings.put("tables.shop.tables", "customers(id), purchases");
         });

@@ -76,6 +76,7 @@ class OperatorQuestionsIT {
                     options.roundTrips = RegionDistances.between(options.regions, Map.of());
                     options.store = StoreKind.REDIS;
                     options.executors = 1;
+                    options.settings.put("controlGroup.share", "0.05");
                     options.settings.put("planner.moveCostRoundTrips", "20"); // one access is then never enough
                 }),
                 Progress.SILENT);

@@ -100,9 +100,10 @@ class RealTrafficIT {
     void start() throws Exception {
         folder = TemporaryFolder.create("real-traffic-it");
         Path mapping = ShippingRegion.EXAMPLE.resolve("mapping.yaml");
-        StackOptions options = StackOptions.defaults(folder.resolve("run"))
-                .with(changed -> changed.accessLogs =
-                        ConfigurationLoader.loadPolicy(mapping).accessLogs());
+        StackOptions options = StackOptions.defaults(folder.resolve("run")).with(changed -> {
+            changed.accessLogs = ConfigurationLoader.loadPolicy(mapping).accessLogs();
+            changed.settings.put("controlGroup.share", "0.05");
+        });
         stack = LocalStack.start(options, Progress.SILENT);
         stores = DirectStores.open(stack.configuration());
         producer = new KafkaProducer<>(

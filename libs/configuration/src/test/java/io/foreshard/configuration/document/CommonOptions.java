@@ -76,9 +76,6 @@ final class CommonOptions {
         sentences.put(
                 "planner.moveCostRoundTrips",
                 "The cost of a move, in mean round trips between two regions; raise it for fewer moves.");
-        sentences.put(
-                "controlGroup.share",
-                "The share of customers whose items are never moved or prefetched, as a baseline to measure the benefit against.");
         return sentences;
     }
 }

@@ -121,7 +121,7 @@ public final class CustomerSurvey {
         boolean controlGroup = servers.configuration().controlGroup().contains(customer);
 
         List<String> sentences = new ArrayList<>(List.of(exists ? presence(newItems) : absence(!facts.isEmpty())));
-        if (exists || !facts.isEmpty()) {
+        if (servers.configuration().controlGroup().share() > 0 && (exists || !facts.isEmpty())) {
             sentences.add(
                     controlGroup
                             ? "The customer is in the control group, which the planner never moves, so that the benefit can be measured."

@@ -8,7 +8,7 @@ import java.util.List;
  *
  * @param since stays that ended before are left out
  * @param treated the customers that Foreshard may move
- * @param control the control group, which it never moves
+ * @param control the control group, which it never moves; all figures are 0 unless one is configured
  * @param imposed stays that began with a move by an operator, a policy or an evacuation; they count for neither of the others
  * @param advisedMoves the items that the planner has advised to move and that have not moved since, without those of {@code assumedAdvice}
  * @param assumedAdvice the advice for items without data, whose homes are only assumed
@@ -42,7 +42,7 @@ public record Benefit(
      * @param returned moves that were reversed before they had paid off
      * @param savedMillis compared with staying at the former home, less the cost of the moves
      * @param waitedMillis what clients have waited for other regions
-     * @param savedByMovesMillis together with the next, how much longer they would have waited in the control group
+     * @param savedByMovesMillis together with the next, how much longer they would have waited without moves and copies
      */
     public record Group(
             long items,

@@ -8,7 +8,6 @@ import io.foreshard.schemas.LedgerEntry;
 import io.foreshard.schemas.LedgerKind;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -39,6 +38,10 @@ public final class LedgerTotals {
         TREATED,
         CONTROL,
         IMPOSED;
+
+        String label() {
+            return name().toLowerCase(Locale.ROOT);
+        }
 
         /** The planner never moves the control group, so such a move is imposed even if its stored entry lacks the mark. */
         static Account of(LedgerEntry entry) {
@@ -173,17 +176,26 @@ public final class LedgerTotals {
             sentences.add("Copies have " + outcome(treated.savedByCopiesMillis(), copiedBytes));
         }
         if (treated.accesses() > 0) {
-            sentences.add("Customers that may move: " + describe(treated));
+            sentences.add(
+                    control.accesses() > 0
+                            ? "Customers that may move: " + describe(treated)
+                            : describe(treated) + " Without moves and copies, they would have waited "
+                                    + waitingWithout(treated) + ".");
         }
         if (control.accesses() > 0) {
             sentences.add("The control group, which the planner never moves: " + describe(control));
         }
         if (imposed.moves() > 0) {
             sentences.add("Operators and policies have made " + Words.count(imposed.moves(), "move")
-                    + ". The stays after them count for neither group.");
+                    + ". The stays after them are counted separately.");
         }
         sentences.addAll(advice.sentences());
         return sentences;
+    }
+
+    /** Returns the waiting per access of the imagined twins, which needs no control group. */
+    private static String waitingWithout(Benefit.Group group) {
+        return perAccess(group, group.waitedMillis() + group.savedByMovesMillis() + group.savedByCopiesMillis());
     }
 
     private static String outcome(double savedMillis, long bytes) {
@@ -197,21 +209,29 @@ public final class LedgerTotals {
                 + " per access.";
     }
 
-    /** Returns a table for people. */
+    /** Returns a table for people. It has a column for the control group only if the ledger has stays of one. */
     public String table(Advice advice) {
-        List<Benefit.Group> groups =
-                Arrays.stream(Account.values()).map(this::group).toList();
-        StringBuilder text = new StringBuilder(line("", List.of("treated", "control", "imposed")));
+        List<Account> accounts = group(Account.CONTROL).items() > 0
+                ? List.of(Account.values())
+                : List.of(Account.TREATED, Account.IMPOSED);
+        List<Benefit.Group> groups = accounts.stream().map(this::group).toList();
+        StringBuilder text =
+                new StringBuilder(line("", accounts.stream().map(Account::label).toList()));
         BiConsumer<String, Function<Benefit.Group, Object>> row =
                 (name, cell) -> text.append(line(name, groups.stream().map(cell).toList()));
         row.accept("items", Benefit.Group::items);
         row.accept("accesses", Benefit.Group::accesses);
         row.accept("from another region", LedgerTotals::remoteShare);
         row.accept("waiting per access", group -> perAccess(group, group.waitedMillis()));
+        row.accept("... without moves and copies", LedgerTotals::waitingWithout);
         row.accept("waiting saved by moves", group -> seconds(group.savedByMovesMillis()));
         row.accept("waiting saved by copies", group -> seconds(group.savedByCopiesMillis()));
         row.accept("sent by moves", group -> Words.bytes(group.movedBytes()));
-        text.append(line("sent for copies", List.of(Words.bytes(copiedBytes), "-", "-")));
+        text.append(line(
+                "sent for copies",
+                accounts.stream()
+                        .map(account -> account == Account.TREATED ? Words.bytes(copiedBytes) : "-")
+                        .toList()));
         text.append("\nBy the planner's prices, which charge for each move and compare it with the home before:\n");
         row.accept("latency cost per access", group -> perAccess(group, group.costMillis()));
         row.accept("... with perfect foresight", group -> perAccess(group, group.leastMillis()));
@@ -237,7 +257,7 @@ public final class LedgerTotals {
     public String json(Advice advice) {
         ObjectNode all = JsonNodeFactory.instance.objectNode();
         for (Account account : Account.values()) {
-            all.set(account.name().toLowerCase(Locale.ROOT), OperationsJson.tree(group(account)));
+            all.set(account.label(), OperationsJson.tree(group(account)));
         }
         calibration.writeTo(all.putArray("calibration"));
         all.set("assumedAdvice", OperationsJson.tree(advice.assumed()));
@@ -261,6 +281,8 @@ public final class LedgerTotals {
     }
 
     private static String line(String name, List<?> cells) {
-        return String.format(Locale.ROOT, "%-34s%14s%14s%14s%n", name, cells.get(0), cells.get(1), cells.get(2));
+        StringBuilder line = new StringBuilder(String.format(Locale.ROOT, "%-34s", name));
+        cells.forEach(cell -> line.append(String.format(Locale.ROOT, "%14s", cell)));
+        return line.append('\n').toString();
     }
 }

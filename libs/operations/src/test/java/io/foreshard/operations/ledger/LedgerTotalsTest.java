@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.foreshard.schemas.LedgerEntry;
 import io.foreshard.schemas.LedgerKind;
+import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -57,6 +58,23 @@ class LedgerTotalsTest {
                 totals.json(totals.advice()).contains("\"savedMillis\" : 2500.0"), () -> totals.json(totals.advice()));
     }
 
+    @Test
+    void withoutAControlGroupTheLedgerComparesWithWhatMovesAndCopiesHaveSaved() {
+        LedgerTotals totals = new LedgerTotals(0);
+        totals.add(stay("a", false, 40, 2)
+                .setMoved(true)
+                .setWaitedMillis(200.0)
+                .setSavedByMovesMillis(1400)
+                .setSavedByCopiesMillis(400)
+                .build());
+
+        assertEquals("5.0 ms | -", row(totals, "waiting per access"));
+        assertEquals("50.0 ms | -", row(totals, "... without moves and copies"));
+        String all = totals.table(totals.advice())
+                + totals.benefit(Instant.EPOCH, totals.advice()).sentences();
+        assertTrue(all.contains("they would have waited 50.0 ms.") && !all.contains("control"), all);
+    }
+
     /** Twenty stays, of which the n-th was expected to bring n accesses and brought twice as many. */
     @Test
     void forecastsStandBesideWhatCameFromTheLowestToTheHighest() {
@@ -85,16 +103,16 @@ class LedgerTotalsTest {
     void anOpenStayCountsWithItsLatestFiguresUntilItHasEnded() {
         LedgerTotals totals = new LedgerTotals(0);
         totals.add(open("a", "a/1", 0).setMoved(true).build());
-        assertEquals("1 | 0 | 0", row(totals, "moves"));
+        assertEquals("1 | 0", row(totals, "moves"));
         totals.add(open("a", "a/3", 8).setMoved(true).build());
         totals.add(open("a", "a/2", 4).setMoved(true).build());
-        assertEquals("8 | 0 | 0", row(totals, "accesses"));
+        assertEquals("8 | 0", row(totals, "accesses"));
 
         totals.add(stay("a", false, 11, 0).setMoved(true).build());
         totals.add(open("a", "a/4", 2).setBegin(100).build());
-        assertEquals("13 | 0 | 0", row(totals, "accesses"));
-        assertEquals("1 | 0 | 0", row(totals, "moves"));
-        assertEquals("1 | 0 | 0", row(totals, "items"));
+        assertEquals("13 | 0", row(totals, "accesses"));
+        assertEquals("1 | 0", row(totals, "moves"));
+        assertEquals("1 | 0", row(totals, "items"));
     }
 
     private static LedgerEntry.Builder open(String customer, String id, long accesses) {
@@ -125,7 +143,7 @@ class LedgerTotalsTest {
                 totals.table(totals.advice())
                         .contains("Advised, not carried out: 1 move with a predicted saving of 1.5 s\n"),
                 () -> totals.table(totals.advice()));
-        assertEquals("0 | 0 | 0", row(totals, "items"));
+        assertEquals("0 | 0", row(totals, "items"));
     }
 
     private static LedgerEntry advice(String customer, long time, double saving) {
@@ -175,11 +193,11 @@ class LedgerTotalsTest {
         totals.add(copies);
         totals.add(copies);
 
-        assertEquals("1 | 0 | 0", row(totals, "items"));
-        assertEquals("10.0 ms | - | -", row(totals, "waiting per access"));
-        assertEquals("2.0 s | 0.0 s | 0.0 s", row(totals, "waiting saved by moves"));
-        assertEquals("3.0 s | 0.0 s | 0.0 s", row(totals, "waiting saved by copies"));
-        assertEquals("70 bytes | 0 bytes | 0 bytes", row(totals, "sent by moves"));
-        assertEquals("2.0 KiB | - | -", row(totals, "sent for copies"));
+        assertEquals("1 | 0", row(totals, "items"));
+        assertEquals("10.0 ms | -", row(totals, "waiting per access"));
+        assertEquals("2.0 s | 0.0 s", row(totals, "waiting saved by moves"));
+        assertEquals("3.0 s | 0.0 s", row(totals, "waiting saved by copies"));
+        assertEquals("70 bytes | 0 bytes", row(totals, "sent by moves"));
+        assertEquals("2.0 KiB | -", row(totals, "sent for copies"));
     }
 }

@@ -15,7 +15,7 @@ import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Books how long the clients of one item have waited during a stay, beside those of an imagined twin in the control group. The twin gets the same accesses, has
+ * Books how long the clients of one item have waited during a stay, beside those of an imagined twin without Foreshard. The twin gets the same accesses, has
  * only a plain cache, and stays where the planner has found the item. A commuter's way back therefore saves nothing here, although {@link StayCosts} judges that
  * move by what it gains over staying away. Not thread-safe.
  */
