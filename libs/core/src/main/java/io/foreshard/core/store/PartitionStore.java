@@ -75,7 +75,8 @@ public interface PartitionStore extends AutoCloseable {
 
     /**
      * Writes in one round trip if the store can do that, each judged and answered for itself, in the order given. Once a write of an item is refused or
-     * fails, the later ones of that item are not done and get the same outcome, so that none overtakes it. At most {@link #MAX_WRITES}.
+     * fails, the later ones of that item are not done and get the same outcome, so that none overtakes it. A write that
+     * {@link Write#follows} one which was not accepted gets {@link WriteOutcome#notTried}. At most {@link #MAX_WRITES}.
      */
     default List<WriteOutcome> apply(List<Write> writes) {
         requireBatch(writes);
@@ -83,9 +84,15 @@ public interface PartitionStore extends AutoCloseable {
         List<WriteOutcome> outcomes = new ArrayList<>(writes.size());
         boolean answers = true;
         for (Write write : writes) {
+            if (write.follows()
+                    && !outcomes.isEmpty()
+                    && !(outcomes.get(outcomes.size() - 1) instanceof WriteOutcome.Accepted)) {
+                outcomes.add(WriteOutcome.notTried());
+                continue;
+            }
             WriteOutcome outcome = stopped.get(write.item());
             if (outcome == null) {
-                outcome = answers ? outcomeOf(write) : notTried();
+                outcome = answers ? outcomeOf(write) : WriteOutcome.notTried();
             }
             if (!(outcome instanceof WriteOutcome.Accepted)) {
                 stopped.put(write.item(), outcome);
@@ -96,11 +103,6 @@ public interface PartitionStore extends AutoCloseable {
             outcomes.add(outcome);
         }
         return outcomes;
-    }
-
-    private static WriteOutcome notTried() {
-        return new WriteOutcome.Failed(new StoreException(
-                StoreException.Code.OVERLOADED, "not tried, since the write before it was not answered", null));
     }
 
     static void requireBatch(List<Write> writes) {
@@ -319,6 +321,8 @@ public interface PartitionStore extends AutoCloseable {
      *     version. The record need not move with the item either, since a former home refuses the late attempt anyway
      * @param decidedAtNanos what the caller's monotonic clock showed before it decided that this attempt is still within the retry window. The
      *     {@link #MAX_WRITE_DELAY} counts from then, since the process may be paused before it sends the attempt. If it is empty, the delay counts from the sending
+     * @param follows asks the store to do it only if it has accepted the write before it in the batch, and so that no reader sees it without that one. Both
+     *     must be of one customer
      */
     record Write(
             ItemId item,
@@ -327,7 +331,19 @@ public interface PartitionStore extends AutoCloseable {
             Mutation mutation,
             boolean onlyIfKnown,
             boolean mustBeRemembered,
-            OptionalLong decidedAtNanos) {
+            OptionalLong decidedAtNanos,
+            boolean follows) {
+
+        public Write(
+                ItemId item,
+                long epoch,
+                OperationId operation,
+                Mutation mutation,
+                boolean onlyIfKnown,
+                boolean mustBeRemembered,
+                OptionalLong decidedAtNanos) {
+            this(item, epoch, operation, mutation, onlyIfKnown, mustBeRemembered, decidedAtNanos, false);
+        }
 
         public Write {
             mutation = mutation instanceof Mutation.IfVersion conditional ? conditional.under(epoch) : mutation;

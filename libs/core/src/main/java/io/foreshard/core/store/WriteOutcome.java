@@ -5,6 +5,12 @@ import java.util.OptionalLong;
 /** What became of a write. */
 public sealed interface WriteOutcome {
 
+    /** Returns the outcome of a write that had to stay behind another one of its batch. */
+    static WriteOutcome notTried() {
+        return new Failed(new StoreException(
+                StoreException.Code.OVERLOADED, "not tried, since the write before it was not accepted", null));
+    }
+
     /**
      * It was judged by the home, and took effect unless the reply is a failure.
      *

@@ -32,6 +32,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.Callable;
@@ -157,6 +158,64 @@ interface WriteBatchContract extends StoreFixture {
         assertEquals(new Refusal.Stale(new Home(HERE, 1)), refusal(outcomes.get(1)));
         assertEquals(new Reply.Amount(1), accepted(outcomes.get(2)).reply());
         assertTrue(here().inspect(item).snapshot().isEmpty());
+    }
+
+    /** A store may write in any order, and may have a shortcut for plain writes, so there are many items and two kinds of writes. */
+    @Test
+    default void noWriteIsDoneWithoutTheOneThatItFollows() {
+        for (Mutation mutation : List.of(put("v"), append("v"))) {
+            String customer = itemAt(HERE).customerId();
+            List<ItemId> items = IntStream.range(0, 60)
+                    .mapToObj(i -> new ItemId(customer, "item" + i))
+                    .toList();
+            assertTrue(here().execute(items.get(10), new StoreCommand.Freeze(new Fence(2, 1)))
+                    .done());
+            List<Write> batch = IntStream.range(0, 60)
+                    .mapToObj(i -> new Write(
+                            items.get(i),
+                            i == 55 ? 7 : 1,
+                            operation(),
+                            mutation,
+                            false,
+                            false,
+                            OptionalLong.empty(),
+                            i != 0 && i != 50))
+                    .toList();
+
+            List<WriteOutcome> outcomes = here().apply(batch);
+
+            assertEquals(new Refusal.Frozen(), refusal(outcomes.get(10)));
+            assertEquals(new Refusal.NotReady(), refusal(outcomes.get(55)));
+            for (int i = 11; i < 55; i++) {
+                assertEquals(
+                        i < 50,
+                        outcomes.get(i) instanceof WriteOutcome.Failed failed
+                                && !failed.failure().code().mayHaveHappened());
+            }
+            List<Integer> written = IntStream.range(0, 60)
+                    .filter(i -> i != 10
+                            && answered(here().read(items.get(i), 1)).value().isPresent())
+                    .boxed()
+                    .toList();
+            assertEquals(List.of(0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 50, 51, 52, 53, 54), written);
+        }
+    }
+
+    /** That is how a sidecar cancels a write that may still arrive. */
+    @Test
+    default void aLateWriteHasNoEffectAfterAnEmptyOneWithItsOperationId() {
+        List<Write> late = List.of(write(itemAt(HERE), put("v")), write(itemAt(HERE), new Add(1)));
+        for (Write write : late) {
+            var empty =
+                    new Write(write.item(), 1, write.operation(), new Expire(new Expiry.Keep(), false), false, true);
+            assertEquals(
+                    new Reply.NotPerformed(), accepted(here().applyOne(empty)).reply());
+        }
+
+        assertTrue(here().apply(late).stream()
+                .allMatch(outcome -> accepted(outcome).repeated()));
+        late.forEach(write -> assertEquals(
+                Optional.empty(), answered(here().read(write.item(), 1)).value()));
     }
 
     @Test

@@ -38,7 +38,7 @@ public record WriteSender(KnownRule rule, Runnable readClock, Call call) {
 
     /** @throws StoreException if the first round trip has failed, which concerns all writes */
     public List<WriteOutcome> send(List<Write> writes) {
-        List<Optional<WriteOutcome>> first = call.send(rule.get(), writes);
+        List<Optional<WriteOutcome>> first = send(rule.get(), writes);
         List<Write> unjudged = IntStream.range(0, writes.size())
                 .filter(i -> first.get(i).isEmpty())
                 .mapToObj(writes::get)
@@ -47,6 +47,32 @@ public record WriteSender(KnownRule rule, Runnable readClock, Call call) {
         List<WriteOutcome> outcomes = new ArrayList<>(writes.size());
         first.forEach(outcome -> outcomes.add(outcome.orElseGet(second::next)));
         return outcomes;
+    }
+
+    /** A store skips a write that follows one which it has not accepted, so its answer to that write means nothing. */
+    private List<Optional<WriteOutcome>> send(DefaultRule known, List<Write> writes) {
+        List<Optional<WriteOutcome>> outcomes = new ArrayList<>(call.send(known, writes));
+        for (int i = 1; i < writes.size(); i++) {
+            if (writes.get(i).follows() && !isAccepted(outcomes.get(i - 1))) {
+                if (isAccepted(outcomes.get(i))) {
+                    throw new IllegalStateException("a write has overtaken the one that it follows");
+                }
+                outcomes.set(i, outcomes.get(i - 1).map(WriteSender::behind));
+            }
+        }
+        return outcomes;
+    }
+
+    /** A call that has failed without an answer may have done all of its writes. */
+    private static WriteOutcome behind(WriteOutcome before) {
+        return before instanceof WriteOutcome.Failed failed
+                        && failed.failure().code().mayHaveHappened()
+                ? before
+                : WriteOutcome.notTried();
+    }
+
+    private static boolean isAccepted(Optional<WriteOutcome> outcome) {
+        return outcome.orElse(null) instanceof WriteOutcome.Accepted;
     }
 
     private static StoreException notJudged() {
@@ -63,7 +89,7 @@ public record WriteSender(KnownRule rule, Runnable readClock, Call call) {
         }
         try {
             readClock.run();
-            return call.send(rule.read(), writes).stream()
+            return send(rule.read(), writes).stream()
                     .map(outcome -> outcome.orElseGet(() -> new WriteOutcome.Failed(notJudged())))
                     .toList();
         } catch (StoreException e) {

@@ -34,9 +34,8 @@ final class PlainWrites {
     private static final String APPLY_SET =
             "SELECT * FROM foreshard.apply_set(?, ?, ?, ?, ?, ?, ?, ?, nullif(?, 0), ?, ?, ?, ?, ?)"
                     + PostgresStatements.IF_IN_TIME;
-    private static final String APPLY_PLAIN =
-            "SELECT * FROM foreshard.apply_plain(?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)"
-                    + PostgresStatements.IF_IN_TIME;
+    private static final String APPLY_PLAIN = "SELECT * FROM foreshard.apply_plain(?, ?, ?, ?, ?, " + WriteChains.EPOCHS
+            + ", ?, ?, ?, ?, ?, ?, ?, ?, ?)" + PostgresStatements.IF_IN_TIME;
 
     /** The sum of two numbers of 18 digits cannot overflow. */
     private static final long MAX_AMOUNT = 999_999_999_999_999_999L;
@@ -97,7 +96,7 @@ final class PlainWrites {
             return List.of(applySet(connection, rule, writes.get(0), put));
         }
         List<Row> rows = Row.inLockOrder(writes);
-        try (PreparedStatement call = connection.prepareStatement(APPLY_PLAIN)) {
+        try (PreparedStatement call = PostgresWrites.prepare(connection, APPLY_PLAIN, rows)) {
             setArrays(new Parameters(call), rule, rows);
             return rowByRow.outcomes(call, "place", rule, rows);
         }
@@ -123,7 +122,7 @@ final class PlainWrites {
         List<FlatMutation> mutations = rows.stream()
                 .map(row -> FlatMutation.of(row.write().mutation()))
                 .toList();
-        PostgresWrites.setIdentities(set, rule, rows);
+        rowByRow.setIdentities(set, rule, rows);
         set.bytes(mutations, mutation -> PostgresRows.bytes(mutation.value().orElse(null)));
         set.texts(mutations, FlatMutation::expiry);
         set.numbers(mutations, mutation -> mutation.value().isPresent() ? mutation.expiryMillis() : mutation.amount());

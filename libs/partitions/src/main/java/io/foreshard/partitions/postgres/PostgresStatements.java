@@ -42,7 +42,8 @@ final class PostgresStatements {
     /** As {@link #APPLY}, an array for each argument that differs. */
     private static final String APPLY_EACH =
             "SELECT r.*, k.position, k.customer, k.item, k.operation, k.delta FROM unnest(?::bytea[], ?::bytea[], ?::bigint[], ?::bigint[], ?::text[],"
-                    + " ?::bigint[], ?::uuid[], ?::text[], ?::text[], ?::bytea[], ?::text[], ?::text[], ?::bigint[], ?::text[],"
+                    + WriteChains.EPOCHS
+                    + ", ?::uuid[], ?::text[], ?::text[], ?::bytea[], ?::text[], ?::text[], ?::bigint[], ?::text[],"
                     + " ?::text[], ?::boolean[], ?::bigint[], ?::text[], ?::boolean[], ?::bigint[]) WITH ORDINALITY AS k(customer, item, item_lock,"
                     + " customer_lock, rule_home, epoch, operation, mutation, kind, value, fields, expiry, expiry_millis,"
                     + " expiry_condition, condition, flag, delta, names, only_if_known, if_version, position)"

@@ -64,7 +64,7 @@ record PostgresWrites(PartitionId self, StoreClock clock) {
         String sql = isAlone ? PostgresStatements.APPLY_ALONE : PostgresStatements.APPLY_ALL;
         List<Row> rows = Row.inLockOrder(writes);
         try (PreparedStatement call =
-                connection.prepareStatement(isRemembering ? PostgresStatements.REMEMBERING.formatted(sql) : sql)) {
+                prepare(connection, isRemembering ? PostgresStatements.REMEMBERING.formatted(sql) : sql, rows)) {
             Parameters set = new Parameters(call);
             setAll(set, rule, rows);
             if (isRemembering) {
@@ -102,6 +102,11 @@ record PostgresWrites(PartitionId self, StoreClock clock) {
         }
     }
 
+    /** Prepares the statement of a batch. */
+    static PreparedStatement prepare(Connection connection, String sql, List<Row> rows) throws SQLException {
+        return connection.prepareStatement(WriteChains.areIn(rows) ? WriteChains.around(sql) : sql);
+    }
+
     /** Returns the argument of {@link PostgresStatements#IF_IN_TIME} for a statement that is sent now. */
     long deadlineMillis(List<Write> writes) {
         return clock.writeDeadline(writes, System.nanoTime());
@@ -115,7 +120,11 @@ record PostgresWrites(PartitionId self, StoreClock clock) {
     List<Optional<WriteOutcome>> outcomes(PreparedStatement call, String column, DefaultRule rule, List<Row> rows)
             throws SQLException {
         List<Optional<WriteOutcome>> outcomes = new ArrayList<>(Collections.nCopies(rows.size(), Optional.empty()));
-        try (ResultSet answers = call.executeQuery()) {
+        call.execute();
+        if (WriteChains.areIn(rows)) {
+            var unused = call.getMoreResults(Statement.CLOSE_CURRENT_RESULT);
+        }
+        try (ResultSet answers = call.getResultSet()) {
             while (answers.next()) {
                 Row row = rows.get(answers.getInt(column) - 1);
                 outcomes.set(row.position(), outcome(answers, rule, row.write()));
@@ -124,16 +133,24 @@ record PostgresWrites(PartitionId self, StoreClock clock) {
         return outcomes;
     }
 
-    /** Sets the seven arrays with which both statements for batches begin. */
-    static void setIdentities(Parameters set, DefaultRule rule, List<Row> rows) throws SQLException {
+    /** Sets the seven arrays with which both statements for batches begin, and what {@link WriteChains} adds to them. */
+    void setIdentities(Parameters set, DefaultRule rule, List<Row> rows) throws SQLException {
         List<Write> writes = rows.stream().map(Row::write).toList();
+        boolean hasChains = WriteChains.areIn(rows);
+        if (hasChains) {
+            set.numbers(rows, row -> row.keys().itemLock());
+        }
         set.items(writes, Write::item);
         set.numbers(rows, row -> row.keys().itemLock());
         set.numbers(rows, row -> row.keys().customerLock());
         set.texts(
                 writes,
                 write -> rule.homeOf(write.item().customerId()).partition().name());
-        set.numbers(writes, Write::epoch);
+        if (hasChains) {
+            WriteChains.setEpochs(set, self, rule, rows);
+        } else {
+            set.numbers(writes, Write::epoch);
+        }
         set.array("uuid", writes.stream().map(write -> uuid(write.operation())).toArray(UUID[]::new));
     }
 

@@ -69,6 +69,8 @@ final class RedisArguments {
                 + '|'
                 + digit(write.mustBeRemembered())
                 + '|'
+                + digit(write.follows())
+                + '|'
                 + (fieldArguments(flat.value()) + flat.names().size())
                 + '|'
                 + write.epoch()

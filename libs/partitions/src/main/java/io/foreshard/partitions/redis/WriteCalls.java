@@ -5,13 +5,16 @@ import io.foreshard.core.store.Mutation;
 import io.foreshard.core.store.PartitionStore.Write;
 import io.foreshard.partitions.codec.FlatMutation;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 
 /**
  * Divides a batch of writes into calls of a script. Items share calls, because a call costs a third of what a write does. All writes of one item are in the
- * same call, so that nothing comes between them.
+ * same call, so that nothing comes between them, and so is a write with the one that it follows.
  */
 final class WriteCalls {
 
@@ -22,27 +25,51 @@ final class WriteCalls {
 
     /** Returns for each call the positions of its writes in the batch. Those of one item keep their order. */
     static List<List<Integer>> of(List<Write> batch) {
-        Map<ItemId, List<Integer>> byItem = new LinkedHashMap<>();
-        for (int i = 0; i < batch.size(); i++) {
-            byItem.computeIfAbsent(batch.get(i).item(), item -> new ArrayList<>(1))
-                    .add(i);
-        }
         List<List<Integer>> calls = new ArrayList<>();
         boolean lastIsOpen = false;
-        for (List<Integer> ofItem : byItem.values()) {
-            boolean shares = ofItem.stream()
+        for (List<Integer> group : groups(batch)) {
+            boolean shares = group.stream()
                     .noneMatch(position -> mayDelete(batch.get(position).mutation()));
             if (!shares || !lastIsOpen) {
                 calls.add(new ArrayList<>());
             }
             List<Integer> last = calls.get(calls.size() - 1);
-            last.addAll(ofItem);
+            last.addAll(group);
             lastIsOpen = shares && last.size() < FULL;
         }
         return calls;
     }
 
-    /** A full Redis refuses nothing more to a script that has deleted something, so such a write must not share its call with other items. */
+    /** Returns the positions that must stay together, each group in the order of the batch. */
+    private static Collection<List<Integer>> groups(List<Write> batch) {
+        int[] joinedTo = new int[batch.size()];
+        Map<ItemId, Integer> firstOfItem = new HashMap<>();
+        for (int i = 0; i < batch.size(); i++) {
+            joinedTo[i] = Objects.requireNonNullElse(
+                    firstOfItem.putIfAbsent(batch.get(i).item(), i), i);
+            if (i > 0 && batch.get(i).follows()) {
+                int own = firstOfGroup(joinedTo, i);
+                int before = firstOfGroup(joinedTo, i - 1);
+                joinedTo[Math.max(own, before)] = Math.min(own, before);
+            }
+        }
+        Map<Integer, List<Integer>> groups = new LinkedHashMap<>();
+        for (int i = 0; i < batch.size(); i++) {
+            groups.computeIfAbsent(firstOfGroup(joinedTo, i), first -> new ArrayList<>(1))
+                    .add(i);
+        }
+        return groups.values();
+    }
+
+    private static int firstOfGroup(int[] joinedTo, int position) {
+        int first = position;
+        while (joinedTo[first] != first) {
+            first = joinedTo[first];
+        }
+        return first;
+    }
+
+    /** A full Redis refuses nothing more to a script that has deleted something, so such a write shares its call only with its own group. */
     private static boolean mayDelete(Mutation mutation) {
         FlatMutation flat = FlatMutation.of(mutation);
         return switch (flat.kind()) {

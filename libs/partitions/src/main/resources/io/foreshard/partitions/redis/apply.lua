@@ -1,16 +1,29 @@
 -- Writes of clients in one step, in their order. Each gets an answer. Once a write of an item is refused or fails, the later ones of that item are not done and
--- get the same answer. The arguments of the whole batch come first; see mutation.lua. Each write then has five: its terms, customer, item, operation and string.
+-- get the same answer. Neither is a write done that follows one which was not accepted.
+-- The arguments of the whole batch come first; see mutation.lua. Each write then has five: its terms, customer, item, operation and string.
 -- The names and values of its fields follow, as many as its terms say.
 local is_late = compare(now, deadline) > 0
 local answers, stopped, terms_by_text, at = {}, {}, {}, 5
+local is_accepted, fullness = true, nil
+local FREES = {DELETE = true, EXPIRE = true, HASH_REMOVE = true}
 while at <= #ARGV do
     local terms = terms_by_text[ARGV[at]] or parse_terms(ARGV[at])
     terms_by_text[ARGV[at]] = terms
     local name = ARGV[at + 1] .. ':' .. ARGV[at + 2]
+    -- A full Redis refuses nothing more once a script has deleted something. So a call of several writes asks first, with a command that changes nothing.
+    if at == 5 and at + 5 + terms.fields <= #ARGV then fullness = redis.pcall('ZADD', 'fs:never', 'XX', '0', '') end
     local done, answer = true, is_late and {'LATE'} or stopped[name]
-    if not answer then done, answer = pcall(apply, terms, at, name) end
+    local is_skipped = terms.follows and not is_accepted
+    if is_skipped then
+        answer = {'SKIPPED'}
+    elseif not answer and terms.follows and type(fullness) == 'table' and not FREES[terms.mutation] then
+        answer = {'FAILED', fullness.err}
+    elseif not answer then
+        done, answer = pcall(apply, terms, at, name)
+    end
     if not done then answer = {'FAILED', type(answer) == 'table' and answer.err or tostring(answer)} end
-    if answer[1] ~= 'DONE' and answer[1] ~= 'ACCEPTED' then stopped[name] = answer end
+    is_accepted = answer[1] == 'DONE' or answer[1] == 'ACCEPTED'
+    if not is_accepted and not is_skipped then stopped[name] = answer end
     answers[#answers + 1] = answer
     at = at + 5 + terms.fields
 end

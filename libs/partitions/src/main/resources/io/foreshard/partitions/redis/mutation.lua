@@ -27,11 +27,11 @@ end
 -- The terms are all that similar writes have in common; see RedisArguments. For a write that returns a string, delta is the length of the longest one that is
 -- remembered.
 local function parse_terms(text)
-    local parts = {string.match(text, '^' .. string.rep('([^|]*)|', 12) .. '(.*)$')}
+    local parts = {string.match(text, '^' .. string.rep('([^|]*)|', 13) .. '(.*)$')}
     return {
         mutation = parts[1], kind = parts[2], expiry = parts[3], expires_at = parts[4], condition = parts[5], flag = parts[6] == '1',
         delta = parts[7], if_version = parts[8], only_if_known = parts[9] == '1', must_be_remembered = parts[10] == '1',
-        fields = tonumber(parts[11]), epoch = parts[12], rule_home = parts[13]
+        follows = parts[11] == '1', fields = tonumber(parts[12]), epoch = parts[13], rule_home = parts[14]
     }
 end
 

@@ -26,6 +26,7 @@ import io.foreshard.servers.TemporaryFolder;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -142,6 +143,25 @@ class FullRedisIT {
 
         assertEquals(without, store.heldRule().orElseThrow());
         assertEquals(1, StoreFixture.answered(store.read(ITEM, 1)).version());
+    }
+
+    @Test
+    void a_write_that_follows_a_deletion_gets_no_memory_either() {
+        write(store, ITEM, 1, put("one"));
+        limitTo(1);
+        ItemId other = new ItemId("ada", "other");
+
+        List<WriteOutcome> outcomes = store.apply(List.of(
+                new PartitionStore.Write(ITEM, 1, StoreFixture.operation(), new Mutation.Delete(false)),
+                new PartitionStore.Write(
+                        other, 1, StoreFixture.operation(), put("v"), false, false, OptionalLong.empty(), true)));
+
+        assertEquals(
+                new Mutation.Reply.Done(),
+                StoreFixture.accepted(outcomes.get(0)).reply());
+        assertEquals(
+                StoreException.Code.OVERLOADED,
+                ((WriteOutcome.Failed) outcomes.get(1)).failure().code());
     }
 
     private void overwrite() {
