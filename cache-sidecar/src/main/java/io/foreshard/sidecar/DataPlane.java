@@ -70,7 +70,7 @@ final class DataPlane implements AutoCloseable {
         ReadPath.Caches caches = new ReadPath.Caches(local, regional, settings.staleBounds());
         this.reads = new ReadPath(staleness, settings.cacheTimeToLive(), caches, shadows, homes, clock);
         this.writes = new WritePath(caches, homes, clock);
-        this.updates = new Updates(reads, writes, settings.requestTimeout());
+        this.updates = new Updates(reads, writes);
         this.sweep = Task.every(
                         "cache-sweep", SWEEP_EVERY, () -> local.sweep(clock.millis(), settings.cacheTimeToLive()))
                 .after(SWEEP_EVERY)

@@ -51,7 +51,8 @@ final class Listeners implements AutoCloseable {
                 own,
                 settings.limits(),
                 loops,
-                new RespServer.Services(commands, runner, plane.reads(), log, slowLog, users, clock));
+                new RespServer.Services(
+                        commands, runner, plane.reads(), log, slowLog, users, clock, settings.requestTimeout()));
         ForwardingRoutes routes = new ForwardingRoutes(directory, users, keys.tableGroups());
         this.routeServer = own.forwardingPort() == 0
                 ? Optional.empty()

@@ -421,7 +421,7 @@ final class SidecarProcess implements Service {
                 nearest,
                 map,
                 new CustomerAssignments(etcd, stores),
-                configuration.sidecar().requestTimeout(),
+                configuration.sidecar().requestTimeout().dividedBy(2), // the write itself needs the other half
                 metrics.registry()));
     }
 

@@ -95,6 +95,15 @@ class PartialWritesIT {
         assertTrue(replies.matches("\\*3\r\n-UNKNOWN .*\r\n-TRYAGAIN .*\r\n\\+OK\r\n"), replies);
     }
 
+    /** go-redis repeats a whole transaction whose first result is TRYAGAIN. */
+    @Test
+    void a_batch_does_not_begin_with_the_code_that_makes_clients_repeat_it() throws IOException {
+        String replies =
+                send("MULTI;SETEX a:frozen 100 2;SETEX b:new 100 2;EXEC").get(3);
+
+        assertTrue(replies.matches("\\*2\r\n-UNAVAILABLE .*\r\n\\+OK\r\n"), replies);
+    }
+
     @Test
     void a_write_behind_a_partly_written_command_is_done_since_nothing_can_overtake_it() throws IOException {
         assertEquals("UNKNOWN done", codesOf("DEL a:frozen b:open;SET b:open 3"));

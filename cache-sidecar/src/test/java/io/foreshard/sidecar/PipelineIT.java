@@ -60,6 +60,19 @@ class PipelineIT {
     }
 
     @Test
+    void five_hundred_writes_of_one_customer_take_less_than_five_round_trips() throws IOException {
+        fiveHundred(5, i -> List.of("SET", "c:i" + i, "v" + i), i -> "+OK\r\n");
+    }
+
+    @Test
+    void five_hundred_mixed_writes_of_one_customer_take_less_than_five_round_trips() throws IOException {
+        fiveHundred(
+                5,
+                i -> i % 2 == 0 ? List.of("HSET", "c:i" + i / 2, "f", "v") : List.of("EXPIRE", "c:i" + i / 2, "100"),
+                i -> ":1\r\n");
+    }
+
+    @Test
     void reads_see_the_writes_before_them_and_none_after_them() throws IOException {
         fiveHundred(
                 15,

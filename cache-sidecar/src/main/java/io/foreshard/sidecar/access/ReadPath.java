@@ -3,6 +3,7 @@ package io.foreshard.sidecar.access;
 import io.foreshard.configuration.BoundedKeys.Caching;
 import io.foreshard.configuration.StaleBounds;
 import io.foreshard.core.Home;
+import io.foreshard.core.access.Routing;
 import io.foreshard.core.access.Staleness;
 import io.foreshard.core.prefetch.StandingRule;
 import io.foreshard.partitions.redis.ReadCounts;
@@ -402,6 +403,13 @@ public final class ReadPath {
                     fallBack(lookup, failure);
                 }
             });
+        }
+    }
+
+    /** Stops waiting for the home of a read whose time is up, if an older copy may answer instead. */
+    public void stopWaiting(Lookup lookup) {
+        if (!lookup.isDone() && !lookup.isStrict && guard.covers(lookup.key)) {
+            fallBack(lookup, HomeException.of(lookup.key, Routing.Reason.UNREACHABLE, ""));
         }
     }
 

@@ -10,8 +10,8 @@ import io.foreshard.sidecar.items.Key;
 import io.foreshard.sidecar.items.ReadResult;
 import io.foreshard.sidecar.items.WriteResult;
 import io.foreshard.sidecar.resp.Reply;
+import io.foreshard.sidecar.routing.Deadline;
 import io.foreshard.sidecar.routing.HomeException;
-import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -47,7 +47,6 @@ public final class Updates implements AutoCloseable {
 
     private final ReadPath reads;
     private final WritePath writes;
-    private final long timeoutNanos;
     private final Semaphore places = new Semaphore(MAX_PENDING);
 
     /** Its queue holds at most one task for each pending update and each connection. */
@@ -63,25 +62,30 @@ public final class Updates implements AutoCloseable {
      */
     public record Done(Reply reply, ReadResult read, Optional<WriteResult> written) {}
 
-    private record Pending(Function<Draft, Reply> work, long startedNanos, CompletableFuture<Done> result) {}
+    /**
+     * What one command does with its item.
+     *
+     * @param function may run several times, and must have no effect but on the draft
+     * @param deadline after which it is no longer started or repeated
+     */
+    public record Work(Function<Draft, Reply> function, Deadline deadline) {}
+
+    private record Pending(Work work, CompletableFuture<Done> result) {}
 
     /** What an update has answered in a round that is not committed yet. */
     private record Tentative(Pending update, Reply reply, boolean changed) {}
 
-    /** @param timeout after which an update is no longer started or repeated */
-    public Updates(ReadPath reads, WritePath writes, Duration timeout) {
+    public Updates(ReadPath reads, WritePath writes) {
         this.reads = reads;
         this.writes = writes;
-        this.timeoutNanos = timeout.toNanos();
     }
 
-    /** @param work may run several times, and must have no effect but on the draft */
-    public CompletableFuture<Done> update(Key key, Function<Draft, Reply> work) {
+    public CompletableFuture<Done> update(Key key, Work work) {
         return updateAll(key, List.of(work)).get(0);
     }
 
     /** Runs several updates in their order and in the same round, so that none takes effect after one whose outcome is unknown. */
-    public List<CompletableFuture<Done>> updateAll(Key key, List<Function<Draft, Reply>> works) {
+    public List<CompletableFuture<Done>> updateAll(Key key, List<Work> works) {
         if (!places.tryAcquire(works.size())) {
             return Collections.nCopies(
                     works.size(),
@@ -111,8 +115,7 @@ public final class Updates implements AutoCloseable {
      * @return their results, or none if nothing was done. It fails if that is unknown, and if the item's home kept changing, for which the commands should not
      *     wait a second time
      */
-    public CompletableFuture<List<CompletableFuture<Done>>> tryOnce(
-            Key key, List<Function<Draft, Reply>> works, boolean hasScripts) {
+    public CompletableFuture<List<CompletableFuture<Done>>> tryOnce(Key key, List<Work> works, boolean hasScripts) {
         int needed = hasScripts ? works.size() : 0;
         if (!places.tryAcquire(needed)) {
             return CompletableFuture.completedFuture(List.of());
@@ -140,10 +143,9 @@ public final class Updates implements AutoCloseable {
                 });
     }
 
-    private static List<Pending> pending(List<Function<Draft, Reply>> works) {
-        long now = System.nanoTime();
+    private static List<Pending> pending(List<Work> works) {
         return works.stream()
-                .map(work -> new Pending(work, now, new CompletableFuture<>()))
+                .map(work -> new Pending(work, new CompletableFuture<>()))
                 .toList();
     }
 
@@ -202,13 +204,30 @@ public final class Updates implements AutoCloseable {
             answer(answers, read, Optional.empty());
             return CompletableFuture.completedFuture(null);
         }
-        return writes.write(List.of(new WritePath.Change(draft.key(), commit.get())), writes.newSequence())
-                .get(0)
+        List<Deadline> deadlines =
+                answers.stream().map(one -> one.update().work().deadline()).toList();
+        return writes.write(new WritePath.Change(draft.key(), commit.get()), deadlines)
                 .thenAccept(written -> {
                     if (written.reply() instanceof Mutation.Reply.Done) {
                         answer(answers, read, Optional.of(written));
                     }
-                });
+                })
+                .exceptionallyCompose(failure -> failLateOnes(answers, failure));
+    }
+
+    /** The write of a round is given up at the earliest of its deadlines. If nothing was done, the updates that have time left get another round. */
+    private static CompletableFuture<Void> failLateOnes(List<Tentative> answers, Throwable failure) {
+        List<Pending> late = answers.stream()
+                .map(Tentative::update)
+                .filter(update -> update.work().deadline().isOver())
+                .toList();
+        if (late.isEmpty()
+                || !(failure.getCause() instanceof HomeException given)
+                || given.reason() == Routing.Reason.UNKNOWN) {
+            return CompletableFuture.failedFuture(failure);
+        }
+        late.forEach(update -> update.result().completeExceptionally(given));
+        return CompletableFuture.completedFuture(null);
     }
 
     /** The customer's home may be down while the key's is not, which must not fail the round's other updates. */
@@ -222,7 +241,7 @@ public final class Updates implements AutoCloseable {
 
     /** Empty if the update has failed, which leaves the draft as it was. */
     private Optional<Tentative> run(Pending update, Draft draft) {
-        if (System.nanoTime() - update.startedNanos() > timeoutNanos) {
+        if (update.work().deadline().isOver()) {
             update.result()
                     .completeExceptionally(new HomeException(
                             Routing.Reason.OVERLOADED,
@@ -232,7 +251,7 @@ public final class Updates implements AutoCloseable {
         }
         Draft.State before = draft.state();
         try {
-            Reply reply = update.work().apply(draft);
+            Reply reply = update.work().function().apply(draft);
             return Optional.of(new Tentative(update, reply, draft.state().changes() > before.changes()));
         } catch (RuntimeException e) {
             draft.restore(before);

@@ -6,6 +6,7 @@ import io.foreshard.sidecar.items.ItemCopy;
 import io.foreshard.sidecar.items.Key;
 import io.foreshard.sidecar.items.RegionalCache;
 import io.foreshard.sidecar.items.WriteResult;
+import io.foreshard.sidecar.routing.Deadline;
 import io.foreshard.sidecar.routing.HomeException;
 import io.foreshard.sidecar.routing.HomeRouter;
 import io.foreshard.sidecar.routing.WriteSequence;
@@ -44,24 +45,36 @@ public final class WritePath {
         return clock;
     }
 
-    /** Returns a sequence that keeps the writes of one connection in order. */
+    /** Returns a sequence that collects writes until it is started. */
     public WriteSequence newSequence() {
         return new WriteSequence(homes);
     }
 
-    /** Writes different keys in parallel. The changes of one key keep their order, and follow its earlier ones in the sequence. */
-    public List<CompletableFuture<WriteResult>> write(List<Change> changes, WriteSequence sequence) {
+    /**
+     * Writes the changes after the earlier ones of their customers in the sequence.
+     *
+     * @param deadlines of the commands for which they are written
+     */
+    public List<CompletableFuture<WriteResult>> write(
+            List<Change> changes, WriteSequence sequence, List<Deadline> deadlines) {
         return changes.stream()
-                .map(change -> guard.write(change.key(), () -> write(change, sequence)))
+                .map(change -> guard.write(change.key(), () -> write(change, sequence, deadlines)))
                 .toList();
     }
 
-    private CompletableFuture<WriteResult> write(Change change, WriteSequence sequence) {
+    /** Writes a change that has no order with others. */
+    public CompletableFuture<WriteResult> write(Change change, List<Deadline> deadlines) {
+        WriteSequence sequence = newSequence();
+        sequence.start(/* alone= */ true);
+        return write(List.of(change), sequence, deadlines).get(0);
+    }
+
+    private CompletableFuture<WriteResult> write(Change change, WriteSequence sequence, List<Deadline> deadlines) {
         long token = local.token(change.key());
         ItemCopy held = local.get(change.key());
         long askedAtMillis = clock.millis();
         long askedAtNanos = System.nanoTime();
-        return sequence.write(change.key(), change.mutation())
+        return sequence.write(change.key(), change.mutation(), deadlines)
                 .exceptionallyCompose(failure -> {
                     discardIfInDoubt(change.key(), failure);
                     return CompletableFuture.failedFuture(failure);
@@ -79,14 +92,18 @@ public final class WritePath {
                 });
     }
 
-    /**
-     * Drops the key's copies if the outcome of its write is unknown. If the home is cut off, no change log will report whether the write was done, and the
-     * copy from before it could answer for a long time.
-     */
     private void discardIfInDoubt(Key key, Throwable failure) {
         if (failure instanceof HomeException given && given.reason() == Routing.Reason.UNKNOWN) {
-            regional.discard(key);
-            local.discard(key);
+            discard(key);
         }
+    }
+
+    /**
+     * Drops the copies of a key whose write has an unknown outcome. If the home is cut off, no change log will report whether the write was done, and the
+     * copy from before it could answer for a long time.
+     */
+    public void discard(Key key) {
+        regional.discard(key);
+        local.discard(key);
     }
 }

@@ -36,7 +36,7 @@ public final class LocalCustomers implements HomeAssigner, AutoCloseable {
     private static final int THREADS = 6;
     private static final int MAX_QUEUED = 20_000;
 
-    /** The wait comes on top of the request's timeout, and both must fit into the time for which stores remember an operation. */
+    /** However long a command may take, its write goes to the home by the rule after this time. */
     private static final Duration MAX_TIMEOUT = Duration.ofSeconds(20);
 
     /** After this time without contact, writes do not wait for etcd. */

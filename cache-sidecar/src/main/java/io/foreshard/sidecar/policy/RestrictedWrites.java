@@ -23,6 +23,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Creates nothing in a partition that the placement policies forbid there. Such a write is refused as if the item were on its way to
@@ -33,22 +34,31 @@ import java.util.stream.Collectors;
 record RestrictedWrites(RegionPolicies policies, AllowedHomes allowed, Consumer<FirstHomes.Homeless> firstHomes)
         implements StoreWrites {
 
-    /** Of an item that may not be created here no write of the batch is done, so that none overtakes another. */
+    /** Of an item that may not be created here no write of the batch is done, nor one that follows it, so that none overtakes another. */
     @Override
     public List<WriteOutcome> apply(PartitionStore store, List<Write> writes) {
         Map<ItemId, Refusal> refused = policies.isEveryHomeAllowed() ? Map.of() : refusals(store, writes);
         if (refused.isEmpty()) {
             return StoreWrites.direct(store, writes);
         }
-        List<Write> others = writes.stream()
-                .filter(write -> !refused.containsKey(write.item()))
-                .toList();
+        List<@Nullable WriteOutcome> withheld = new ArrayList<>(writes.size());
+        List<Write> others = new ArrayList<>();
+        for (Write write : writes) {
+            Refusal refusal = refused.get(write.item());
+            if (write.follows() && withheld.get(withheld.size() - 1) != null) {
+                withheld.add(WriteOutcome.notTried());
+            } else if (refusal != null) {
+                withheld.add(new WriteOutcome.Refused(refusal));
+            } else {
+                withheld.add(null);
+                others.add(write);
+            }
+        }
         List<WriteOutcome> applied = others.isEmpty() ? List.of() : store.apply(others);
         Iterator<WriteOutcome> next = applied.iterator();
         List<WriteOutcome> outcomes = new ArrayList<>(writes.size());
-        for (Write write : writes) {
-            Refusal refusal = refused.get(write.item());
-            outcomes.add(refusal == null ? next.next() : new WriteOutcome.Refused(refusal));
+        for (WriteOutcome outcome : withheld) {
+            outcomes.add(outcome == null ? next.next() : outcome);
         }
         return outcomes;
     }

@@ -6,9 +6,13 @@ import io.foreshard.core.store.Mutation.Expiry;
 import io.foreshard.core.store.Mutation.HashAdd;
 import io.foreshard.core.store.Mutation.HashPut;
 import io.foreshard.core.store.Mutation.Put;
+import io.foreshard.sidecar.items.Key;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 
 /**
- * Which writes of one item may share a batch. A batch without an answer is repeated, and of a first attempt a home remembers only the writes that had an effect:
+ * Which writes of a batch the home has to remember even without an effect. A batch without an answer is repeated, and of a first attempt a home remembers only the writes that had an effect:
  * one that had none is judged again, after the later ones of its batch. {@code SETNX k a}, {@code DEL k} would then leave k behind.
  */
 public final class BatchRetryRule {
@@ -17,6 +21,29 @@ public final class BatchRetryRule {
     private static final long LONG_MILLIS = 60_000;
 
     private BatchRetryRule() {}
+
+    /** Returns for each write of one customer's batch whether a repetition could otherwise give it an effect after the later ones. */
+    static boolean[] needMemory(List<WriteStep> batch) {
+        boolean[] needed = new boolean[batch.size()];
+        if (batch.size() < 2) {
+            return needed;
+        }
+        Map<Key, Integer> nextOfKey = new HashMap<>();
+        for (int i = batch.size() - 1; i >= 0; i--) {
+            Mutation mutation = batch.get(i).mutation();
+            Integer next = nextOfKey.put(batch.get(i).key(), i);
+            needed[i] = (next != null
+                            && (needed[next]
+                                    || !isSafe(mutation, batch.get(next).mutation())))
+                    || (nextOfKey.size() > 1 && hasCondition(mutation));
+        }
+        return needed;
+    }
+
+    /** Whether another client's write can decide if it has an effect, other than by making it an error. */
+    private static boolean hasCondition(Mutation mutation) {
+        return mutation instanceof Put put ? put.condition() != Mutation.Condition.ALWAYS : !isSafe(mutation, mutation);
+    }
 
     /** Whether a write that had no effect before another one of these has none after it either. */
     public static boolean isSafe(Mutation earlier, Mutation later) {

@@ -50,8 +50,8 @@ public final class EtcdHomeMap implements HomeMap {
     /** Together with the wait for etcd, this stays below the three seconds that data sources give a sidecar. */
     private static final Duration STORES_TIMEOUT = Duration.ofMillis(1_800);
 
-    /** While the default partition is down, giving up on a busy store of the region gains nothing. This is the default timeout of a request. */
-    private static final Duration TIMEOUT_WITHOUT_GUESS = Duration.ofSeconds(5);
+    /** While the default partition is down, giving up on a busy store of the region gains nothing. This fits into the default timeout of a command. */
+    private static final Duration TIMEOUT_WITHOUT_GUESS = Duration.ofSeconds(3);
 
     /** After this time without contact, requests do not wait for etcd. */
     private static final Duration SILENCE = Duration.ofSeconds(2);

@@ -11,6 +11,7 @@ import io.foreshard.runtime.LimitedLog;
 import io.foreshard.sidecar.items.Key;
 import io.foreshard.sidecar.memory.ByteBudget;
 import io.foreshard.sidecar.memory.HeapShare;
+import io.foreshard.sidecar.routing.HomeRequest.Write.Attempt;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -18,11 +19,13 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -215,9 +218,7 @@ final class HomeConnection implements AutoCloseable {
         List<HomeRequest.Write> others = new ArrayList<>();
         for (HomeRequest.Write write : candidates) {
             if (homes.isInTime(write)) {
-                long epoch = write.home().epoch();
-                long firstEpoch = epochs.computeIfAbsent(write.key(), key -> epoch);
-                (epoch == firstEpoch ? together : others).add(write);
+                (hasSameEpochs(write, epochs) ? together : others).add(write);
             }
         }
         writeTogether(together, decidedAtNanos);
@@ -226,54 +227,84 @@ final class HomeConnection implements AutoCloseable {
         }
     }
 
-    private void writeTogether(List<HomeRequest.Write> batch, long decidedAtNanos) {
+    private static boolean hasSameEpochs(HomeRequest.Write write, Map<Key, Long> epochs) {
+        for (WriteStep step : write.sendable()) {
+            long epoch = write.homeOf(step).epoch();
+            if (epochs.computeIfAbsent(step.key(), key -> epoch) != epoch) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private void writeTogether(List<HomeRequest.Write> candidates, long decidedAtNanos) {
+        Map<HomeRequest.Write, List<Attempt>> batch = new LinkedHashMap<>();
+        for (HomeRequest.Write write : candidates) {
+            List<Attempt> attempts = write.begin();
+            if (attempts.isEmpty()) {
+                homes.giveUp(write, Routing.Reason.OVERLOADED, "");
+            } else {
+                batch.put(write, attempts);
+            }
+        }
         if (batch.isEmpty()) {
             return;
         }
         try {
             Iterator<WriteOutcome> outcomes = apply(batch, decidedAtNanos).iterator();
-            for (HomeRequest.Write write : batch) {
-                List<WriteOutcome> own = new ArrayList<>();
-                write.remaining().forEach(step -> own.add(outcomes.next()));
-                homes.onWrite(write, own);
-            }
+            batch.forEach((write, attempts) -> homes.onWrite(write, end(attempts, outcomes::next)));
         } catch (StoreException e) {
             warnings.warn("partition '{}' failed: {}", store.id(), e.getMessage());
-            batch.forEach(write -> write.failedCalls++);
-            batch.forEach(write -> homes.onFailure(write, e));
+            batch.forEach((write, attempts) -> {
+                write.failedCalls++;
+                var unused = end(attempts, () -> new WriteOutcome.Failed(e));
+                homes.onFailure(write, e);
+            });
         } catch (RuntimeException e) {
-            batch.forEach(write -> homes.onDefect(write, e));
+            batch.keySet().forEach(write -> homes.onDefect(write, e));
         }
     }
 
-    private List<WriteOutcome> apply(List<HomeRequest.Write> batch, long decidedAtNanos) {
+    private static List<WriteOutcome> end(List<Attempt> attempts, Supplier<WriteOutcome> next) {
+        List<WriteOutcome> outcomes = new ArrayList<>(attempts.size());
+        for (Attempt attempt : attempts) {
+            WriteOutcome outcome = next.get();
+            attempt.step().delivery().end(attempt.step().mutation(), outcome);
+            outcomes.add(outcome);
+        }
+        return outcomes;
+    }
+
+    private List<WriteOutcome> apply(Map<HomeRequest.Write, List<Attempt>> batch, long decidedAtNanos) {
         Set<String> perhapsNew = perhapsNewCustomers(batch);
-        List<PartitionStore.Write> writes = batch.stream()
-                .flatMap(write -> write.remaining().stream()
-                        .map(step -> new PartitionStore.Write(
-                                write.key().item(),
-                                write.home().epoch(),
-                                step.operation(),
-                                step.mutation(),
-                                perhapsNew.contains(write.key().item().customerId()),
-                                write.earlierAttempts.mustBeRemembered(),
-                                OptionalLong.of(decidedAtNanos))))
+        List<PartitionStore.Write> writes = batch.values().stream()
+                .flatMap(List::stream)
+                .map(attempt -> new PartitionStore.Write(
+                        attempt.step().key().item(),
+                        attempt.home().epoch(),
+                        attempt.step().delivery().operation(),
+                        attempt.step().mutation(),
+                        perhapsNew.contains(attempt.step().key().item().customerId()),
+                        attempt.mustBeRemembered(),
+                        OptionalLong.of(decidedAtNanos),
+                        attempt.follows()))
                 .toList();
         return reachability.request(() -> settings.writes().apply(store, writes));
     }
 
     /** Returns the customers that this batch might create although they belong elsewhere. A write whose customer was placed is never refused for that again. */
-    private Set<String> perhapsNewCustomers(List<HomeRequest.Write> batch) {
+    private Set<String> perhapsNewCustomers(Map<HomeRequest.Write, List<Attempt>> batch) {
         Set<String> customers = new HashSet<>();
-        for (HomeRequest.Write write : batch) {
-            if (write.key().isLocal()
-                    && settings.newCustomers().mayBelongElsewhere(write.home())
-                    && write.remaining().stream()
-                            .anyMatch(step -> step.mutation().creates())) {
+        batch.forEach((write, attempts) -> {
+            if (settings.newCustomers().mayBelongElsewhere(write.home())
+                    && attempts.stream()
+                            .map(Attempt::step)
+                            .anyMatch(step ->
+                                    step.key().isLocal() && step.mutation().creates())) {
                 customers.add(write.key().item().customerId());
             }
-        }
-        batch.stream()
+        });
+        batch.keySet().stream()
                 .filter(write -> write.customerIsPlaced)
                 .forEach(write -> customers.remove(write.key().item().customerId()));
         return customers;

@@ -69,6 +69,30 @@ public final class HomeException extends RuntimeException {
                 Detail.BEHIND_UNKNOWN);
     }
 
+    /** For a write that is not done without an earlier one of its customer, whose error promises nothing. */
+    public static HomeException behindFailure(Key key) {
+        return new HomeException(
+                Routing.Reason.UNREACHABLE,
+                "UNAVAILABLE '" + key + "' was not written, since the write before it has failed");
+    }
+
+    /** Returns the failure of a later write of the same customer, which is not done. Only the same key is known to be moving. */
+    HomeException passedOn(Key failed, Key later) {
+        if (blocksLaterWrites()) {
+            return behindUnknown(later);
+        }
+        if (reason == Routing.Reason.BROKEN) {
+            return behindFailure(later);
+        }
+        return later.equals(failed) ? this : new HomeException(reason, String.valueOf(getMessage()));
+    }
+
+    /** For a command whose time has ended before any of its writes could take effect. */
+    public static HomeException late() {
+        return new HomeException(
+                Routing.Reason.UNREACHABLE, "UNAVAILABLE nothing was done within sidecar.requestTimeout");
+    }
+
     /** Returns whether its write, or one before it, may still take effect. */
     public boolean blocksLaterWrites() {
         return reason == Routing.Reason.UNKNOWN || detail == Detail.BEHIND_UNKNOWN;

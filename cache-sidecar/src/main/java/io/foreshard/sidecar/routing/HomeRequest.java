@@ -3,9 +3,7 @@ package io.foreshard.sidecar.routing;
 import io.foreshard.core.Home;
 import io.foreshard.core.access.Routing;
 import io.foreshard.core.access.WriteAttempts;
-import io.foreshard.core.store.ItemValue;
-import io.foreshard.core.store.Mutation;
-import io.foreshard.core.store.OperationId;
+import io.foreshard.core.store.RememberedReplies;
 import io.foreshard.core.store.StoreException;
 import io.foreshard.core.store.WriteOutcome;
 import io.foreshard.partitions.StoreGate;
@@ -15,11 +13,14 @@ import io.foreshard.runtime.Callbacks;
 import io.foreshard.sidecar.items.ItemCopy;
 import io.foreshard.sidecar.items.Key;
 import io.foreshard.sidecar.items.WriteResult;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -63,19 +64,15 @@ abstract class HomeRequest<R> {
     }
 
     /**
-     * Writes of one item that travel together, in their order; every attempt carries the same operation ids. Its result is
-     * that all are done.
+     * Writes of one customer that travel together, in their order; every attempt carries the same operation ids. It follows only the key of its first write to
+     * other homes, and succeeds as soon as it has done what it can. The caller sends those again that have no result by then.
      */
-    static final class Write extends HomeRequest<List<Step>> {
+    static final class Write extends HomeRequest<List<WriteStep>> {
 
-        /** What a write adds to the size of its values: a batch of many small ones takes time too. */
-        private static final long STEP_BYTES = 1 << 10;
-
-        private final List<Step> steps;
+        private final List<WriteStep> steps;
         private final boolean interactive;
+        private volatile Map<Key, Home> located;
         private volatile int done;
-
-        volatile WriteAttempts earlierAttempts = WriteAttempts.ALL_ANSWERED;
 
         /** Its customer was given a home, or could not be given one: the store is no longer asked whether it knows the customer. */
         boolean customerIsPlaced;
@@ -83,34 +80,75 @@ abstract class HomeRequest<R> {
         /** Calls that failed with it among their writes. */
         int failedCalls;
 
-        /** @param interactive whether its client waits for nothing else: it is not held up by pipelines of others */
-        Write(Key key, List<Step> steps, boolean interactive) {
-            super(key);
+        /** One attempt of one of its writes. */
+        record Attempt(WriteStep step, Home home, boolean mustBeRemembered, boolean follows) {}
+
+        /**
+         * @param located the homes of its keys; needed only if it has several
+         * @param interactive whether its client waits for nothing else: it is not held up by pipelines of others
+         */
+        Write(List<WriteStep> steps, Map<Key, Home> located, boolean interactive) {
+            super(steps.get(0).key());
             this.steps = List.copyOf(steps);
+            this.located = located;
             this.interactive = interactive;
+            // The retry window of a write began with its first attempt, which an earlier batch may have made.
+            steps.get(0).delivery().unansweredSinceNanos().ifPresent(this::startClockAt);
             Callbacks.whenDone(result(), (all, failure) -> {
-                if (failure != null) {
-                    remaining().forEach(step -> step.written().completeExceptionally(failure));
+                if (failure instanceof HomeException cause) {
+                    failRemaining(cause);
                 }
             });
         }
 
+        private void failRemaining(HomeException failure) {
+            boolean isFirst = true;
+            for (WriteStep step : remaining()) {
+                if (isFirst && step.key().equals(key())) {
+                    step.delivery().withdraw();
+                    isFirst = !step.written().completeExceptionally(failure);
+                } else {
+                    step.failBehind(key(), failure);
+                }
+            }
+        }
+
         /** The operation ids move with the item, so a write that the former home has done is not done again. */
         @Override
-        Optional<HomeRequest<List<Step>>> repetition() {
-            Write again = new Write(key(), remaining(), interactive);
-            again.earlierAttempts = WriteAttempts.SOME_UNANSWERED;
-            return again.steps.isEmpty() ? Optional.empty() : Optional.of(again);
+        Optional<HomeRequest<List<WriteStep>>> repetition() {
+            List<WriteStep> own = remaining().stream()
+                    .takeWhile(step -> step.key().equals(key()))
+                    .toList();
+            own.forEach(step -> step.delivery().markUnanswered());
+            return own.isEmpty() ? Optional.empty() : Optional.of(new Write(own, Map.of(), interactive));
         }
 
         @Override
         Routing.Reason reported(Routing.Reason reason) {
-            return earlierAttempts.reported(reason);
+            return attemptsOfNext().reported(reason);
         }
 
         @Override
         boolean isInDoubt() {
-            return earlierAttempts == WriteAttempts.SOME_UNANSWERED;
+            return attemptsOfNext() == WriteAttempts.SOME_UNANSWERED;
+        }
+
+        private WriteAttempts attemptsOfNext() {
+            return next().delivery().attempts();
+        }
+
+        @Override
+        boolean isLate() {
+            return next().delivery().isLate();
+        }
+
+        @Override
+        boolean allKeysMatch(Predicate<Key> test) {
+            return located.isEmpty() ? test.test(key()) : steps.stream().allMatch(step -> test.test(step.key()));
+        }
+
+        private WriteStep next() {
+            return steps.get(Math.min(done, steps.size() - 1));
         }
 
         boolean isInteractive() {
@@ -123,8 +161,53 @@ abstract class HomeRequest<R> {
         }
 
         /** Those without an answer yet. */
-        List<Step> remaining() {
+        List<WriteStep> remaining() {
             return steps.subList(done, steps.size());
+        }
+
+        /** Returns the home that its caller has found for its first key, if it has looked. */
+        Optional<Home> firstHome() {
+            return Optional.ofNullable(located.get(key()));
+        }
+
+        /** A new customer has no items, so all of its keys share the home that it was given. */
+        void placeAt(Home placed) {
+            Map<Key, Home> all = new HashMap<>(located);
+            all.replaceAll((other, found) -> found.equals(home()) ? placed : found);
+            located = all;
+            customerIsPlaced = true;
+        }
+
+        /** Returns those of the remaining writes that can go to the present home's partition. */
+        List<WriteStep> sendable() {
+            return located.isEmpty()
+                    ? remaining()
+                    : remaining().stream()
+                            .takeWhile(step -> step.key().equals(key())
+                                    || (located.containsKey(step.key())
+                                            && homeOf(step).partition().equals(home().partition())))
+                            .toList();
+        }
+
+        Home homeOf(WriteStep step) {
+            return step.key().equals(key()) ? home() : Objects.requireNonNull(located.get(step.key()));
+        }
+
+        /** Begins an attempt of the sendable writes, as far as each may still be sent. */
+        List<Attempt> begin() {
+            List<WriteStep> sendable = sendable();
+            boolean[] needsMemory = BatchRetryRule.needMemory(sendable);
+            List<Attempt> attempts = new ArrayList<>(sendable.size());
+            for (WriteStep step : sendable) {
+                int i = attempts.size();
+                boolean remembered =
+                        needsMemory[i] || step.delivery().attempts().mustBeRemembered();
+                if (!step.delivery().begin(homeOf(step), needsMemory[i])) {
+                    break;
+                }
+                attempts.add(new Attempt(step, homeOf(step), remembered, i > 0 && !located.isEmpty()));
+            }
+            return attempts;
         }
 
         /**
@@ -133,16 +216,25 @@ abstract class HomeRequest<R> {
          */
         void accepted(WriteOutcome.Accepted accepted) {
             int index = done;
-            Step step = steps.get(index);
-            WriteResult written = WriteResult.of(key(), step.mutation(), home(), accepted);
+            WriteStep step = steps.get(index);
+            WriteResult written = WriteResult.of(step.key(), step.mutation(), homeOf(step), accepted);
             synchronized (this) {
                 if (isHandedOver()) {
                     return;
                 }
                 done = index + 1;
             }
-            step.written().complete(written);
-            if (done == steps.size()) {
+            if (RememberedReplies.isLost(step.mutation(), accepted.reply())) {
+                String why = "its reply was lost, and was too long to be remembered";
+                step.written().completeExceptionally(HomeException.of(step.key(), Routing.Reason.UNKNOWN, why));
+            } else {
+                step.written().complete(written);
+            }
+        }
+
+        /** Leaves the remaining writes to the caller. */
+        void finish() {
+            if (!isHandedOver()) {
                 result().complete(steps);
             }
         }
@@ -156,48 +248,16 @@ abstract class HomeRequest<R> {
         }
     }
 
-    /**
-     * One change of the item, and its result.
-     *
-     * @param size bytes that it brings along, and something for its work
-     * @param createdNanos when its client asked for it
-     */
-    record Step(
-            Mutation mutation,
-            OperationId operation,
-            long size,
-            long createdNanos,
-            CompletableFuture<WriteResult> written) {
-
-        static Step of(Mutation mutation) {
-            return new Step(
-                    mutation,
-                    OperationId.of(UUID.randomUUID()),
-                    Write.STEP_BYTES + bytesOf(mutation),
-                    System.nanoTime(),
-                    new CompletableFuture<>());
-        }
-
-        private static long bytesOf(Mutation mutation) {
-            if (mutation instanceof Mutation.Put put) {
-                return put.value().size();
-            } else if (mutation instanceof Mutation.Append append) {
-                return append.suffix().length();
-            } else if (mutation instanceof Mutation.HashPut put) {
-                return new ItemValue.HashValue(put.fields()).size();
-            } else if (mutation instanceof Mutation.IfVersion conditional) {
-                return bytesOf(conditional.change());
-            }
-            return 0;
-        }
-    }
-
     private HomeRequest(Key key) {
         this.key = key;
     }
 
     Key key() {
         return key;
+    }
+
+    boolean allKeysMatch(Predicate<Key> test) {
+        return test.test(key);
     }
 
     CompletableFuture<R> result() {
@@ -209,6 +269,11 @@ abstract class HomeRequest<R> {
 
     /** Returns whether an attempt of it may have had an effect. */
     boolean isInDoubt() {
+        return false;
+    }
+
+    /** Returns whether the deadline of its command has passed. */
+    boolean isLate() {
         return false;
     }
 

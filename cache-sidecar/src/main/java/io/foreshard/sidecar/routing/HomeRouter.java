@@ -12,7 +12,6 @@ import io.foreshard.core.store.OwnerRules;
 import io.foreshard.core.store.PartitionStore;
 import io.foreshard.core.store.ReadOutcome;
 import io.foreshard.core.store.Refusal;
-import io.foreshard.core.store.RememberedReplies;
 import io.foreshard.core.store.StoreClock;
 import io.foreshard.core.store.StoreException;
 import io.foreshard.core.store.WriteOutcome;
@@ -123,14 +122,17 @@ public final class HomeRouter implements AutoCloseable {
 
     /** Writes at the home. If the result succeeds, the write was applied exactly once. If the outcome is unknown, the failure says so. */
     public CompletableFuture<WriteResult> write(Key key, Mutation mutation) {
-        HomeRequest.Step step = HomeRequest.Step.of(mutation);
-        write(new HomeRequest.Write(key, List.of(step), /* interactive= */ true));
+        WriteStep step = WriteStep.of(mutation, Delivery.of(key, List.of()));
+        write(new HomeRequest.Write(List.of(step), Map.of(), /* interactive= */ true));
         return step.written();
     }
 
-    /** Sends a batch of writes to one item, each of which is answered as by {@link #write(Key, Mutation)}. */
+    /** Sends a batch of writes of one customer, each of which is answered as by {@link #write(Key, Mutation)}. */
     void write(HomeRequest.Write write) {
-        follow(write, locate(write.key().item()));
+        write.firstHome()
+                .ifPresentOrElse(
+                        home -> dispatch(write, home),
+                        () -> follow(write, locate(write.key().item())));
     }
 
     /** @param listener gets each read that is sent again, with its new home; must not block */
@@ -143,9 +145,9 @@ public final class HomeRouter implements AutoCloseable {
         this.mayUse = mayUse;
     }
 
-    /** Fails the request if its key has another item by now, or may have. */
+    /** Fails the request if one of its keys has another item by now, or may have. */
     private boolean isWithdrawn(HomeRequest<?> request, Routing.Reason reason) {
-        boolean isWithdrawn = !mayUse.test(request.key());
+        boolean isWithdrawn = !request.allKeysMatch(mayUse);
         if (isWithdrawn) {
             request.fail(request.failure(request.reported(reason), "foreshard init may be converting it"));
         }
@@ -276,12 +278,8 @@ public final class HomeRouter implements AutoCloseable {
     private void later(HomeRequest<?> request, long pauseMillis, Runnable next) {
         if (pauseMillis == 0) {
             next.run();
-        } else {
-            onTimer(request, pauseMillis, next);
+            return;
         }
-    }
-
-    private void onTimer(HomeRequest<?> request, long pauseMillis, Runnable next) {
         try {
             var unused = timer.schedule(next, pauseMillis, TimeUnit.MILLISECONDS);
         } catch (RejectedExecutionException e) {
@@ -326,11 +324,11 @@ public final class HomeRouter implements AutoCloseable {
         if (request.result().isDone() || request.isHandedOver() || isWithdrawn(request, Routing.Reason.MOVING)) {
             return false;
         }
-        boolean inTime = request.elapsedMillis() < routing.deadline().toMillis();
+        boolean inTime = request.elapsedMillis() < routing.deadline().toMillis() && !request.isLate();
         if (!inTime) {
             String why = request.isInDoubt()
                     ? "its home has not answered within sidecar.requestTimeout"
-                    : "too many operations are waiting for it";
+                    : "it has waited for all of sidecar.requestTimeout";
             giveUp(request, Routing.Reason.OVERLOADED, why);
         }
         return inTime;
@@ -349,18 +347,16 @@ public final class HomeRouter implements AutoCloseable {
         }
     }
 
-    /** @param outcomes of its remaining writes; after the first that was not accepted nothing was done */
+    /** @param outcomes of the first of its remaining writes; after the first that was not accepted nothing was done */
     void onWrite(HomeRequest.Write write, List<WriteOutcome> outcomes) {
         if (isWithdrawn(write, Routing.Reason.UNKNOWN)) {
             return;
         }
         for (WriteOutcome outcome : outcomes) {
             if (outcome instanceof WriteOutcome.Accepted accepted) {
-                if (RememberedReplies.isLost(write.remaining().get(0).mutation(), accepted.reply())) {
-                    giveUp(write, Routing.Reason.UNKNOWN, "its reply was lost, and was too long to be remembered");
-                    return;
-                }
                 write.accepted(accepted);
+            } else if (!write.remaining().get(0).key().equals(write.key())) {
+                break;
             } else if (outcome instanceof WriteOutcome.Refused refused) {
                 if (refused.refusal() instanceof Refusal.UnknownCustomer) {
                     place(write);
@@ -373,6 +369,7 @@ public final class HomeRouter implements AutoCloseable {
                 return;
             }
         }
+        write.finish();
     }
 
     /**
@@ -381,7 +378,7 @@ public final class HomeRouter implements AutoCloseable {
      */
     private void place(HomeRequest.Write write) {
         Callbacks.onSuccess(settings.newCustomers().place(write.key().item(), write.home()), home -> {
-            write.customerIsPlaced = true;
+            write.placeAt(home);
             // An earlier attempt is remembered only for the retry window, however long this process was paused.
             if (!write.isInDoubt()) {
                 write.startClockAt(System.nanoTime());
@@ -424,9 +421,6 @@ public final class HomeRouter implements AutoCloseable {
     }
 
     void onFailure(HomeRequest<?> request, StoreException failure) {
-        if (request instanceof HomeRequest.Write write) {
-            write.earlierAttempts = write.earlierAttempts.after(failure.code());
-        }
         int attempt = request.nextAttemptAfter(failure);
         unlessElsewhere(request, attempt, () -> {
             // The address follows a switchover within moments, so the request waits as it does for a busy store.
@@ -445,14 +439,7 @@ public final class HomeRouter implements AutoCloseable {
 
     /** Fails a request that was not sent because its home is down, unless the item is elsewhere. */
     void onHomeDown(HomeRequest<?> request) {
-        Runnable fail = () ->
-                unlessElsewhere(request, request.nextAttempt(), () -> giveUp(request, Routing.Reason.UNREACHABLE, ""));
-        if (request instanceof HomeRequest.Write write && !write.isInteractive()) {
-            // A failure sends the pipeline's next write, so failing on this thread would recurse.
-            onTimer(request, 0, fail);
-        } else {
-            fail.run();
-        }
+        unlessElsewhere(request, request.nextAttempt(), () -> giveUp(request, Routing.Reason.UNREACHABLE, ""));
     }
 
     /**

@@ -37,8 +37,11 @@ public record RouterSettings(
             int connections,
             StoreWrites writes,
             HomeAssigner newCustomers) {
-        Routing routing =
-                new Routing(settings.freezeWaitBound(), settings.requestTimeout(), FIRST_RETRY, MAX_RETRY_PAUSE);
+        Routing routing = new Routing(
+                settings.freezeWaitBound(),
+                Deadline.workTimeOf(settings.requestTimeout()),
+                FIRST_RETRY,
+                MAX_RETRY_PAUSE);
         int half = Math.max(1, connections / 2);
         return new RouterSettings(nearby, routing, half, half, MAX_QUEUED, writes, newCustomers, Reachability::new);
     }

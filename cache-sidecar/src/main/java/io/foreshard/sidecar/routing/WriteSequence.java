@@ -1,6 +1,6 @@
 package io.foreshard.sidecar.routing;
 
-import io.foreshard.core.access.Routing;
+import io.foreshard.core.Home;
 import io.foreshard.core.store.Mutation;
 import io.foreshard.runtime.Callbacks;
 import io.foreshard.sidecar.items.Key;
@@ -9,103 +9,215 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The writes of one connection. Those of one item take effect in the order given: one batch of them is under way at a time, until it is
- * done or given up. Those of different items do not wait for each other. Thread-safe; nothing blocks.
+ * Writes that a connection starts together. Those of one customer take effect in the order given: consecutive ones for one partition travel in one batch, in
+ * which the store keeps their order, and one batch is under way at a time. Once one of them has failed, the later ones are not done. Different customers do not
+ * wait for each other. Thread-safe; nothing blocks.
  */
 public final class WriteSequence {
 
-    /** One item's batch is limited to this {@link HomeRequest.Write#size}, which is about 250 small writes. */
+    /** One customer's batch is limited to this {@link HomeRequest.Write#size}, which is about 250 small writes. */
     static final long MAX_BATCH_BYTES = 256 << 10;
 
-    private static final CompletableFuture<?> NONE = CompletableFuture.completedFuture(null);
+    private static final Mutation NO_CHANGE = new Mutation.Expire(new Mutation.Expiry.Keep(), false);
 
     private final HomeRouter homes;
+    private final Map<String, Lane> lanes = new LinkedHashMap<>();
+    private boolean isStarted;
+    private boolean isAlone;
 
-    /** The items with a batch under way, and what waits for its end. */
-    private final Map<Key, Deque<HomeRequest.Step>> waiting = new HashMap<>();
+    /** The writes of one customer. */
+    private static final class Lane {
+        final Deque<WriteStep> waiting = new ArrayDeque<>(1);
+        boolean isBusy;
 
-    private CompletableFuture<?> latest = NONE;
+        @Nullable
+        Failure failure;
+    }
 
+    private record Failure(Key key, HomeException cause) {}
+
+    /** Creates a sequence that collects its writes until {@link #start}. */
     public WriteSequence(HomeRouter homes) {
         this.homes = homes;
     }
 
-    public CompletableFuture<WriteResult> write(Key key, Mutation mutation) {
-        HomeRequest.Step step = HomeRequest.Step.of(mutation);
-        boolean alone;
-        synchronized (this) {
-            CompletableFuture<?> previous = latest;
-            latest = step.written();
-            Deque<HomeRequest.Step> behind = waiting.get(key);
-            if (behind != null) {
-                behind.add(step);
-                return step.written();
-            }
-            // The client may have the answer to its latest write before that has left this map.
-            alone = waiting.isEmpty() || (waiting.size() == 1 && previous.isDone());
-            waiting.put(key, new ArrayDeque<>(0));
+    /** @param deadlines of the commands for which it is written */
+    public CompletableFuture<WriteResult> write(Key key, Mutation mutation, List<Deadline> deadlines) {
+        return add(WriteStep.of(mutation, Delivery.of(key, deadlines)));
+    }
+
+    /**
+     * Ends the doubt about writes that may still arrive. Each is repeated under its operation id without its change. The home then either remembers having done
+     * it, or remembers this repetition and ignores the late attempt. The last goes first, so that none can take effect without those before it.
+     */
+    public static CompletableFuture<?> cancel(HomeRouter homes, List<Delivery> doubts, Deadline deadline) {
+        WriteSequence sequence = new WriteSequence(homes);
+        CompletableFuture<?>[] results = new CompletableFuture<?>[doubts.size()];
+        for (int i = doubts.size() - 1; i >= 0; i--) {
+            Delivery doubt = doubts.get(i);
+            results[i] = sequence.add(WriteStep.of(NO_CHANGE, doubt.cancellation(deadline)))
+                    .thenRun(doubt::markJudged);
         }
-        send(new HomeRequest.Write(key, List.of(step), alone));
+        sequence.start(/* alone= */ true);
+        return CompletableFuture.allOf(results);
+    }
+
+    private CompletableFuture<WriteResult> add(WriteStep step) {
+        Lane lane;
+        Failure failure;
+        synchronized (this) {
+            lane = lanes.computeIfAbsent(step.key().item().customerId(), customer -> new Lane());
+            failure = lane.failure;
+            if (failure == null) {
+                lane.waiting.add(step);
+                if (!isStarted || lane.isBusy) {
+                    return step.written();
+                }
+                lane.isBusy = true;
+            }
+        }
+        if (failure == null) {
+            sendNext(lane);
+        } else {
+            step.failBehind(failure.key(), failure.cause());
+        }
         return step.written();
     }
 
-    private void send(HomeRequest.Write batch) {
-        Callbacks.whenDone(batch.result(), (done, failure) -> next(batch.key(), failure));
-        homes.write(batch);
-    }
-
-    private void next(Key key, @Nullable Throwable failure) {
-        if (failure instanceof HomeException given && given.reason() == Routing.Reason.UNKNOWN) {
-            abandon(key);
-            return;
-        }
-        List<HomeRequest.Step> steps = take(key);
-        if (steps.isEmpty()) {
-            return;
-        }
-        HomeRequest.Write batch = new HomeRequest.Write(key, steps, /* interactive= */ false);
-        if (failure instanceof HomeException given && given.foundHomeChanging()) {
-            // They have waited for the same move. If each batch waited in full, the client would time out.
-            batch.startClockAt(steps.get(steps.size() - 1).createdNanos());
-        }
-        send(batch);
-    }
-
-    /** Fails the writes that wait for this item, because the one before them may still take effect and must not be overtaken. */
-    private void abandon(Key key) {
-        Deque<HomeRequest.Step> behind;
+    /**
+     * Sends what it has collected, and from then on each write as it comes.
+     *
+     * @param alone whether the client waits for no other writes
+     */
+    public void start(boolean alone) {
+        List<Lane> collected;
         synchronized (this) {
-            behind = waiting.remove(key);
+            isStarted = true;
+            isAlone = alone && lanes.size() <= 1;
+            collected = List.copyOf(lanes.values());
+            collected.forEach(lane -> lane.isBusy = true);
         }
-        if (behind != null) {
-            HomeException notDone = HomeException.behindUnknown(key);
-            behind.forEach(step -> step.written().completeExceptionally(notDone));
+        collected.forEach(this::sendNext);
+    }
+
+    private void sendNext(Lane lane) {
+        List<WriteStep> candidates = candidates(lane);
+        if (candidates.isEmpty()) {
+            return;
+        }
+        Key first = candidates.get(0).key();
+        if (candidates.stream().allMatch(step -> step.key().equals(first))) {
+            homes.write(take(lane, candidates, Map.of()));
+        } else {
+            sendToOnePartition(lane, candidates, new HashMap<>());
         }
     }
 
-    private synchronized List<HomeRequest.Step> take(Key key) {
-        Deque<HomeRequest.Step> behind = waiting.get(key);
-        if (behind == null || behind.isEmpty()) {
-            waiting.remove(key);
-            latest = waiting.isEmpty() ? NONE : latest; // a result may hold a large value
-            return List.of();
+    /** Returns as many of the waiting writes as fit into a batch. If there are none, the lane becomes idle. */
+    private synchronized List<WriteStep> candidates(Lane lane) {
+        List<WriteStep> steps = new ArrayList<>();
+        long size = 0;
+        for (WriteStep step : lane.waiting) {
+            size += step.size();
+            if (size > MAX_BATCH_BYTES && !steps.isEmpty()) {
+                break;
+            }
+            steps.add(step);
         }
-        HomeRequest.Step last = behind.remove();
-        List<HomeRequest.Step> steps = new ArrayList<>(List.of(last));
-        long size = last.size();
-        while (!behind.isEmpty()
-                && size + behind.element().size() <= MAX_BATCH_BYTES
-                && BatchRetryRule.isSafe(last.mutation(), behind.element().mutation())) {
-            last = behind.remove();
-            size += last.size();
-            steps.add(last);
-        }
+        lane.isBusy = !steps.isEmpty();
         return steps;
+    }
+
+    private void sendToOnePartition(Lane lane, List<WriteStep> candidates, Map<Key, CompletableFuture<Home>> located) {
+        List<WriteStep> chosen = choose(candidates, located);
+        CompletableFuture<?>[] open =
+                located.values().stream().filter(home -> !home.isDone()).toArray(CompletableFuture<?>[]::new);
+        if (open.length > 0) {
+            Callbacks.whenDone(
+                    CompletableFuture.allOf(open), (all, failure) -> sendToOnePartition(lane, candidates, located));
+            return;
+        }
+        Map<Key, Home> found = new HashMap<>();
+        located.forEach((key, home) -> {
+            if (!home.isCompletedExceptionally()) {
+                found.put(key, home.join());
+            }
+        });
+        homes.write(take(lane, chosen, found));
+    }
+
+    /**
+     * Returns the writes that go to the partition of the first one, up to the first that does not. The keys of one command have no order, so all of those are
+     * taken. A home that is not known yet counts as the same.
+     */
+    private List<WriteStep> choose(List<WriteStep> candidates, Map<Key, CompletableFuture<Home>> located) {
+        CompletableFuture<Home> first = locate(candidates.get(0), located);
+        List<WriteStep> chosen = new ArrayList<>();
+        WriteStep skipped = null;
+        for (WriteStep step : candidates) {
+            if (skipped != null && !skipped.delivery().isOfSameCommand(step.delivery())) {
+                break;
+            }
+            if (chosen.isEmpty() || !differ(first, locate(step, located))) {
+                chosen.add(step);
+            } else {
+                skipped = step;
+            }
+        }
+        return chosen;
+    }
+
+    private CompletableFuture<Home> locate(WriteStep step, Map<Key, CompletableFuture<Home>> located) {
+        return located.computeIfAbsent(step.key(), key -> homes.locate(key.item()));
+    }
+
+    private static boolean differ(CompletableFuture<Home> one, CompletableFuture<Home> other) {
+        return one.isDone()
+                && other.isDone()
+                && (one.isCompletedExceptionally()
+                        || other.isCompletedExceptionally()
+                        || !one.join().partition().equals(other.join().partition()));
+    }
+
+    /** Makes a batch of these waiting writes. */
+    private synchronized HomeRequest.Write take(Lane lane, List<WriteStep> steps, Map<Key, Home> located) {
+        for (WriteStep step : steps) {
+            lane.waiting.removeFirstOccurrence(step);
+        }
+        boolean interactive = isAlone && steps.size() == 1 && lane.waiting.isEmpty();
+        HomeRequest.Write batch = new HomeRequest.Write(steps, located, interactive);
+        Callbacks.whenDone(batch.result(), (done, failure) -> {
+            if (failure instanceof HomeException cause) {
+                fail(lane, new Failure(batch.key(), cause));
+            } else {
+                putBack(lane, steps);
+                sendNext(lane);
+            }
+        });
+        return batch;
+    }
+
+    /** A batch ends early where one of its keys turns out to need another way. */
+    private synchronized void putBack(Lane lane, List<WriteStep> steps) {
+        for (int i = steps.size() - 1; i >= 0 && !steps.get(i).written().isDone(); i--) {
+            lane.waiting.addFirst(steps.get(i));
+        }
+    }
+
+    private void fail(Lane lane, Failure failure) {
+        List<WriteStep> behind;
+        synchronized (this) {
+            lane.failure = failure;
+            behind = List.copyOf(lane.waiting);
+            lane.waiting.clear();
+        }
+        behind.forEach(step -> step.failBehind(failure.key(), failure.cause()));
     }
 }

@@ -1,5 +1,6 @@
 package io.foreshard.sidecar.server;
 
+import io.foreshard.core.access.Routing;
 import io.foreshard.core.store.Mutation;
 import io.foreshard.runtime.Callbacks;
 import io.foreshard.sidecar.access.Draft;
@@ -17,6 +18,7 @@ import io.foreshard.sidecar.items.ReadResult;
 import io.foreshard.sidecar.items.Tier;
 import io.foreshard.sidecar.items.WriteResult;
 import io.foreshard.sidecar.resp.Reply;
+import io.foreshard.sidecar.routing.Delivery;
 import io.foreshard.sidecar.routing.HomeException;
 import io.foreshard.sidecar.routing.WriteSequence;
 import java.time.InstantSource;
@@ -56,28 +58,73 @@ public final class CommandRunner {
         void reply(Reply reply, @Nullable ReadResult hit);
     }
 
-    /** For the writes of one connection. */
+    /** Returns a sequence for the plain writes that one connection starts together. */
     WriteSequence newSequence() {
         return writes.newSequence();
     }
 
     /**
      * @param pending with any plan but an answer, which needs no work
-     * @param sequence of the connection
+     * @param sequence which the caller starts afterwards
      */
     void run(PendingCommand pending, WriteSequence sequence, Receiver receiver) {
-        if (pending.abandoned) {
-            receiver.reply(Replies.failed(HomeException.behindUnknown(pending.keys.get(0))), null);
-        } else if (pending.inheritedRefusal != null) {
+        if (pending.inheritedRefusal != null) {
             receiver.reply(pending.inheritedRefusal, null);
-        } else if (pending.plan instanceof Plan.Read read) {
+        } else if (pending.doubts.isEmpty()) {
+            carryOut(pending, sequence, receiver);
+        } else {
+            runAfterCancelling(pending, receiver);
+        }
+    }
+
+    private void runAfterCancelling(PendingCommand pending, Receiver receiver) {
+        Callbacks.whenDone(WriteSequence.cancel(writes.homes(), pending.doubts, pending.deadline), (done, failure) -> {
+            if (failure == null) {
+                WriteSequence own = newSequence();
+                carryOut(pending, own, receiver);
+                own.start(/* alone= */ true);
+            } else {
+                receiver.reply(Replies.failed(HomeException.behindUnknown(pending.keys.get(0))), null);
+            }
+        });
+    }
+
+    /** Lets older copies answer a read whose deadline has passed, where a key rule allows that. */
+    void stopWaiting(PendingCommand pending) {
+        pending.lookups.forEach(reads::stopWaiting);
+        pending.lookups = List.of();
+    }
+
+    /** Returns the reply for a command that has none in time. Unless that is UNKNOWN, none of its writes will ever take effect. */
+    Reply giveUp(PendingCommand pending) {
+        pending.deadline.close();
+        List<Key> written = pending.deadline.deliveries().stream()
+                .filter(Delivery::mayHaveHappened)
+                .map(Delivery::key)
+                .toList();
+        written.forEach(writes::discard);
+        if (!written.isEmpty()) {
+            String why = "it has not been confirmed within sidecar.requestTimeout";
+            return Replies.failed(HomeException.of(written.get(0), Routing.Reason.UNKNOWN, why));
+        }
+        return Replies.failed(
+                pending.doubts.stream().anyMatch(Delivery::mayStillArrive)
+                        ? HomeException.behindUnknown(pending.keys.get(0))
+                        : HomeException.late());
+    }
+
+    private void carryOut(PendingCommand pending, WriteSequence sequence, Receiver receiver) {
+        if (pending.plan instanceof Plan.Read read) {
             read(read, pending, receiver);
         } else if (pending.plan instanceof Plan.Write write) {
             write(write, sequence, pending, receiver);
         } else if (pending.plan instanceof Plan.Update update) {
             answer(new LoggedItems(sequence, pending).update(update.key(), update.work()), pending, receiver);
         } else if (pending.plan instanceof Plan.Steps steps) {
-            answer(steps.run().apply(new LoggedItems(sequence, pending)), pending, receiver);
+            answer(
+                    steps.run().apply(new LoggedItems(sequence, pending)).thenApply(PipelineRetryRule::ofBatch),
+                    pending,
+                    receiver);
         } else if (pending.plan instanceof Plan.Computation computation) {
             answer(updates.compute(computation.work()), pending, receiver);
         } else if (pending.plan instanceof Plan.Inquiry inquiry) {
@@ -105,6 +152,7 @@ public final class CommandRunner {
 
     private CompletableFuture<List<Reply>> readOnce(List<PendingCommand> run) {
         List<Lookup> found = lookUp(run.get(0).keys, run.get(0).strict, run.get(0));
+        run.get(0).lookups = found;
         return found.get(0).thenApply(served -> {
             run.get(0).loadedBytes = loadedBytes(served);
             return run.stream()
@@ -115,8 +163,8 @@ public final class CommandRunner {
 
     private CompletableFuture<List<Reply>> updateOnce(List<PendingCommand> run) {
         Key key = run.get(0).keys.get(0);
-        List<Function<Draft, Reply>> works = run.stream()
-                .<Function<Draft, Reply>>map(pending -> pending.plan::runOn)
+        List<Updates.Work> works = run.stream()
+                .map(pending -> new Updates.Work(pending.plan::runOn, pending.deadline))
                 .toList();
         boolean hasScripts = run.stream().anyMatch(pending -> pending.plan instanceof Plan.Update);
         boolean hasPlainWrites = run.stream().anyMatch(pending -> pending.plan instanceof Plan.Write);
@@ -166,7 +214,7 @@ public final class CommandRunner {
 
         @Override
         public CompletableFuture<WriteResult> write(Key key, Mutation mutation) {
-            return writes.write(List.of(new WritePath.Change(key, mutation)), sequence)
+            return writes.write(List.of(new WritePath.Change(key, mutation)), sequence, List.of(pending.deadline))
                     .get(0)
                     .thenApply(written -> {
                         log(sizeOf(mutation), written, pending);
@@ -176,12 +224,14 @@ public final class CommandRunner {
 
         @Override
         public CompletableFuture<Reply> update(Key key, Function<Draft, Reply> work) {
-            return updates.update(key, work).thenApply(done -> logged(done, pending));
+            return updates.update(key, new Updates.Work(work, pending.deadline))
+                    .thenApply(done -> logged(done, pending));
         }
     }
 
     private void read(Plan.Read plan, PendingCommand pending, Receiver receiver) {
-        List<? extends CompletableFuture<ReadResult>> results = lookUp(plan.keys(), pending.strict, pending);
+        List<Lookup> results = lookUp(plan.keys(), pending.strict, pending);
+        pending.lookups = results;
         Callbacks.whenDone(all(results), (done, failure) -> {
             if (failure != null) {
                 receiver.reply(Replies.failed(failure), null);
@@ -231,7 +281,8 @@ public final class CommandRunner {
     }
 
     private void write(Plan.Write plan, WriteSequence sequence, PendingCommand pending, Receiver receiver) {
-        List<CompletableFuture<WriteResult>> results = writes.write(plan.changes(), sequence);
+        List<CompletableFuture<WriteResult>> results =
+                writes.write(plan.changes(), sequence, List.of(pending.deadline));
         Callbacks.whenDone(all(results), (done, failure) -> {
             List<CompletableFuture<Mutation.Reply>> answers = new ArrayList<>(results.size());
             for (int i = 0; i < results.size(); i++) {

@@ -63,7 +63,8 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
     private final RequestParser parser;
     private final Pipeline pipeline;
     private final ReplyBuffer replyBuffer;
-    private final WriteSequence writes;
+    private final PipelineClock clock;
+    private final DeadlineWatch deadlines;
     private @Nullable ByteBuf in;
     private @Nullable PendingCommand waiting; // for its turn; nothing after it is started before
     private boolean paused; // after a login; the pending command is its answer
@@ -83,7 +84,13 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
         this.authenticated = session.user().isPresent();
         this.parser = new RequestParser(authenticated ? shared.limits() : RequestLimits.UNAUTHENTICATED);
         this.pipeline = new Pipeline(shared.pipelineDepth(), new PipelineMemory(shared.requests(), shared.replies()));
-        this.writes = services.runner().newSequence();
+        this.clock = new PipelineClock(services.timeout());
+        this.deadlines = new DeadlineWatch(
+                channel.eventLoop(),
+                pipeline,
+                services.runner(),
+                clock.graceNanos(),
+                (pending, reply) -> complete(pending, reply, null));
         this.replyBuffer = new ReplyBuffer(channel, session, services.log(), services.slowLog(), services.clock());
     }
 
@@ -101,12 +108,14 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
 
     @Override
     public void channelReadComplete(ChannelHandlerContext context) {
+        clock.caughtUp();
         replyBuffer.flush();
     }
 
     @Override
     public void channelWritabilityChanged(ChannelHandlerContext context) {
         if (channel.isWritable()) {
+            clock.restart();
             drain();
             replyBuffer.flush();
         }
@@ -160,9 +169,12 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
         String command = services.commands().nameOf(request);
         Duration pause = session.takeLoginPause();
         if (!pause.isZero()) {
-            startAfter(pause, new PendingCommand(command, request, plan, session, nowNanos + pause.toNanos()));
+            long startNanos = nowNanos + pause.toNanos();
+            startAfter(
+                    pause, new PendingCommand(command, request, plan, session, startNanos, clock.deadline(nowNanos)));
         } else if (!answerFromCache(command, plan, hits, nowMillis, nowNanos)) {
-            PendingCommand pending = new PendingCommand(command, request, plan, session, nowNanos);
+            PendingCommand pending =
+                    new PendingCommand(command, request, plan, session, nowNanos, clock.deadline(nowNanos));
             pending.opensPipeline = session.mayRepeatPipelines() && pipeline.isEmpty() && replyBuffer.isFlushed();
             start(pending);
         }
@@ -178,6 +190,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
 
     private void resume() {
         paused = false;
+        clock.restart();
         if (channel.isActive()) {
             drain();
             replyBuffer.flush();
@@ -236,19 +249,33 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
         }
         starting = true;
         try {
-            for (List<PendingCommand> run = pipeline.pollReady(); !run.isEmpty(); run = pipeline.pollReady()) {
-                if (run.size() == 1) {
-                    carryOut(run.get(0));
-                } else {
-                    carryOut(run);
-                }
+            while (pipeline.hasReady()) {
+                startRound();
+                deadlines.watch();
             }
         } finally {
             starting = false;
         }
     }
 
-    private void carryOut(PendingCommand pending) {
+    /** The plain writes of a round are sent only at its end, so that they can share batches. */
+    private void startRound() {
+        WriteSequence writes = services.runner().newSequence();
+        for (List<PendingCommand> run = pipeline.pollReady(); !run.isEmpty(); run = pipeline.pollReady()) {
+            if (run.size() == 1) {
+                carryOut(run.get(0), writes);
+            } else {
+                carryOut(run);
+            }
+        }
+        writes.start(!pipeline.hasSeveralWrites());
+    }
+
+    private void carryOut(PendingCommand pending, WriteSequence writes) {
+        if (pending.inheritedRefusal == null && deadlines.isTooLate(pending)) {
+            complete(pending, services.runner().giveUp(pending), null);
+            return;
+        }
         services.runner().run(pending, writes, (reply, hit) -> {
             if (channel.eventLoop().inEventLoop()) {
                 complete(pending, reply, hit);
@@ -283,8 +310,16 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
     }
 
     private void complete(PendingCommand pending, Reply reply, @Nullable ReadResult hit) {
+        if (pending.reply != null) {
+            return; // its time has ended before
+        }
+        if (!(reply instanceof Reply.Failure failure && (failure.isNotDone() || failure.isInDoubt()))
+                && (pipeline.isOldest(pending) || !channel.isWritable())) {
+            clock.progressed();
+        }
         pending.reply = reply;
         pending.hit = hit;
+        pending.lookups = List.of();
         pipeline.completed(pending);
         holdIfRetried(pending);
         startReady();
@@ -341,8 +376,14 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
     /** Sends a last reply after those that are still due, and then closes the connection. */
     private void end(Reply reply) {
         waiting = null; // The client takes the reply for that command's, so the command must not run.
+        long now = System.nanoTime();
         start(new PendingCommand(
-                CommandPlanner.UNKNOWN, new byte[0][], Plan.Answer.thenClose(reply), session, System.nanoTime()));
+                CommandPlanner.UNKNOWN,
+                new byte[0][],
+                Plan.Answer.thenClose(reply),
+                session,
+                now,
+                clock.deadline(now)));
     }
 
     private boolean mayContinue() {
@@ -355,6 +396,11 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
         }
         ChannelConfig config = channel.config();
         boolean ready = mayContinue();
+        if (ready) {
+            clock.reading(pipeline.isEmpty());
+        } else if (in != null || pipeline.size() > 1) {
+            clock.paused(System.nanoTime(), waiting == null);
+        }
         if (finishing && ready && pipeline.isEmpty()) {
             ending = true;
             replyBuffer.end();

@@ -3,7 +3,9 @@ package io.foreshard.sidecar.server;
 import io.foreshard.sidecar.command.Plan;
 import io.foreshard.sidecar.routing.BatchRetryRule;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
+import java.util.function.Predicate;
 
 /** Chooses which consecutive commands of one connection on one key share their round trips. A command that arrives ahead of the others takes its own. */
 final class KeyRun {
@@ -32,33 +34,43 @@ final class KeyRun {
 
     /** Returns the commands that start together with one whose turn has come, itself first. */
     static List<PendingCommand> from(PendingCommand first) {
-        if (first.next == null
-                || first.overlaps
-                || first.abandoned
-                || first.inheritedRefusal != null
-                || first.startsAlone) {
+        if (first.next == null || first.overlaps || first.isHeldBack() || first.startsAlone) {
             return List.of(first);
         }
-        List<PendingCommand> chain = new ArrayList<>();
-        for (PendingCommand pending = first; pending != null && chain.size() < MAX_LENGTH; pending = pending.next) {
+        List<PendingCommand> chain = new ArrayList<>(List.of(first));
+        Predicate<PendingCommand> belongs = first.plan instanceof Plan.Read ? readsWith(first) : comesNext(first);
+        for (PendingCommand pending = first.next;
+                pending != null && chain.size() < MAX_LENGTH && belongs.test(pending);
+                pending = pending.next) {
             chain.add(pending);
         }
-        if (first.plan instanceof Plan.Read) {
-            // A cache may answer these, so they do not wait for the writes behind them.
-            return chain.stream()
-                    .takeWhile(pending -> pending.plan instanceof Plan.Read
-                            && pending.strict == first.strict
-                            && pending.isDemand == first.isDemand)
-                    .toList();
-        }
-        return pays(chain) ? chain : List.of(first);
+        return first.plan instanceof Plan.Read || pays(chain) ? chain : List.of(first);
+    }
+
+    /** A cache may answer reads, so they do not wait for the writes behind them. One that waits for more than its key has a write of another key before it. */
+    private static Predicate<PendingCommand> readsWith(PendingCommand first) {
+        return pending -> pending.plan instanceof Plan.Read
+                && pending.blockers == 1
+                && pending.strict == first.strict
+                && pending.isDemand == first.isDemand;
+    }
+
+    /** Returns a test for the successive commands on the key, which fails where one of the customer's other keys has its turn in between. */
+    private static Predicate<PendingCommand> comesNext(PendingCommand first) {
+        Iterator<PendingCommand> waiting = first.turns.get(0).waiting();
+        return pending -> pending.isBoundedRead() || (waiting.hasNext() && waiting.next() == pending);
     }
 
     /**
      * A run with writes reads the item and writes it back. That gains nothing for writes that travel together and are followed only by reads. Two different
-     * writes gain no round trip either, but the key cannot expire between them, which would leave {@code SET NX EX} and {@code INCR} without an expiry.
+     * writes gain no round trip either, but the key cannot expire between them, which would leave {@code SET NX EX} and {@code INCR} without an expiry. If the
+     * customer's writes have several keys, one batch for all is cheaper than a run for each.
      */
     private static boolean pays(List<PendingCommand> chain) {
+        if (chain.get(0).turns.get(0).writesSeveralKeys()
+                && chain.stream().allMatch(pending -> pending.plan instanceof Plan.Write)) {
+            return false;
+        }
         int together = 1;
         while (together < chain.size() && travelTogether(chain.get(together - 1), chain.get(together))) {
             together++;

@@ -1,12 +1,18 @@
 package io.foreshard.sidecar.server;
 
+import io.foreshard.sidecar.access.Lookup;
 import io.foreshard.sidecar.command.ClientSession;
 import io.foreshard.sidecar.command.Plan;
 import io.foreshard.sidecar.command.ReadMode;
+import io.foreshard.sidecar.command.Replies;
 import io.foreshard.sidecar.items.Key;
 import io.foreshard.sidecar.items.ReadResult;
 import io.foreshard.sidecar.resp.Reply;
+import io.foreshard.sidecar.routing.Deadline;
+import io.foreshard.sidecar.routing.Delivery;
+import io.foreshard.sidecar.routing.HomeException;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** One command of a connection, from its plan to its reply. Belongs to the event loop. */
@@ -34,7 +40,15 @@ final class PendingCommand {
 
     final long startedNanos;
 
-    /** Commands that it waits for. */
+    final Deadline deadline;
+
+    /** Its place among the commands of its connection. */
+    long number;
+
+    /** Those of its customers; none for a bounded read. */
+    List<CustomerTurns> turns = List.of();
+
+    /** The commands on its keys, and the turns, that it waits for. */
     int blockers;
 
     boolean started;
@@ -52,8 +66,8 @@ final class PendingCommand {
     /** Whether it is a write that starts while the write before it is under way. */
     boolean overlaps;
 
-    /** Whether it is a write that must not be done, because the write before it may still take effect. */
-    boolean abandoned;
+    /** The earlier writes of its customers that may still arrive, and have to be cancelled before it. */
+    List<Delivery> doubts = List.of();
 
     /** When it, or the command whose refusal it inherits, was sent to its home. */
     long sentNanos;
@@ -86,11 +100,11 @@ final class PendingCommand {
     /** Whether it has been started again. Its reply is due by then, and so needs no room. */
     boolean isRepeated;
 
-    /** Those that wait until this one has started; most have none. */
-    List<PendingCommand> afterStart = List.of();
-
     /** Those that wait until it is done. */
     List<PendingCommand> afterEnd = List.of();
+
+    /** Those of a read, while it is in work. */
+    List<Lookup> lookups = List.of();
 
     /** Null while it is in work. */
     @Nullable
@@ -100,7 +114,8 @@ final class PendingCommand {
     @Nullable
     ReadResult hit;
 
-    PendingCommand(String command, byte[][] request, Plan plan, ClientSession session, long startedNanos) {
+    PendingCommand(
+            String command, byte[][] request, Plan plan, ClientSession session, long startedNanos, Deadline deadline) {
         this.command = command;
         this.request = request;
         this.plan = plan;
@@ -110,6 +125,7 @@ final class PendingCommand {
         this.strict = readMode.isStrict(keys);
         this.isDemand = session.isDemand();
         this.startedNanos = startedNanos;
+        this.deadline = deadline;
     }
 
     /** Returns whether it was refused for lack of memory in this process. */
@@ -117,15 +133,35 @@ final class PendingCommand {
         return reply instanceof Reply.Failure failure && failure.kind() == Reply.Failure.Kind.NO_ROOM;
     }
 
-    /** Returns whether this command or one before it may still take effect, although it has been answered. */
-    boolean isInDoubt() {
-        return (reply instanceof Reply.Array batch && plan instanceof Plan.Steps)
-                ? batch.elements().stream().anyMatch(PendingCommand::isInDoubt)
-                : isInDoubt(reply);
+    /** Returns whether it cannot simply be sent, because of a command before it. */
+    boolean isHeldBack() {
+        return inheritedRefusal != null || !doubts.isEmpty();
     }
 
-    private static boolean isInDoubt(@Nullable Reply reply) {
-        return reply instanceof Reply.Failure failure && failure.isInDoubt();
+    /** Returns its error, or the first one of its batch, or null. */
+    Reply.@Nullable Failure failure() {
+        if (reply instanceof Reply.Array batch && plan instanceof Plan.Steps) {
+            for (Reply element : batch.elements()) {
+                if (element instanceof Reply.Failure failure) {
+                    return failure;
+                }
+            }
+        }
+        return reply instanceof Reply.Failure failure ? failure : null;
+    }
+
+    /** Returns the reply for a later write of its customer, which is not done because this one has failed. Only the same key is known to be moving. */
+    Reply refusalOfLater(PendingCommand later) {
+        Reply.Failure failure = Objects.requireNonNull(failure());
+        if (failure.isInDoubt()) {
+            return Replies.failed(HomeException.behindUnknown(later.keys.get(0)));
+        }
+        if (!failure.isNotDone()) {
+            return Replies.failed(HomeException.behindFailure(later.keys.get(0)));
+        }
+        return later.keys.equals(keys)
+                ? failure
+                : new Reply.Failure(failure.text(), false, Reply.Failure.Kind.NOT_DONE);
     }
 
     /** Returns whether its plan can change an item. */

@@ -1,31 +1,20 @@
 package io.foreshard.sidecar.server;
 
 import io.foreshard.sidecar.command.Plan;
-import io.foreshard.sidecar.items.Key;
-import io.foreshard.sidecar.resp.Reply;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Deque;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The commands of one connection that are in work, in the order of their replies. A pipelined connection sees what it would see one command at a time, but
- * commands on different keys run in parallel. Those on the same key wait for each other, with two exceptions: consecutive ones may start together as a {@link KeyRun},
- * and similar writes start in their order without waiting, since {@link io.foreshard.sidecar.routing.WriteSequence} keeps it. A command without keys waits for all before it and delays all after
- * it. Belongs to the event loop.
+ * The commands of one connection that are in work, in the order of their replies. {@link CommandOrder} decides when those with keys start. A command without keys
+ * waits for all before it and delays all after it. Belongs to the event loop.
  */
 final class Pipeline {
 
     private final Deque<PendingCommand> commands = new ArrayDeque<>();
-    private final Deque<PendingCommand> ready = new ArrayDeque<>();
-
-    /** The last command on each key, unless it is done. */
-    private final Map<Key, PendingCommand> latest = new HashMap<>();
-
+    private final CommandOrder order = new CommandOrder();
     private final int maxDepth;
     private final PipelineMemory memory;
     private boolean closed;
@@ -64,83 +53,42 @@ final class Pipeline {
         if (pending.reply != null) {
             return;
         }
-        for (Key key : pending.keys) {
-            queue(pending, key);
-        }
         if (!hasKeys(pending.plan)) {
             exclusive = true;
         }
-        if (pending.blockers == 0) {
-            ready.add(pending);
-        }
+        order.add(pending);
     }
 
-    private void queue(PendingCommand pending, Key key) {
-        PendingCommand before = latest.put(key, pending);
-        if (before == null || before == pending) {
-            return;
-        }
-        if (KeyRun.admits(before) && KeyRun.admits(pending)) {
-            before.next = pending;
-        }
-        if (!KeyRun.travelTogether(before, pending)) {
-            before.afterEnd = with(before.afterEnd, pending);
-        } else if (!before.started || before.shared) {
-            before.afterStart = with(before.afterStart, pending);
-        } else {
-            pending.overlaps = true;
-        }
-    }
-
-    private static List<PendingCommand> with(List<PendingCommand> blocked, PendingCommand pending) {
-        pending.blockers++;
-        List<PendingCommand> all = blocked.isEmpty() ? new ArrayList<>(2) : blocked;
-        all.add(pending);
-        return all;
+    boolean hasReady() {
+        return order.hasReady();
     }
 
     /** Returns the next commands to start together, or none. */
     List<PendingCommand> pollReady() {
-        PendingCommand first = ready.poll();
-        if (first == null) {
-            return List.of();
-        }
-        List<PendingCommand> run = KeyRun.from(first);
-        if (first.inheritedRefusal == null) {
-            first.sentNanos = System.nanoTime();
-        }
-        for (PendingCommand pending : run) {
-            pending.sentNanos = first.sentNanos;
-            pending.started = true;
-            pending.shared = run.size() > 1;
-        }
-        if (!first.shared) {
-            for (PendingCommand write : first.afterStart) {
-                write.overlaps = true;
-                write.abandoned |= first.abandoned;
-                passOn(first.inheritedRefusal, first, write);
-            }
-            release(first.afterStart);
-        }
-        return run;
+        return order.poll();
+    }
+
+    /** Returns whether more than one command in work may write. */
+    boolean hasSeveralWrites() {
+        return order.writes() > 1;
+    }
+
+    /** Returns the commands that have no reply and do not wait for the client, in their order. */
+    Stream<PendingCommand> inWork() {
+        return commands.stream().filter(pending -> pending.reply == null && !pending.isPostponed);
+    }
+
+    boolean isOldest(PendingCommand pending) {
+        return commands.peek() == pending;
+    }
+
+    int size() {
+        return commands.size();
     }
 
     /** Takes back a run of which nothing was done. Its commands then start one by one. */
     void separate(List<PendingCommand> run) {
-        for (PendingCommand pending : run) {
-            pending.started = false;
-            pending.shared = false;
-            pending.startsAlone = true;
-        }
-        ready.add(run.get(0));
-    }
-
-    private void release(List<PendingCommand> blocked) {
-        for (PendingCommand pending : blocked) {
-            if (--pending.blockers == 0 && !pending.started) {
-                ready.add(pending);
-            }
-        }
+        order.separate(run);
     }
 
     /** Takes note that the command has its reply. Those of a run are completed in their order. */
@@ -150,39 +98,10 @@ final class Pipeline {
             postpone(pending);
             return;
         }
-        pending.keys.forEach(key -> latest.remove(key, pending));
         if (!hasKeys(pending.plan)) {
             exclusive = false;
         }
-        if (pending.isInDoubt()) {
-            Stream.concat(pending.afterStart.stream(), pending.afterEnd.stream())
-                    .filter(later -> later.plan instanceof Plan.Write && !later.started)
-                    .forEach(write -> write.abandoned = true);
-        }
-        if (pending.foundHomeChanging()) {
-            pending.afterEnd.forEach(later -> passOn(pending.reply, pending, later));
-        }
-        if (pending.shared) {
-            release(pending.afterStart);
-        }
-        release(pending.afterEnd);
-    }
-
-    /**
-     * Refuses a command that has waited through all attempts of the one before it. If each waited for the moving key in turn, the client would time out and
-     * might send the whole pipeline again. The first bounded read still tries, since a copy may answer it.
-     */
-    private static void passOn(@Nullable Reply refusal, PendingCommand refused, PendingCommand later) {
-        boolean hasMissed = refused.isBoundedRead() || refused.inheritedMiss;
-        if (refusal != null
-                && !later.started
-                && later.keys.size() == 1
-                && (hasMissed || !later.isBoundedRead())
-                && later.startedNanos - refused.sentNanos <= 0) {
-            later.inheritedRefusal = refusal;
-            later.inheritedMiss = hasMissed;
-            later.sentNanos = refused.sentNanos;
-        }
+        order.completed(pending);
     }
 
     /**
@@ -192,7 +111,7 @@ final class Pipeline {
     private boolean mayPostpone(PendingCommand pending) {
         return pending.plan instanceof Plan.Read
                 && pending.keys.size() == 1
-                && pending.afterEnd.isEmpty()
+                && !CommandOrder.isAwaited(pending)
                 && !(closed || pending.shared || pending.isRepeated);
     }
 
@@ -208,9 +127,8 @@ final class Pipeline {
         if (head.isPostponed && commands.stream().allMatch(pending -> pending.reply != null || pending.isPostponed)) {
             head.isPostponed = false;
             head.isRepeated = true;
-            head.startsAlone = true;
             postponed--;
-            ready.add(head);
+            order.repeat(head);
         }
     }
 

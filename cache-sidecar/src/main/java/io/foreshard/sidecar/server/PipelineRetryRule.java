@@ -2,7 +2,9 @@ package io.foreshard.sidecar.server;
 
 import io.foreshard.sidecar.resp.Reply;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.List;
 
 /**
  * Keeps clients from repeating a pipeline of which a write was done. A Redis that answers {@code TRYAGAIN} to the first command refuses the others too, so
@@ -25,6 +27,19 @@ final class PipelineRetryRule {
                 && pending.isNotDone()
                 && pending.reply instanceof Reply.Failure failure
                 && failure.code().equals(REPEATED_CODE);
+    }
+
+    /** Returns the reply of a batch. go-redis repeats a whole transaction whose first result has the code, although the other keys have been written. */
+    static Reply ofBatch(Reply reply) {
+        if (!(reply instanceof Reply.Array batch)
+                || batch.elements().isEmpty()
+                || !(batch.elements().get(0) instanceof Reply.Failure first)
+                || !first.code().equals(REPEATED_CODE)) {
+            return reply;
+        }
+        List<Reply> results = new ArrayList<>(batch.elements());
+        results.set(0, first.withCode(FINAL_CODE));
+        return new Reply.Array(results);
     }
 
     /**

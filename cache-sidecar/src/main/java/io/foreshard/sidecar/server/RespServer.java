@@ -26,6 +26,7 @@ import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.GlobalEventExecutor;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -56,7 +57,11 @@ public final class RespServer implements AutoCloseable {
     private final @Nullable TlsServer tls;
     private final Channel listening;
 
-    /** What a server needs to answer. */
+    /**
+     * What a server needs to answer.
+     *
+     * @param timeout within which it answers each command
+     */
     public record Services(
             CommandPlanner commands,
             CommandRunner runner,
@@ -64,7 +69,8 @@ public final class RespServer implements AutoCloseable {
             RequestLog log,
             SlowLog slowLog,
             Users users,
-            InstantSource clock) {}
+            InstantSource clock,
+            Duration timeout) {}
 
     /**
      * @param loops stay the caller's to close

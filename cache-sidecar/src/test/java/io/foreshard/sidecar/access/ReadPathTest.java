@@ -323,9 +323,7 @@ class ReadPathTest {
         try (HomeRouter silent = new HomeRouter(Map.of(HOME, store), map, unanswered, watermarks, timer, clock)) {
             WritePath writes = new WritePath(new ReadPath.Caches(local, regional), silent, clock);
             var change = new WritePath.Change(KEY, new Mutation.Append(Bytes.utf8("x")));
-            assertThrows(
-                    CompletionException.class,
-                    writes.write(List.of(change), writes.newSequence()).get(0)::join);
+            assertThrows(CompletionException.class, writes.write(change, List.of())::join);
         }
         assertNull(local.get(KEY));
         assertEquals(List.of(), List.copyOf(regional.filled));
@@ -338,7 +336,8 @@ class ReadPathTest {
         WritePath writes = new WritePath(new ReadPath.Caches(local, regional, bounds), homes, clock);
         var covered = new WritePath.Change(KEY, new Mutation.Add(1));
         var other = new WritePath.Change(Key.of(new ItemId("german", "y")), new Mutation.Add(1));
-        List<CompletableFuture<WriteResult>> replies = writes.write(List.of(covered, other), writes.newSequence());
+        List<CompletableFuture<WriteResult>> replies =
+                List.of(writes.write(covered, List.of()), writes.write(other, List.of()));
 
         assertEquals(1, replies.get(1).get(60, TimeUnit.SECONDS).version());
         CompletableFuture.anyOf(regional.flushBegun, replies.get(0)).get(60, TimeUnit.SECONDS);
@@ -356,9 +355,7 @@ class ReadPathTest {
     private void set(HomeRouter at, String value, Mutation.Condition condition) {
         WritePath writes = new WritePath(new ReadPath.Caches(local, regional), at, clock);
         var put = new Mutation.Put(new ItemValue.StringValue(Bytes.utf8(value)), new Expiry.Never(), condition, false);
-        writes.write(List.of(new WritePath.Change(KEY, put)), writes.newSequence())
-                .get(0)
-                .join();
+        writes.write(new WritePath.Change(KEY, put), List.of()).join();
     }
 
     @Test

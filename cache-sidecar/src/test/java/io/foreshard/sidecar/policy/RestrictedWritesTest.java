@@ -27,6 +27,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.UUID;
 import org.junit.jupiter.api.BeforeEach;
@@ -97,6 +98,23 @@ class RestrictedWritesTest {
                 0, store.inspect(NEW).snapshot().map(copy -> copy.version()).orElse(0L));
         assertEquals(List.of(elsewhere), write(append(NEW)));
         assertEquals(List.of(0L), write(delete(NEW)), "it creates nothing");
+    }
+
+    @Test
+    void a_write_does_not_overtake_a_forbidden_one_that_it_follows() {
+        read("german", List.of("eu"));
+        Write release = new Write(
+                OLD,
+                1,
+                OperationId.of(UUID.randomUUID()),
+                new Mutation.Delete(false),
+                false,
+                false,
+                OptionalLong.empty(),
+                true);
+
+        assertTrue(restricted.apply(store, List.of(append(NEW), release)).get(1) instanceof WriteOutcome.Failed);
+        assertEquals(1, store.inspect(OLD).snapshot().orElseThrow().version());
     }
 
     @Test

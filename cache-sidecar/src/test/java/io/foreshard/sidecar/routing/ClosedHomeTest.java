@@ -8,7 +8,7 @@ import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.access.Routing;
-import io.foreshard.core.access.WriteAttempts;
+import io.foreshard.core.store.Mutation;
 import io.foreshard.core.store.StoreException;
 import io.foreshard.partitions.PartitionOptions;
 import io.foreshard.partitions.StoreGate;
@@ -40,7 +40,9 @@ class ClosedHomeTest {
     private final StoreGate gate =
             new StoreGate(PartitionOptions.of(EU, PartitionOptions.Kind.REDIS, "unused.invalid", 1, "0"), () -> {});
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
-    private final HomeRequest.Write write = new HomeRequest.Write(Key.of(new ItemId("anna", "cart")), List.of(), true);
+    private final Delivery delivery = Delivery.of(Key.of(new ItemId("anna", "cart")), List.of());
+    private final HomeRequest.Write write =
+            new HomeRequest.Write(List.of(WriteStep.of(new Mutation.Add(1), delivery)), Map.of(), true);
     private final HomeRouter homes = new HomeRouter(
             Map.of(),
             new OneHomeMap(),
@@ -114,7 +116,7 @@ class ClosedHomeTest {
 
     @Test
     void aWriteThatMayHaveHappenedStaysUnknown() {
-        write.earlierAttempts = WriteAttempts.SOME_UNANSWERED;
+        delivery.markUnanswered();
         homes.onFailure(write, failureAtGate());
         assertEquals("UNKNOWN whether the operation on 'anna:cart' was done; " + IN_AUDIT, answer());
     }

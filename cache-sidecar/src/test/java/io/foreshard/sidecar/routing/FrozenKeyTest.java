@@ -84,18 +84,19 @@ class FrozenKeyTest {
         var caches = new ReadPath.Caches(new LocalCache(0, new Floors(4, 0), key -> true), RegionalCache.NONE);
         var shadows = new LocalShadows(Map.of(), map, key -> true, new SimpleMeterRegistry());
         var reads = new ReadPath(new Staleness(TIMEOUT, Duration.ZERO), TIMEOUT, caches, shadows, homes, CLOCK);
-        return new Updates(reads, new WritePath(caches, homes, CLOCK), TIMEOUT);
+        return new Updates(reads, new WritePath(caches, homes, CLOCK));
     }
 
-    /** Each of these writes needs a batch of its own, so in turn they would wait for more than a minute. */
+    /** In turn, these writes would wait for more than a minute. */
     @Test
     void writes_that_have_waited_behind_a_refused_one_do_not_wait_in_full_again() {
         try (HomeRouter homes = homes()) {
             WriteSequence sequence = new WriteSequence(homes);
             List<CompletableFuture<WriteResult>> writes = Stream.generate(
-                            () -> sequence.write(Key.of(ITEM), new Mutation.Delete(false)))
+                            () -> sequence.write(Key.of(ITEM), new Mutation.Delete(false), List.of()))
                     .limit(400)
                     .toList();
+            sequence.start(/* alone= */ false);
 
             ExecutionException failure =
                     assertThrows(ExecutionException.class, () -> writes.get(399).get(30, TimeUnit.SECONDS));
@@ -108,7 +109,9 @@ class FrozenKeyTest {
     void commands_that_have_waited_for_a_moving_key_are_refused_instead_of_waiting_again() {
         try (HomeRouter homes = homes();
                 Updates updates = updates(homes)) {
-            var round = updates.tryOnce(Key.of(ITEM), List.of(draft -> Reply.OK), /* hasScripts= */ false);
+            long now = System.nanoTime();
+            var work = new Updates.Work(draft -> Reply.OK, new Deadline(now, TIMEOUT.toNanos(), () -> now));
+            var round = updates.tryOnce(Key.of(ITEM), List.of(work), /* hasScripts= */ false);
 
             ExecutionException failure = assertThrows(ExecutionException.class, round::get);
 

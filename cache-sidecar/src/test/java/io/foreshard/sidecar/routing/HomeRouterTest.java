@@ -323,11 +323,12 @@ class HomeRouterTest {
         });
         answers.addAll(Collections.nCopies(1_000, failing(Code.UNREACHABLE)));
         WriteSequence sequence = new WriteSequence(homes);
+        sequence.start(/* alone= */ true);
         List<CompletableFuture<WriteResult>> writes = new ArrayList<>();
-        writes.add(sequence.write(KEY, new Mutation.Add(1)));
+        writes.add(sequence.write(KEY, new Mutation.Add(1), List.of()));
         assertTrue(inWork.await(60, TimeUnit.SECONDS));
-        writes.add(sequence.write(KEY, new Mutation.Add(1)));
-        writes.add(sequence.write(KEY, new Mutation.Delete(false)));
+        writes.add(sequence.write(KEY, new Mutation.Add(1), List.of()));
+        writes.add(sequence.write(KEY, new Mutation.Delete(false), List.of()));
         goOn.countDown();
         List<Routing.Reason> reasons = new ArrayList<>();
         for (CompletableFuture<WriteResult> write : writes) {
@@ -345,9 +346,7 @@ class HomeRouterTest {
         answers.clear();
         assertEquals(
                 2,
-                sequence.write(KEY, new Mutation.Add(1))
-                        .get(60, TimeUnit.SECONDS)
-                        .version());
+                homes.write(KEY, new Mutation.Add(1)).get(60, TimeUnit.SECONDS).version());
     }
 
     /** The home failed once, and when the write comes again others have taken all the room. */

@@ -17,6 +17,7 @@ import io.foreshard.simulation.ModelPartitionStore;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** A write that is handed over to this region while the former home's answer is still on its way. */
@@ -26,22 +27,23 @@ class MissedMovesTest {
     private static final Home ABROAD = new Home(new PartitionId("us-1"), 1);
     private static final Home HERE = new Home(new PartitionId("eu-1"), 2);
 
-    private final HomeRequest.Step delete = HomeRequest.Step.of(new Mutation.Delete(false));
+    private final WriteStep delete = WriteStep.of(new Mutation.Delete(false), Delivery.of(KEY, List.of()));
 
     private void answerAt(Home home, HomeRequest.Write request) {
         try (var store = new ModelPartitionStore(home.partition(), InstantSource.system(), Duration.ofMinutes(1))) {
             store.initialize(new DefaultRule(List.of(home.partition()), home.epoch()));
-            var write =
-                    new PartitionStore.Write(KEY.item(), home.epoch(), delete.operation(), delete.mutation(), false);
+            var write = new PartitionStore.Write(
+                    KEY.item(), home.epoch(), delete.delivery().operation(), delete.mutation(), false);
             request.goTo(home);
             request.accepted(assertInstanceOf(
                     WriteOutcome.Accepted.class, store.apply(List.of(write)).get(0)));
+            request.finish();
         }
     }
 
     @Test
     void a_late_answer_does_not_let_the_next_write_overtake_the_repetition() {
-        var original = new HomeRequest.Write(KEY, List.of(delete), true);
+        var original = new HomeRequest.Write(List.of(delete), Map.of(), true);
         assertTrue(original.leaveRegion());
         var successor = (HomeRequest.Write) original.handOver().orElseThrow();
 

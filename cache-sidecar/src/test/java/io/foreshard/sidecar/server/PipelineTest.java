@@ -14,6 +14,7 @@ import io.foreshard.sidecar.command.Users;
 import io.foreshard.sidecar.items.Key;
 import io.foreshard.sidecar.memory.ByteBudget;
 import io.foreshard.sidecar.resp.Reply;
+import io.foreshard.sidecar.routing.Deadline;
 import io.foreshard.sidecar.routing.HomeException;
 import java.util.Arrays;
 import java.util.List;
@@ -29,7 +30,8 @@ class PipelineTest {
             new byte[0][],
             new Plan.Read(List.of(new Key("anna:cart".getBytes(UTF_8))), (copies, now) -> Reply.NULL),
             new ClientSession(1, "test", Users.of(withoutUsers())),
-            0);
+            0,
+            new Deadline(0, 0, () -> 0));
 
     /** The defaults hold the pattern of a user, which has no password. */
     private static SidecarSettings withoutUsers() {

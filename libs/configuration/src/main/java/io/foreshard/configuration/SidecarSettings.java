@@ -76,7 +76,10 @@ public record SidecarSettings(
                 text = "How long a command waits for an item that is being migrated before it fails")
         Duration freezeWaitBound,
 
-        @Setting(value = "5s", range = "50ms..1m", text = "Timeout of a request to a store")
+        @Setting(
+                value = "4s",
+                range = "50ms..1m",
+                text = "Time within which every command is answered; keep it below the timeout of your clients")
         Duration requestTimeout,
 
         @Setting(

@@ -1,0 +1,280 @@
+package io.foreshard.sidecar;
+
+import static io.foreshard.sidecar.ModelSidecar.EU_1;
+import static io.foreshard.sidecar.ModelSidecar.US_1;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.foreshard.core.DefaultRule;
+import io.foreshard.core.ItemId;
+import io.foreshard.core.PartitionId;
+import io.foreshard.core.store.PartitionStore;
+import io.foreshard.core.store.StoreException;
+import io.foreshard.servers.Await;
+import io.foreshard.sidecar.routing.StoreWrites;
+import io.foreshard.simulation.ModelPartitionStore;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.lang.reflect.Proxy;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The order and the deadlines of one customer's commands. The key c:far is behind a link that the test controls, and all others are near. */
+@SuppressWarnings("NullAway.Init") // each test starts its sidecar with options of its own
+class CustomerOrderIT {
+
+    private static final DefaultRule RULE = new DefaultRule(List.of(EU_1), 1);
+    private static final Set<String> CLIENT_CALLS = Set.of("apply", "applyOne", "readUpTo");
+    private static final Await SOON = Await.atMost(Duration.ofSeconds(30));
+    private static final Map<String, Object> PATIENT = Map.of("sidecar.requestTimeout", "30s");
+    private static final String HELD = "$4\r\nheld\r\n";
+    private static final String ZERO = "$1\r\n0\r\n";
+
+    private final CountDownLatch opened = new CountDownLatch(1);
+    private final Semaphore held = new Semaphore(0);
+    private final Semaphore delivered = new Semaphore(0);
+    private volatile Link link = Callable::call;
+    private ModelSidecar sidecar;
+    private RawConnection client;
+    private RawConnection other;
+
+    /** Carries a call to the distant store. */
+    private interface Link {
+        Object carry(Callable<Object> call) throws Exception;
+    }
+
+    private void start(Map<String, Object> options) throws IOException {
+        PartitionStore far = store(US_1);
+        PartitionStore linked = (PartitionStore) Proxy.newProxyInstance(
+                getClass().getClassLoader(),
+                new Class<?>[] {PartitionStore.class},
+                (proxy, method, given) -> CLIENT_CALLS.contains(method.getName())
+                        ? link.carry(() -> method.invoke(far, given))
+                        : method.invoke(far, given));
+        sidecar = ModelSidecar.on(RULE, Map.of(EU_1, store(EU_1), US_1, linked), options, StoreWrites::direct);
+        client = new RawConnection(sidecar.port());
+        other = new RawConnection(sidecar.port());
+        assertEquals("+OK\r\n", client.call("READWRITE"));
+        assertEquals("+OK\r\n", other.call("READWRITE"));
+        assertEquals("+OK\r\n", client.call("MSET", "c:far", "0", "c:near", "0", "c:lock", "held"));
+        sidecar.move(new ItemId("c", "far"), 2);
+    }
+
+    private static PartitionStore store(PartitionId id) {
+        PartitionStore store = new ModelPartitionStore(id, ModelSidecar.CLOCK, Duration.ofMinutes(1));
+        store.initialize(RULE);
+        return store;
+    }
+
+    @AfterEach
+    void stop() throws IOException {
+        opened.countDown();
+        client.close();
+        other.close();
+        sidecar.close();
+    }
+
+    private Object hold(Callable<Object> call) throws Exception {
+        held.release();
+        opened.await();
+        Object answer = call.call();
+        delivered.release();
+        return answer;
+    }
+
+    /** Sends the commands in one go, and returns their number. */
+    private int send(String commands) throws IOException {
+        String[] lines = commands.split(";", -1);
+        ByteArrayOutputStream all = new ByteArrayOutputStream();
+        Arrays.stream(lines).forEach(line -> all.writeBytes(RawConnection.encode(List.of(line.split(" ", -1)))));
+        client.send(all.toByteArray());
+        return lines.length;
+    }
+
+    private List<String> replies(int count) throws IOException {
+        List<String> replies = new ArrayList<>();
+        for (int i = 0; i < count; i++) {
+            replies.add(client.reply());
+        }
+        return replies;
+    }
+
+    private static List<String> errors(List<String> replies) {
+        return replies.stream().filter(reply -> reply.startsWith("-")).toList();
+    }
+
+    private void awaitOtherCustomer() throws Exception {
+        SOON.until(
+                "the other customer's write is done",
+                () -> other.call("EXISTS", "d:x").equals(":1\r\n"));
+        Thread.sleep(50);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "SET c:far 1;DEL c:lock",
+                "GET c:far;DEL c:lock",
+                "MGET c:near c:far;DEL c:lock e:x",
+                "MSET e:x 1 c:far 1;DEL c:lock",
+                "INCR c:far;EXPIRE c:far 100;DEL c:lock",
+                "SET c:lock held;SET c:far 1;GET c:lock;DEL c:lock",
+                "MULTI;INCR c:far;EXEC;DEL c:lock",
+                "RENAME c:far c:new;DEL c:lock",
+                "SET c:far 1;EVAL return(redis.call('del',KEYS[1])) 1 c:lock"
+            })
+    void a_lock_is_released_only_after_the_commands_before_it(String commands) throws Exception {
+        start(PATIENT);
+        link = this::hold;
+        int count = send(commands + ";SET d:x 1");
+
+        awaitOtherCustomer();
+        assertEquals(HELD, other.call("GET", "c:lock"));
+        opened.countDown();
+        assertEquals(List.of(), errors(replies(count)));
+        assertEquals(":0\r\n", other.call("EXISTS", "c:lock"));
+    }
+
+    @Test
+    void a_strict_read_waits_for_the_write_before_it() throws Exception {
+        start(PATIENT);
+        link = this::hold;
+        int count = send("GET c:near;SET c:far mine XX;GET c:near;SET d:x 1");
+        assertEquals(ZERO, client.reply());
+
+        awaitOtherCustomer();
+        assertEquals("+OK\r\n", other.call("SET", "c:near", "7"));
+        opened.countDown();
+        assertEquals("$1\r\n7\r\n", replies(count - 1).get(1));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"SET c:near 1", "SET c:other 1;SET c:near 1", "MULTI;INCR c:near;EXEC"})
+    void a_write_behind_a_frozen_key_of_the_same_home_is_refused_with_it(String commands) throws Exception {
+        start(Map.of("sidecar.requestTimeout", "30s", "sidecar.freezeWaitBound", "100ms"));
+        sidecar.freeze(new ItemId("c", "near"));
+
+        List<String> replies = replies(send(commands + ";DEL c:lock"));
+
+        assertTrue(replies.get(replies.size() - 1).startsWith("-TRYAGAIN "), replies.toString());
+        assertEquals(HELD, other.call("GET", "c:lock"));
+        assertEquals(":1\r\n", client.call("DEL", "c:lock"));
+    }
+
+    @Test
+    void a_key_that_has_moved_unnoticed_keeps_its_place_in_a_batch() throws Exception {
+        start(PATIENT);
+        sidecar.exceptions.clear();
+        link = this::hold;
+        int count = send("SET c:near 1;SET c:far 1;DEL c:lock;SET d:x 1");
+
+        awaitOtherCustomer();
+        assertEquals(HELD, other.call("GET", "c:lock"));
+        opened.countDown();
+        assertEquals(List.of("+OK\r\n", "+OK\r\n", ":1\r\n", "+OK\r\n"), replies(count));
+    }
+
+    @Test
+    void a_repeated_batch_gives_no_write_an_effect_after_the_one_behind_it() throws Exception {
+        start(PATIENT);
+        assertEquals("+OK\r\n", client.call("SET", "c:flag", "0"));
+        sidecar.move(new ItemId("c", "flag"), 2);
+        AtomicBoolean isFirst = new AtomicBoolean(true);
+        link = call -> {
+            boolean isLost = isFirst.getAndSet(false);
+            Object answer = call.call();
+            if (isLost) {
+                held.release();
+                opened.await();
+                throw new StoreException(StoreException.Code.OUTCOME_UNKNOWN, "the test has lost the reply", null);
+            }
+            return answer;
+        };
+        int count = send("SETNX c:far 1;SET c:flag 1");
+        held.acquire();
+        SOON.until("the flag is set", () -> other.call("GET", "c:flag").equals("$1\r\n1\r\n"));
+        assertEquals(":1\r\n", other.call("DEL", "c:far"));
+        opened.countDown();
+
+        assertEquals(List.of(":0\r\n", "+OK\r\n"), replies(count));
+        assertEquals(":0\r\n", other.call("EXISTS", "c:far"));
+    }
+
+    @Test
+    void a_lock_is_released_after_an_unknown_write_only_once_that_cannot_happen_any_more() throws Exception {
+        start(Map.of());
+        link = this::hold;
+        assertTrue(client.call("SET", "c:far", "1").startsWith("-UNKNOWN "));
+        link = call -> {
+            throw new StoreException(StoreException.Code.UNREACHABLE, "the test has cut the link", null);
+        };
+        assertTrue(client.call("DEL", "c:lock").startsWith("-UNAVAILABLE "));
+        assertEquals("+OK\r\n", client.call("SET", "d:x", "1"));
+        assertEquals(HELD, client.call("GET", "c:lock"));
+
+        link = Callable::call;
+        assertEquals(":1\r\n", client.call("DEL", "c:lock"));
+        opened.countDown();
+        delivered.acquire();
+        assertEquals(ZERO, client.call("GET", "c:far"));
+    }
+
+    /** The pipeline is longer than what the sidecar reads at once, and mixes all kinds of commands. */
+    private List<String> repliesOfSilentHome() throws IOException {
+        link = this::hold;
+        return replies(send("INCR c:far;"
+                + "INCR c:near;GET c:far;EVAL return(redis.call('incr',KEYS[1])) 1 c:far;".repeat(400) + "DEL c:lock"));
+    }
+
+    @Test
+    void a_silent_home_delays_no_answer_and_a_refused_write_never_happens() throws Exception {
+        start(Map.of());
+        List<String> replies = repliesOfSilentHome();
+
+        assertTrue(replies.get(0).startsWith("-UNKNOWN "), replies.get(0));
+        assertTrue(replies.stream().skip(1).allMatch(reply -> reply.startsWith("-UNAVAILABLE ")));
+        opened.countDown();
+        assertTrue(delivered.tryAcquire(held.availablePermits(), 30, TimeUnit.SECONDS));
+        Thread.sleep(200);
+        assertEquals("*2\r\n" + ZERO + HELD, other.call("MGET", "c:near", "c:lock"));
+        assertTrue(Set.of(ZERO, "$1\r\n1\r\n").contains(other.call("GET", "c:far")));
+    }
+
+    /** go-redis and redis-py send a pipeline again after five seconds. */
+    @Test
+    @Tag("release")
+    void a_whole_pipeline_is_answered_before_clients_send_it_again() throws Exception {
+        start(Map.of());
+        long began = System.nanoTime();
+
+        assertFalse(errors(repliesOfSilentHome()).isEmpty());
+        assertTrue(System.nanoTime() - began < 5e9, (System.nanoTime() - began) / 1e9 + " s");
+    }
+
+    /** The part that the sidecar reads at once takes longer than a command may. */
+    @Test
+    void a_long_pipeline_that_makes_progress_is_not_refused() throws Exception {
+        start(Map.of());
+        link = call -> {
+            Thread.sleep(15);
+            return call.call();
+        };
+
+        assertEquals(List.of(), errors(replies(send("INCR c:far;INCR c:near;".repeat(280) + "PING"))));
+    }
+}
