@@ -35,6 +35,7 @@ public record ItemCopy(
     /** Expiry of what does not expire. */
     public static final long NEVER = Long.MAX_VALUE;
 
+    /** This record, its home, and its entry in a cache. */
     private static final int OVERHEAD_BYTES = 200;
 
     /** Why it was fetched. */
@@ -133,9 +134,14 @@ public record ItemCopy(
         return (hasRecord() ? watermark : Watermark.NONE).vouchesFor(asOfMillis, oldestMillis);
     }
 
-    /** Bytes it takes in memory, roughly. */
+    /** Returns the bytes that it takes on the heap. */
     public int weight() {
-        return (int) Math.min(Integer.MAX_VALUE, OVERHEAD_BYTES + key.bytes().length + size());
+        return (int) Math.min(Integer.MAX_VALUE, OVERHEAD_BYTES + key.weight() + valueWeight());
+    }
+
+    /** Returns the bytes that its value takes on the heap. */
+    public long valueWeight() {
+        return value == null ? 0 : value.weight();
     }
 
     /** Bytes of the value, 0 for none. */

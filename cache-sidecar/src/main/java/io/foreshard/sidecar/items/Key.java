@@ -19,6 +19,9 @@ public final class Key {
     private static final long SEED = new SecureRandom().nextLong();
     private static final long MULTIPLIER = 0x9e3779b97f4a7c15L;
 
+    /** This object, the item's identity with its two strings, and the headers of three arrays. */
+    private static final int OVERHEAD_BYTES = 176;
+
     private final byte[] bytes;
     private final long hash;
     private final Caching caching;
@@ -60,6 +63,11 @@ public final class Key {
     /** Never write to it. */
     public byte[] bytes() {
         return bytes;
+    }
+
+    /** Returns the bytes that it takes on the heap once its {@link #item} is parsed. */
+    public int weight() {
+        return OVERHEAD_BYTES + 2 * bytes.length;
     }
 
     /** 64 bits. */

@@ -8,6 +8,7 @@ import io.foreshard.core.PartitionId;
 import io.foreshard.core.access.ItemVersion;
 import io.foreshard.core.access.Watermark;
 import io.foreshard.core.store.Bytes;
+import io.foreshard.core.store.HashFields;
 import io.foreshard.core.store.ItemValue;
 import io.foreshard.sidecar.items.ItemCopy;
 import io.foreshard.sidecar.items.Key;
@@ -18,7 +19,6 @@ import io.netty.buffer.Unpooled;
 import java.nio.ByteBuffer;
 import java.util.HexFormat;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
@@ -167,15 +167,15 @@ final class CacheEntryCodec {
 
     private static ItemValue hash(ByteBuf in) {
         int count = in.readInt();
-        Map<Bytes, Bytes> fields = new TreeMap<>();
+        HashFields.Builder fields = new HashFields.Builder();
         for (int i = 0; i < count; i++) {
-            Bytes name = readWithLength(in);
-            fields.put(name, readWithLength(in));
+            byte[] name = readWithLength(in);
+            fields.add(name, readWithLength(in));
         }
-        return new ItemValue.HashValue(fields);
+        return new ItemValue.HashValue(fields.build());
     }
 
-    private static Bytes readWithLength(ByteBuf in) {
-        return Bytes.wrap(ByteBufUtil.getBytes(in.readSlice(in.readInt())));
+    private static byte[] readWithLength(ByteBuf in) {
+        return ByteBufUtil.getBytes(in.readSlice(in.readInt()));
     }
 }

@@ -1,10 +1,7 @@
 package io.foreshard.core.store;
 
 import java.time.Duration;
-import java.util.Collections;
 import java.util.Map;
-import java.util.SortedMap;
-import java.util.TreeMap;
 
 /** What an item holds. Immutable. */
 public sealed interface ItemValue {
@@ -13,6 +10,9 @@ public sealed interface ItemValue {
 
     /** Bytes of content, field names included. */
     long size();
+
+    /** Returns the bytes that it takes on the heap. */
+    long weight();
 
     /** The tag kept with every stored value. */
     enum Type {
@@ -52,6 +52,11 @@ public sealed interface ItemValue {
         }
 
         @Override
+        public long weight() {
+            return 0;
+        }
+
+        @Override
         public boolean equals(Object other) {
             return other instanceof RowsValue;
         }
@@ -73,6 +78,12 @@ public sealed interface ItemValue {
         public long size() {
             return bytes.length();
         }
+
+        /** The content lies in an array within two objects. */
+        @Override
+        public long weight() {
+            return 52L + bytes.length();
+        }
     }
 
     /**
@@ -80,9 +91,9 @@ public sealed interface ItemValue {
      *
      * @param fields at least one
      */
-    record HashValue(SortedMap<Bytes, Bytes> fields) implements ItemValue {
+    record HashValue(HashFields fields) implements ItemValue {
         public HashValue(Map<Bytes, Bytes> fields) {
-            this(Collections.unmodifiableSortedMap(new TreeMap<>(fields)));
+            this(HashFields.copyOf(fields));
         }
 
         public HashValue {
@@ -98,10 +109,12 @@ public sealed interface ItemValue {
 
         @Override
         public long size() {
-            return fields.entrySet().stream()
-                    .mapToLong(
-                            field -> field.getKey().length() + field.getValue().length())
-                    .sum();
+            return fields.contentBytes();
+        }
+
+        @Override
+        public long weight() {
+            return 16 + fields.weight();
         }
     }
 }

@@ -19,7 +19,6 @@ import io.foreshard.core.store.Mutation.Reply;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.TreeMap;
 import java.util.function.Function;
 
 /** What each mutation does to what is there, as Redis 7 does it. Pure. */
@@ -151,24 +150,22 @@ public final class MutationRules {
         if (isString(current)) {
             return failed(Failure.WRONG_TYPE);
         }
-        Map<Bytes, Bytes> fields = fields(current);
+        HashFields fields = fields(current);
         long added = put.fields().keySet().stream()
                 .filter(name -> !fields.containsKey(name))
                 .count();
         if (put.onlyIfAbsent() && added == 0) {
             return unchanged(new Reply.Amount(0));
         }
-        fields.putAll(put.fields());
-        return changed(new Reply.Amount(added), keepingExpiry(new HashValue(fields), current));
+        return changed(new Reply.Amount(added), keepingExpiry(new HashValue(fields.with(put.fields())), current));
     }
 
     private static MutationResult hashRemove(HashRemove remove, ItemContent current) {
         if (isString(current)) {
             return failed(Failure.WRONG_TYPE);
         }
-        Map<Bytes, Bytes> fields = fields(current);
-        int before = fields.size();
-        fields.keySet().removeAll(remove.fields());
+        int before = fields(current).size();
+        HashFields fields = fields(current).without(remove.fields());
         Reply removed = new Reply.Amount(before - fields.size());
         if (before == fields.size()) {
             return unchanged(removed);
@@ -180,11 +177,11 @@ public final class MutationRules {
         if (isString(current)) {
             return failed(Failure.WRONG_TYPE);
         }
-        Map<Bytes, Bytes> fields = fields(current);
-        return sum(Optional.ofNullable(fields.get(add.field())), add.delta(), sum -> {
-            fields.put(add.field(), sum);
-            return keepingExpiry(new HashValue(fields), current);
-        });
+        HashFields fields = fields(current);
+        return sum(
+                Optional.ofNullable(fields.get(add.field())),
+                add.delta(),
+                sum -> keepingExpiry(new HashValue(fields.with(Map.of(add.field(), sum))), current));
     }
 
     /** A value with this expiry; one that has passed deletes what is there, and has no effect if nothing is. */
@@ -235,9 +232,7 @@ public final class MutationRules {
         return new Reply.Text(string(content));
     }
 
-    private static Map<Bytes, Bytes> fields(ItemContent content) {
-        return content.value()
-                .map(value -> new TreeMap<>(((HashValue) value).fields()))
-                .orElseGet(TreeMap::new);
+    private static HashFields fields(ItemContent content) {
+        return content.value().map(value -> ((HashValue) value).fields()).orElse(HashFields.NONE);
     }
 }

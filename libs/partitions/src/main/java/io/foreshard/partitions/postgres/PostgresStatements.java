@@ -106,9 +106,10 @@ final class PostgresStatements {
             + " LEFT JOIN foreshard.item i ON i.customer = ? AND i.item = ?"
             + " LEFT JOIN foreshard.customer_owner c ON c.customer = ? WHERE p.singleton";
 
-    /** The same for many items, as long as the values before each have at most a number of bytes. */
+    /** The same for many items, as long as the values before each have at most a number of bytes. A hash counts fourfold, since it travels as hexadecimal JSON. */
     static final String READ_MANY = "SELECT * FROM (SELECT" + ITEM_COLUMNS
-            + ", k.position, sum(coalesce(i.size, 0)::int) OVER (ORDER BY k.position) - coalesce(i.size, 0) AS bytes_before"
+            + ", k.position, coalesce(sum(i.size::int * CASE i.kind WHEN 'HASH' THEN 4 ELSE 1 END)"
+            + " OVER (ORDER BY k.position ROWS BETWEEN UNBOUNDED PRECEDING AND 1 PRECEDING), 0) AS bytes_before"
             + " FROM unnest(?::bytea[], ?::bytea[]) WITH ORDINALITY AS k(customer, item, position)"
             + RECORDS_OF_KEYS
             + ") found WHERE bytes_before <= ? ORDER BY position";

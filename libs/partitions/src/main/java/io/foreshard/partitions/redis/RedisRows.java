@@ -4,6 +4,7 @@ import io.foreshard.core.Home;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.store.Bytes;
 import io.foreshard.core.store.Fence;
+import io.foreshard.core.store.HashFields;
 import io.foreshard.core.store.ItemContent;
 import io.foreshard.core.store.ItemSnapshot.AppliedOperation;
 import io.foreshard.core.store.ItemValue;
@@ -17,10 +18,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.TreeMap;
 
 /** A list that a script returned: positions to the contract's values. */
 record RedisRows(List<?> columns) {
@@ -119,12 +118,12 @@ record RedisRows(List<?> columns) {
                 .concat(reply.text());
     }
 
-    private Map<Bytes, Bytes> fields() {
-        Map<Bytes, Bytes> fields = new TreeMap<>();
+    private HashFields fields() {
+        HashFields.Builder fields = new HashFields.Builder();
         for (int i = 0; i < size(); i += 2) {
-            fields.put(bytes(i), bytes(i + 1));
+            fields.add(bytes(i).array(), bytes(i + 1).array());
         }
-        return fields;
+        return fields.build();
     }
 
     private static AppliedOperation unpack(String id, Bytes packed) {

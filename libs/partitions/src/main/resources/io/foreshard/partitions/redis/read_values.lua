@@ -25,7 +25,8 @@ for i = 1, #ARGV - 1, 2 do
     columns[n + 5] = (kind == 'STRING' and held[5]) or (kind == 'HASH' and call('HGETALL', fields_key(customer, item)))
     n = n + 5
     if kind == 'HASH' then
-        for _, part in ipairs(columns[n]) do bytes_left = bytes_left - #part end
+        -- The caller's driver holds each name and each value in an array of its own.
+        for _, part in ipairs(columns[n]) do bytes_left = bytes_left - #part - 24 end
     elseif columns[n] then
         bytes_left = bytes_left - #columns[n]
     end
