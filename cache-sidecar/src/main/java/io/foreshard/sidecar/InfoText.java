@@ -68,7 +68,10 @@ record InfoText(Region region, SidecarMetrics metrics, LocalCache local, RespSer
     }
 
     private List<String> clients() {
-        return List.of("connected_clients:" + listener.connections(), "maxclients:" + listener.maximumConnections());
+        return List.of(
+                "connected_clients:" + listener.connections(),
+                "blocked_clients:" + listener.waitingConnections(),
+                "maxclients:" + listener.maximumConnections());
     }
 
     private List<String> memory() {

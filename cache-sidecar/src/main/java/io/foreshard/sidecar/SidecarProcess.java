@@ -55,6 +55,7 @@ import io.foreshard.sidecar.command.KeySpace;
 import io.foreshard.sidecar.items.ChangeLogWatermarks;
 import io.foreshard.sidecar.items.ChangePartitioner;
 import io.foreshard.sidecar.items.RegionalCache;
+import io.foreshard.sidecar.memory.HeapShare;
 import io.foreshard.sidecar.policy.FirstHomes;
 import io.foreshard.sidecar.policy.LocalCustomers;
 import io.foreshard.sidecar.policy.LocalStarts;
@@ -183,7 +184,9 @@ final class SidecarProcess implements Service {
         partitions = new SidecarStores(configuration, region, etcd, resources, supervisor);
         stores = partitions.all();
         var mapSettings = configuration.shardMap();
-        map = resources.add(new ShardMapReader(etcd, mapSettings.localEntries(), mapSettings.keptAfterEnd()));
+        long mapEntries =
+                Math.min(mapSettings.localEntries(), HeapShare.SHARD_MAP.bytes() / ShardMapReader.BYTES_PER_ENTRY);
+        map = resources.add(new ShardMapReader(etcd, mapEntries, mapSettings.keptAfterEnd()));
         messaging = new Messaging(configuration, region, clock, resources, supervisor);
         states = new PartitionStates(clock);
         messaging.follow(Topic.PARTITION_STATUS, PartitionStatus.class, PartitionStates.MAX_AGE, states);

@@ -105,37 +105,32 @@ class LimitsIT {
     }
 
     @Test
-    void large_requests_that_do_not_end_share_one_bound() throws IOException {
+    void large_requests_beyond_their_common_bound_are_refused_and_their_connections_stay_usable() throws IOException {
         // On a busy machine, the fixture's stall time would end the first requests before the last ones arrive.
         sidecar.close();
-        sidecar = new ModelSidecar(
-                List.of(ModelSidecar.EU_1),
-                Map.of("sidecar.limits.bulk", "8MiB", "sidecar.limits.stallTime", Duration.ofSeconds(8)));
+        sidecar = new ModelSidecar(List.of(ModelSidecar.EU_1), Map.of("sidecar.limits.bulk", "8MiB"));
         List<RawConnection> hostile = new ArrayList<>();
-        String most = "*2\r\n$4\r\nECHO\r\n$8388608\r\n" + "x".repeat(8 * MEBIBYTE - 1);
+        String most = "*3\r\n$3\r\nSET\r\n$3\r\nc:x\r\n$8388608\r\n" + "x".repeat(8 * MEBIBYTE - 1);
+        for (int i = 0; i < 12; i++) { // eight such requests fit
+            hostile.add(connect());
+            send(hostile.get(i), (i % 2 == 0 ? "" : "MULTI\r\n") + most);
+        }
         int refused = 0;
-        for (int i = 0; i < 12; i++) { // seven such requests are accepted
-            RawConnection connection = connect();
-            try {
-                send(connection, most);
-                hostile.add(connection);
-            } catch (IOException e) {
-                refused++; // closed while it was still sending, so that the reason is lost
-                connection.close();
+        for (int i = 0; i < 12; i++) {
+            try (RawConnection connection = hostile.get(i)) {
+                send(connection, "x\r\n");
+                String reply = connection.reply();
+                if (i % 2 != 0) {
+                    String queued = connection.reply();
+                    reply = connection.call("EXEC");
+                    assertTrue(queued.equals("+QUEUED\r\n") || reply.startsWith("-OVERLOADED"), reply);
+                }
+                assertTrue(reply.startsWith("-OVERLOADED") || reply.endsWith("+OK\r\n"), reply);
+                refused += reply.startsWith("-OVERLOADED") ? 1 : 0;
+                assertEquals(PONG, connection.call("PING"));
             }
         }
-        for (RawConnection connection : hostile) {
-            try {
-                refused += connection.reply().startsWith("-ERR too many large requests") ? 1 : 0;
-            } catch (IOException e) {
-                // closed for the rest of its request that never came
-            }
-            connection.close();
-        }
-        assertTrue(refused >= 1 && refused <= 5, "refused " + refused);
-        try (RawConnection other = connect()) {
-            assertEquals("$4\r\nwell\r\n", other.call("ECHO", "well"));
-        }
+        assertTrue(refused >= 1 && refused <= 6, "refused " + refused);
     }
 
     @Test

@@ -13,14 +13,29 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A sidecar with the heap that its launcher gives it in 512 MB refuses what does not fit, and goes on serving. */
-@Tag("release")
 class MemoryIT {
 
     private static final int VALUES = 300;
 
+    /** The small version of the tests below, in half of the heap. */
     @Test
+    void every_kind_of_overload_leaves_it_answering(@TempDir Path folder) throws Exception {
+        try (SidecarWorld world = new SidecarWorld(List.of(SidecarWorld.US_1));
+                SidecarChild sidecar = SidecarChild.start(world, SidecarWorld.US, folder, "small", "-Xmx128m")) {
+            sidecar.awaitReady();
+            Overloads overloads = new Overloads(sidecar);
+            overloads.hashesOfTinyFields(25 << 20);
+            overloads.slowReaders(80, 2 << 20);
+            overloads.fullPipelines(500);
+        }
+    }
+
+    @Test
+    @Tag("release")
     void floods_of_large_values_are_refused_and_leave_the_budgets_whole(@TempDir Path folder) throws Exception {
         try (SidecarWorld world = new SidecarWorld(List.of(SidecarWorld.EU_1, SidecarWorld.US_1));
                 SidecarChild sidecar = SidecarChild.start(world, SidecarWorld.US, folder, "small", "-Xmx256m")) {
@@ -67,7 +82,34 @@ class MemoryIT {
         }
     }
 
+    @ParameterizedTest
+    @Tag("release")
+    @ValueSource(booleans = {true, false})
+    void full_pipelines_and_slow_readers_leave_it_answering(boolean onPostgres, @TempDir Path folder) throws Exception {
+        try (SidecarWorld world = new SidecarWorld(List.of(onPostgres ? SidecarWorld.EU_1 : SidecarWorld.US_1));
+                SidecarChild sidecar = SidecarChild.start(
+                        world, onPostgres ? SidecarWorld.EU : SidecarWorld.US, folder, "small", "-Xmx256m")) {
+            sidecar.awaitReady();
+            Overloads overloads = new Overloads(sidecar);
+            overloads.fullPipelines(5000);
+            overloads.slowReaders(300, 1 << 20);
+            overloads.slowReaders(300, 10_000);
+        }
+    }
+
     @Test
+    @Tag("release")
+    void hashes_of_tiny_fields_with_ten_times_the_size_of_the_cache_leave_it_answering(@TempDir Path folder)
+            throws Exception {
+        try (SidecarWorld world = new SidecarWorld(List.of(SidecarWorld.US_1));
+                SidecarChild sidecar = SidecarChild.start(world, SidecarWorld.US, folder, "small", "-Xmx256m")) {
+            sidecar.awaitReady();
+            new Overloads(sidecar).hashesOfTinyFields(10 * (64L << 20));
+        }
+    }
+
+    @Test
+    @Tag("release")
     void large_scripts_of_several_clients_all_succeed(@TempDir Path folder) throws Exception {
         String append = "redis.call('set', KEYS[1], redis.call('get', KEYS[1]) .. 'y') return #('x'):rep(24 * 2^20)";
         try (SidecarWorld world = new SidecarWorld(List.of(SidecarWorld.EU_1, SidecarWorld.US_1));

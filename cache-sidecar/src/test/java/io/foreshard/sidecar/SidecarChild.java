@@ -57,6 +57,10 @@ final class SidecarChild implements AutoCloseable {
         });
     }
 
+    int port() {
+        return port;
+    }
+
     RawConnection connect() throws IOException {
         return new RawConnection(port);
     }

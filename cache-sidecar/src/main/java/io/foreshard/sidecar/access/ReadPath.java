@@ -17,7 +17,6 @@ import io.foreshard.sidecar.items.RegionalCache.Found;
 import io.foreshard.sidecar.items.Tier;
 import io.foreshard.sidecar.items.WriteResult;
 import io.foreshard.sidecar.memory.ByteBudget;
-import io.foreshard.sidecar.memory.HeapShare;
 import io.foreshard.sidecar.routing.HomeException;
 import io.foreshard.sidecar.routing.HomeRouter;
 import java.time.Duration;
@@ -61,7 +60,6 @@ public final class ReadPath {
     private final RegionalLookups regionalLookups;
     private final InstantSource clock;
     private final Map<Key, Lookup> atHome = new ConcurrentHashMap<>();
-    private final ByteBudget fromRegion = new ByteBudget(HeapShare.FROM_REGION.bytes());
     private final LongAdder distantStrictReads = new LongAdder();
     private volatile boolean servesReadOnly;
     private volatile MissListener listener = new MissListener() {};
@@ -270,7 +268,7 @@ public final class ReadPath {
         AtomicInteger pending = new AtomicInteger(lookups.size());
         for (Lookup lookup : lookups) {
             Consumer<Found> then = found -> {
-                lookup.found = fromRegion.take(bytesOf(found)) ? found : Found.NOTHING;
+                lookup.found = homes.loaded().take(bytesOf(found)) ? found : Found.NOTHING;
                 if (lookups.size() == 1 || pending.decrementAndGet() == 0) { // one key needs no atomic step
                     takeFromRegion(lookups);
                 }
@@ -311,13 +309,13 @@ public final class ReadPath {
 
     private static long bytesOf(Found found) {
         ItemCopy copy = found.copy();
-        return copy == null ? 0 : ByteBudget.counted(copy.size());
+        return copy == null ? 0 : ByteBudget.counted(copy.valueWeight());
     }
 
     private void takeFromRegion(List<Lookup> lookups) {
         long now = clock.millis();
         for (Lookup lookup : lookups) {
-            fromRegion.giveBack(bytesOf(lookup.found));
+            homes.loaded().giveBack(bytesOf(lookup.found));
             ItemCopy copy = lookup.found.copy();
             ItemCopy arrived = copy == null ? null : cached(lookup.key, now);
             if (arrived != null && arrived.isAwaited()) { // a prefetch has ended since the local cache was asked

@@ -9,6 +9,8 @@ import io.foreshard.runtime.DaemonThreads;
 import io.foreshard.sidecar.items.Key;
 import io.foreshard.sidecar.items.ReadResult;
 import io.foreshard.sidecar.items.WriteResult;
+import io.foreshard.sidecar.memory.ByteBudget;
+import io.foreshard.sidecar.memory.HeapShare;
 import io.foreshard.sidecar.resp.Reply;
 import io.foreshard.sidecar.routing.Deadline;
 import io.foreshard.sidecar.routing.HomeException;
@@ -48,6 +50,7 @@ public final class Updates implements AutoCloseable {
     private final ReadPath reads;
     private final WritePath writes;
     private final Semaphore places = new Semaphore(MAX_PENDING);
+    private final ByteBudget drafts = new ByteBudget(HeapShare.DRAFTS.bytes());
 
     /** Its queue holds at most one task for each pending update and each connection. */
     private final ExecutorService threads = Executors.newFixedThreadPool(THREADS, DaemonThreads.named("update"));
@@ -126,11 +129,9 @@ public final class Updates implements AutoCloseable {
                 round.stream().map(Pending::result).toList();
         return reads.peek(List.of(key), true)
                 .get(0)
-                .thenComposeAsync(
-                        read -> read.copy().size() > MAX_PLAIN_BYTES
-                                ? CompletableFuture.completedFuture(null)
-                                : run(round, read),
-                        executor)
+                .thenCompose(read -> read.copy().size() > MAX_PLAIN_BYTES
+                        ? CompletableFuture.completedFuture(null)
+                        : runWithinBudget(round, read, executor))
                 .handle((ended, failure) -> {
                     places.release(needed);
                     if (failure != null
@@ -162,7 +163,7 @@ public final class Updates implements AutoCloseable {
         }
         Callbacks.reportFailureOf(reads.peek(List.of(key), true)
                 .get(0)
-                .thenComposeAsync(read -> run(round, read), threads)
+                .thenCompose(read -> runWithinBudget(round, read, threads))
                 .handleAsync(
                         (ended, failure) -> {
                             if (failure != null) {
@@ -190,11 +191,22 @@ public final class Updates implements AutoCloseable {
         return round;
     }
 
+    /** The value that was read, the draft and the replies stay in memory until the round's write has ended. */
+    private CompletableFuture<Void> runWithinBudget(List<Pending> round, ReadResult read, Executor executor) {
+        RoundMemory memory = new RoundMemory(drafts.newHolding());
+        if (!memory.add(read.copy(), Reply.OK)) {
+            return CompletableFuture.failedFuture(HomeException.noRoom());
+        }
+        return CompletableFuture.completedFuture(read)
+                .thenComposeAsync(same -> run(round, read, memory), executor)
+                .whenComplete((ended, failure) -> memory.release());
+    }
+
     /** Answers the updates of the round, unless its write meets a conflict. */
-    private CompletableFuture<Void> run(List<Pending> round, ReadResult read) {
+    private CompletableFuture<Void> run(List<Pending> round, ReadResult read, RoundMemory memory) {
         Draft draft = new Draft(read.copy(), writes.clock().millis());
         List<Tentative> answers = new ArrayList<>();
-        round.forEach(update -> run(update, draft).ifPresent(answers::add));
+        round.forEach(update -> run(update, draft, memory).ifPresent(answers::add));
         if (!draft.siblingReaders().isEmpty()) {
             return readSibling(draft.key())
                     .thenAccept(sibling -> draft.siblingReaders().forEach(reader -> reader.accept(sibling)));
@@ -240,7 +252,7 @@ public final class Updates implements AutoCloseable {
     }
 
     /** Empty if the update has failed, which leaves the draft as it was. */
-    private Optional<Tentative> run(Pending update, Draft draft) {
+    private Optional<Tentative> run(Pending update, Draft draft, RoundMemory memory) {
         if (update.work().deadline().isOver()) {
             update.result()
                     .completeExceptionally(new HomeException(
@@ -252,6 +264,9 @@ public final class Updates implements AutoCloseable {
         Draft.State before = draft.state();
         try {
             Reply reply = update.work().function().apply(draft);
+            if (!memory.add(draft.copy(), reply)) {
+                throw HomeException.noRoom();
+            }
             return Optional.of(new Tentative(update, reply, draft.state().changes() > before.changes()));
         } catch (RuntimeException e) {
             draft.restore(before);

@@ -103,6 +103,13 @@ public final class ClientSession {
         return transaction == null ? 0 : transaction.bytes();
     }
 
+    /** Drops the queued commands, if there are any, so that EXEC does nothing. */
+    public void abortTransaction(Reply.Failure cause) {
+        if (transaction != null) {
+            transaction.abort(cause);
+        }
+    }
+
     Optional<Watch> watch() {
         return Optional.ofNullable(watch);
     }

@@ -71,6 +71,9 @@ public final class CommandPlanner {
         Command command = find(request);
         Transaction open = session.transaction();
         try {
+            if (RequestParser.isDropped(request)) {
+                throw new CommandException(Replies.NO_ROOM);
+            }
             if (command == null) {
                 return unlisted(request, session);
             }

@@ -1,16 +1,18 @@
 package io.foreshard.sidecar.command;
 
 import io.foreshard.core.store.Bytes;
+import io.foreshard.core.store.HashFields;
 import io.foreshard.core.store.ItemValue;
 import io.foreshard.core.store.Mutation;
+import io.foreshard.sidecar.resp.FieldReplies;
 import io.foreshard.sidecar.resp.Reply;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BiFunction;
-import java.util.stream.Stream;
 
 /** Commands about hashes. A hash is one item: it is cached, written and moved as a whole, its fields in the order of their bytes. */
 final class Hashes {
@@ -20,45 +22,49 @@ final class Hashes {
     private Hashes() {}
 
     /** A command that answers from the fields held, none if there is no item. */
-    static Command.Planner reading(BiFunction<Arguments, Map<Bytes, Bytes>, Reply> answer) {
+    static Command.Planner reading(BiFunction<Arguments, HashFields, Reply> answer) {
         return arguments -> Reads.one(arguments, (copy, now) -> {
             ItemValue value = copy.valueAt(now);
             if (value instanceof ItemValue.HashValue hash) {
                 return answer.apply(arguments, hash.fields());
             }
-            return value == null ? answer.apply(arguments, Map.of()) : Replies.WRONG_TYPE;
+            return value == null ? answer.apply(arguments, HashFields.NONE) : Replies.WRONG_TYPE;
         });
     }
 
-    static Reply hget(Arguments arguments, Map<Bytes, Bytes> fields) {
+    static Reply hget(Arguments arguments, HashFields fields) {
         return Replies.bulkOrNull(fields.get(arguments.bytes(2)));
     }
 
-    static Reply hmget(Arguments arguments, Map<Bytes, Bytes> fields) {
-        return Replies.array(arguments.allFrom(2), name -> Replies.bulkOrNull(fields.get(name)));
+    static Reply hmget(Arguments arguments, HashFields fields) {
+        // Each look-up copies the value, so a name that is repeated must not be looked up again.
+        Map<Bytes, Reply> found = new HashMap<>();
+        return Replies.array(
+                arguments.allFrom(2),
+                name -> found.computeIfAbsent(name, same -> Replies.bulkOrNull(fields.get(name))));
     }
 
-    static Reply hgetall(Arguments arguments, Map<Bytes, Bytes> fields) {
-        return Replies.pairs(fields, Reply.Bulk::new);
+    static Reply hgetall(Arguments arguments, HashFields fields) {
+        return new Reply.Pairs(new FieldReplies(fields, FieldReplies.Part.BOTH));
     }
 
-    static Reply hkeys(Arguments arguments, Map<Bytes, Bytes> fields) {
-        return Replies.array(fields.keySet(), Reply.Bulk::new);
+    static Reply hkeys(Arguments arguments, HashFields fields) {
+        return new Reply.Array(new FieldReplies(fields, FieldReplies.Part.NAME));
     }
 
-    static Reply hvals(Arguments arguments, Map<Bytes, Bytes> fields) {
-        return Replies.array(fields.values(), Reply.Bulk::new);
+    static Reply hvals(Arguments arguments, HashFields fields) {
+        return new Reply.Array(new FieldReplies(fields, FieldReplies.Part.VALUE));
     }
 
-    static Reply hexists(Arguments arguments, Map<Bytes, Bytes> fields) {
+    static Reply hexists(Arguments arguments, HashFields fields) {
         return fields.containsKey(arguments.bytes(2)) ? Reply.ONE : Reply.ZERO;
     }
 
-    static Reply hlen(Arguments arguments, Map<Bytes, Bytes> fields) {
+    static Reply hlen(Arguments arguments, HashFields fields) {
         return new Reply.Amount(fields.size());
     }
 
-    static Reply hstrlen(Arguments arguments, Map<Bytes, Bytes> fields) {
+    static Reply hstrlen(Arguments arguments, HashFields fields) {
         return new Reply.Amount(
                 fields.getOrDefault(arguments.bytes(2), Bytes.EMPTY).length());
     }
@@ -72,11 +78,13 @@ final class Hashes {
         }
         KeyPattern pattern = options.pattern();
         return reading((same, fields) -> {
-                    List<Reply> found = fields.entrySet().stream()
-                            .filter(field -> pattern.matches(field.getKey()))
-                            .flatMap(field ->
-                                    Stream.<Reply>of(new Reply.Bulk(field.getKey()), new Reply.Bulk(field.getValue())))
-                            .toList();
+                    HashFields.Builder matching = new HashFields.Builder();
+                    fields.forEach((name, value) -> {
+                        if (pattern.matches(name)) {
+                            matching.add(name.array(), value.array());
+                        }
+                    });
+                    List<Reply> found = new FieldReplies(matching.build(), FieldReplies.Part.BOTH);
                     return new Reply.Array(List.of(Reply.Bulk.of("0"), new Reply.Array(found)));
                 })
                 .plan(arguments);

@@ -22,6 +22,11 @@ public sealed interface Plan {
         return List.of();
     }
 
+    /** Returns the memory that it holds beside its request. */
+    default long heldBytes() {
+        return 0;
+    }
+
     /**
      * Known without reading any item.
      *
@@ -42,7 +47,11 @@ public sealed interface Plan {
     record Disconnect() implements Plan {}
 
     /** Reads each key; a key may occur twice. */
-    record Read(List<Key> keys, ReadAnswer answer) implements Plan {
+    record Read(List<Key> keys, ReadAnswer answer, long heldBytes) implements Plan {
+        public Read(List<Key> keys, ReadAnswer answer) {
+            this(keys, answer, 0);
+        }
+
         public Read {
             keys = List.copyOf(keys);
         }

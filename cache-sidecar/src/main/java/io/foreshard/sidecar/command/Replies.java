@@ -27,6 +27,9 @@ public final class Replies {
     private static final Reply.Failure INTERNAL_ERROR_OF_WRITE = new Reply.Failure(
             "UNKNOWN whether the command was done, because of an internal error; see the sidecar's log", true);
 
+    /** Refuses a command for which a budget of memory has no room. */
+    public static final Reply.Failure NO_ROOM = failed(HomeException.noRoom());
+
     private Replies() {}
 
     static Reply bulkOrNull(@Nullable Bytes value) {
@@ -44,20 +47,6 @@ public final class Replies {
             pairs.add(reply.apply(value));
         });
         return new Reply.Pairs(pairs);
-    }
-
-    /** The bytes that a reply takes on the wire, roughly. */
-    static long sizeOf(Reply reply) {
-        List<Reply> parts = List.of();
-        if (reply instanceof Reply.Array array) {
-            parts = array.elements();
-        } else if (reply instanceof Reply.Pairs pairs) {
-            parts = pairs.keysAndValues();
-        }
-        long own = reply instanceof Reply.Bulk bulk ? bulk.value().length() : 0;
-        return Reply.BULK_FRAME
-                + own
-                + parts.stream().mapToLong(Replies::sizeOf).sum();
     }
 
     static Reply.Failure failure(Mutation.Failure failure) {

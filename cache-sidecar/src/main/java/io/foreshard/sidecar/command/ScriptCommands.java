@@ -6,6 +6,7 @@ import io.foreshard.core.store.Bytes;
 import io.foreshard.sidecar.access.Draft;
 import io.foreshard.sidecar.memory.HeapShare;
 import io.foreshard.sidecar.resp.Reply;
+import io.foreshard.sidecar.resp.ReplySize;
 import io.foreshard.sidecar.script.Script;
 import java.time.Instant;
 import java.util.List;
@@ -19,8 +20,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class ScriptCommands {
 
-    private static final long MAX_CACHED_BYTES = 16 << 20;
-    private static final int OVERHEAD_BYTES = 200;
+    private static final long MAX_CACHED_BYTES = Math.min(16 << 20, HeapShare.SCRIPT_SOURCES.bytes());
+    private static final int OVERHEAD_BYTES = 300;
     private static final String ONE_KEY =
             "a script may use only one key, which it must declare, because keys may live in different regions";
 
@@ -141,7 +142,7 @@ final class ScriptCommands {
             if (!outcome.completed() || refusal != null) {
                 undo();
             }
-            long bytes = Replies.sizeOf(reply);
+            long bytes = ReplySize.onHeap(reply);
             if (bytes > Script.SHARED_BYTES) {
                 draft.ifPresent(round -> round.addLargeReply(bytes));
             }

@@ -3,6 +3,7 @@ package io.foreshard.sidecar.command;
 import io.foreshard.sidecar.access.Draft;
 import io.foreshard.sidecar.items.Key;
 import io.foreshard.sidecar.resp.Reply;
+import io.foreshard.sidecar.resp.ReplySize;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -97,7 +98,9 @@ final class Transaction {
 
     /** Makes EXEC do nothing. It repeats the sidecar's own reasons, since some clients show only its error. */
     void abort(Reply.Failure cause) {
-        if (aborted == null) {
+        if (aborted == null && cause.kind() == Reply.Failure.Kind.NO_ROOM) {
+            aborted = cause; // Its code tells the client that it may send the transaction again.
+        } else if (aborted == null) {
             aborted = new Reply.Failure(
                     cause.isRefusal()
                             ? "EXECABORT Transaction discarded: "
@@ -105,6 +108,7 @@ final class Transaction {
                             : "EXECABORT Transaction discarded because of previous errors.");
         }
         plans.clear();
+        keys.clear();
         bytes = 0;
     }
 
@@ -125,19 +129,22 @@ final class Transaction {
     /** One read of all keys, as MGET does it. */
     private Plan readAll() {
         List<Key> all = plans.stream().flatMap(plan -> plan.keys().stream()).toList();
-        return new Plan.Read(all, (copies, nowMillis) -> {
-            List<Reply> replies = new ArrayList<>();
-            int from = 0;
-            for (Plan plan : plans) {
-                int to = from + plan.keys().size();
-                replies.add(
-                        plan instanceof Plan.Read read
-                                ? read.answer().of(copies.subList(from, to), nowMillis)
-                                : ((Plan.Answer) plan).reply());
-                from = to;
-            }
-            return new Reply.Array(replies);
-        });
+        return new Plan.Read(
+                all,
+                (copies, nowMillis) -> {
+                    List<Reply> replies = new ArrayList<>();
+                    int from = 0;
+                    for (Plan plan : plans) {
+                        int to = from + plan.keys().size();
+                        replies.add(
+                                plan instanceof Plan.Read read
+                                        ? read.answer().of(copies.subList(from, to), nowMillis)
+                                        : ((Plan.Answer) plan).reply());
+                        from = to;
+                    }
+                    return new Reply.Array(replies);
+                },
+                bytes);
     }
 
     private Reply runOn(Draft draft) {
@@ -150,7 +157,7 @@ final class Transaction {
         for (Plan plan : plans) {
             Reply reply = plan.runOn(draft);
             replies.add(reply);
-            replyBytes += Replies.sizeOf(reply);
+            replyBytes += ReplySize.onWire(reply);
             if (replyBytes > MAX_BYTES) {
                 draft.restore(before);
                 return CommandException.unsupported("nothing was done, because the replies of a transaction may have "

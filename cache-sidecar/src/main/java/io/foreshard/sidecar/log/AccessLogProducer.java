@@ -18,6 +18,8 @@ import io.foreshard.schemas.topics.ReliableProducer;
 import io.foreshard.sidecar.items.ItemCopy;
 import io.foreshard.sidecar.items.Key;
 import io.foreshard.sidecar.items.Tier;
+import io.foreshard.sidecar.memory.ByteBudget;
+import io.foreshard.sidecar.memory.HeapShare;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,6 +42,10 @@ public final class AccessLogProducer implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(AccessLogProducer.class);
     private static final int MAX_PENDING = 100_000;
+
+    /** What an entry takes on the heap besides its key. */
+    private static final int ENTRY_BYTES = 80;
+
     private static final int MAX_COLLECTED = 5_000;
     private static final int BATCH = 500;
     private static final Duration PAUSE = Duration.ofMillis(500);
@@ -71,6 +77,7 @@ public final class AccessLogProducer implements AutoCloseable {
     private final Region region;
     private final TimeScale timeScale;
     private final BlockingQueue<Entry> waiting;
+    private final ByteBudget memory = new ByteBudget(HeapShare.ACCESSES.bytes());
     private final RateLimit rateLimit;
     private final RunningTask task;
     private final RecordCodec<AccessEvent> codec = RecordCodec.of(AccessEvent.class);
@@ -112,10 +119,17 @@ public final class AccessLogProducer implements AutoCloseable {
 
     /** Adds an access that was admitted. Never blocks. */
     public void add(Access access, long atMillis) {
-        if (!waiting.offer(new Entry(access, atMillis))) {
+        if (!memory.take(weightOf(access))) {
+            dropped.increment();
+        } else if (!waiting.offer(new Entry(access, atMillis))) {
+            memory.giveBack(weightOf(access));
             dropped.increment();
         }
         pause.note(access);
+    }
+
+    private static long weightOf(Access access) {
+        return ENTRY_BYTES + access.key().weight();
     }
 
     public long dropped() {
@@ -169,6 +183,8 @@ public final class AccessLogProducer implements AutoCloseable {
         if (first != null) {
             batch.add(first);
             waiting.drainTo(batch, BATCH - 1);
+            memory.giveBack(
+                    batch.stream().mapToLong(entry -> weightOf(entry.access())).sum());
         }
     }
 

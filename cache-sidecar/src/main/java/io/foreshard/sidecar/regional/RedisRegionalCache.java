@@ -253,11 +253,11 @@ public final class RedisRegionalCache implements RegionalCache {
         if (token.length() != CacheEntryCodec.TOKEN) {
             return;
         }
-        if (waitingBytes.addAndGet(copy.size()) > MAX_WAITING_BYTES) {
+        if (waitingBytes.addAndGet(copy.weight()) > MAX_WAITING_BYTES) {
             metrics.dropped.increment();
-            waitingBytes.addAndGet(-copy.size());
+            waitingBytes.addAndGet(-copy.weight());
         } else if (!change(new Change.Filling(copy, token))) {
-            waitingBytes.addAndGet(-copy.size());
+            waitingBytes.addAndGet(-copy.weight());
         }
     }
 
@@ -294,7 +294,7 @@ public final class RedisRegionalCache implements RegionalCache {
         }
         only(Change.Barrier.class, all).forEach(barrier -> barrier.passed().complete(isComplete));
         List<Change.Filling> fillings = only(Change.Filling.class, all);
-        fillings.forEach(one -> waitingBytes.addAndGet(-one.copy().size()));
+        fillings.forEach(one -> waitingBytes.addAndGet(-one.copy().weight()));
         inCommands(fillings).forEach(this::fillAll);
         noteUses(all);
     }

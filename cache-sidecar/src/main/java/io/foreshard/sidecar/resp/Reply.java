@@ -166,7 +166,7 @@ public sealed interface Reply {
 
     record Array(List<Reply> elements) implements Reply {
         public Array {
-            elements = List.copyOf(elements);
+            elements = FieldReplies.immutable(elements);
         }
 
         @Override
@@ -188,7 +188,7 @@ public sealed interface Reply {
     /** Keys and values in turn: a flat array before RESP3. */
     record Pairs(List<Reply> keysAndValues) implements Reply {
         public Pairs {
-            keysAndValues = List.copyOf(keysAndValues);
+            keysAndValues = FieldReplies.immutable(keysAndValues);
         }
 
         @Override

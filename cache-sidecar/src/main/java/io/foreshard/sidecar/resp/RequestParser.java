@@ -38,8 +38,15 @@ public final class RequestParser {
 
     private static final int MIN_GET_LENGTH = GET_HEAD + 6;
 
+    /** The list of arguments is not kept for the next request once it has grown beyond this. */
+    private static final int MAX_KEPT_ARGUMENTS = 32;
+
+    /** Stands for a request that was dropped while it arrived. */
+    private static final byte[][] DROPPED = {{}};
+
     private RequestLimits limits;
-    private final List<byte[]> arguments = new ArrayList<>();
+    private List<byte[]> arguments = new ArrayList<>();
+    private boolean isDropping;
     private int missingArguments;
     private int bulkLength = NO_LENGTH;
     private long requestBytes;
@@ -120,9 +127,38 @@ public final class RequestParser {
 
     /** Returns the memory that the arguments of the incomplete request take. */
     public long heldBytes() {
-        return missingArguments == 0
+        return missingArguments == 0 || isDropping
                 ? 0
                 : requestBytes - Math.max(0, bulkLength) + ARGUMENT_OVERHEAD_BYTES * arguments.size();
+    }
+
+    /** Returns the name of the incomplete request, or null if that has not arrived or has been dropped. */
+    public byte @Nullable [] incompleteName() {
+        return arguments.isEmpty() ? null : arguments.get(0);
+    }
+
+    /** Returns the bytes that the arguments of the incomplete request have announced so far. */
+    public long announcedBytes() {
+        return missingArguments == 0 ? 0 : requestBytes + ARGUMENT_OVERHEAD_BYTES * arguments.size();
+    }
+
+    /** Releases the incomplete request, and skips its rest as it arrives. {@link #next} then returns a request that {@link #isDropped}. */
+    public void drop() {
+        isDropping = missingArguments > 0;
+        arguments = new ArrayList<>();
+    }
+
+    /** Skips what has arrived of the current argument, if its request has been dropped. */
+    public void skipDropped(ByteBuf in) {
+        if (isDropping && bulkLength != NO_LENGTH) {
+            int skipped = Math.min(bulkLength, in.readableBytes());
+            in.skipBytes(skipped);
+            bulkLength -= skipped;
+        }
+    }
+
+    public static boolean isDropped(byte[][] request) {
+        return request == DROPPED;
     }
 
     /** Returns whether a request has begun and not ended; its first line may still be in the buffer. */
@@ -157,18 +193,30 @@ public final class RequestParser {
             if (bulkLength == NO_LENGTH && !readBulkLength(in)) {
                 return null;
             }
+            skipDropped(in);
             if (in.readableBytes() < bulkLength + 2) {
                 return null;
             }
-            byte[] argument = new byte[bulkLength];
-            in.readBytes(argument);
+            if (!isDropping) {
+                byte[] argument = new byte[bulkLength];
+                in.readBytes(argument);
+                arguments.add(argument);
+            }
             in.skipBytes(2);
-            arguments.add(argument);
             bulkLength = NO_LENGTH;
             missingArguments--;
         }
-        byte[][] request = arguments.toArray(new byte[0][]);
-        arguments.clear();
+        return takeRequest();
+    }
+
+    private byte[][] takeRequest() {
+        byte[][] request = isDropping ? DROPPED : arguments.toArray(new byte[0][]);
+        isDropping = false;
+        if (request.length > MAX_KEPT_ARGUMENTS) {
+            arguments = new ArrayList<>();
+        } else {
+            arguments.clear();
+        }
         return request;
     }
 

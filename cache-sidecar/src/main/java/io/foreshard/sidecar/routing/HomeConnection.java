@@ -7,6 +7,7 @@ import io.foreshard.core.store.ReadOutcome;
 import io.foreshard.core.store.StoreException;
 import io.foreshard.core.store.WriteOutcome;
 import io.foreshard.partitions.Reachability;
+import io.foreshard.runtime.Callbacks;
 import io.foreshard.runtime.LimitedLog;
 import io.foreshard.sidecar.items.Key;
 import io.foreshard.sidecar.memory.ByteBudget;
@@ -187,13 +188,18 @@ final class HomeConnection implements AutoCloseable {
 
     private long answer(HomeRequest.Read read, ReadOutcome outcome, long asOfMillis) {
         long bytes = outcome instanceof ReadOutcome.Answered answered
-                ? ByteBudget.counted(answered.value().map(ItemValue::size).orElse(0L))
+                ? ByteBudget.counted(answered.value().map(ItemValue::weight).orElse(0L))
                 : 0;
         if (!homes.loaded().take(bytes)) {
             read.result().completeExceptionally(HomeException.noRoom());
             return 0;
         }
         homes.onRead(read, outcome, asOfMillis);
+        if (bytes > 0 && read.othersEnded != null) {
+            Callbacks.whenDone(
+                    read.othersEnded, (ended, failure) -> homes.loaded().giveBack(bytes));
+            return 0;
+        }
         return bytes;
     }
 

@@ -48,6 +48,11 @@ abstract class HomeRequest<R> {
 
     /** A strict read. */
     static final class Read extends HomeRequest<ItemCopy> {
+
+        /** Ends with the last of the reads that were asked for together, whose values stay in memory until then. It is null for a single read. */
+        @Nullable
+        CompletableFuture<Void> othersEnded;
+
         Read(Key key) {
             super(key);
         }

@@ -57,7 +57,7 @@ public final class HomeRouter implements AutoCloseable {
     private final MissedMoves missedMoves;
     private volatile BiConsumer<Key, Home> redirects = (key, home) -> {};
     private volatile Predicate<Key> mayUse = key -> true;
-    private final ByteBudget loaded = new ByteBudget(HeapShare.FROM_HOMES.bytes());
+    private final ByteBudget loaded = new ByteBudget(HeapShare.LOADED.bytes());
     private final Map<PartitionId, HomeConnection> connections = new HashMap<>();
     private final RouterSettings settings;
     private final Routing routing;
@@ -103,8 +103,10 @@ public final class HomeRouter implements AutoCloseable {
             List<T> wanted, Function<T, Key> keyOf, Function<T, CompletableFuture<Home>> locate) {
         List<CompletableFuture<ItemCopy>> results = new ArrayList<>(wanted.size());
         Map<PartitionId, List<HomeRequest.Read>> groups = new HashMap<>();
+        CompletableFuture<Void> allEnded = wanted.size() > 1 ? new CompletableFuture<>() : null;
         for (T one : wanted) {
             HomeRequest.Read read = new HomeRequest.Read(keyOf.apply(one));
+            read.othersEnded = allEnded;
             results.add(read.result());
             CompletableFuture<Home> located = locate.apply(one);
             if (located.isDone() && !located.isCompletedExceptionally()) {
@@ -114,6 +116,11 @@ public final class HomeRouter implements AutoCloseable {
             } else {
                 follow(read, located);
             }
+        }
+        if (allEnded != null) {
+            Callbacks.whenDone(
+                    CompletableFuture.allOf(results.toArray(new CompletableFuture<?>[0])),
+                    (done, failure) -> allEnded.complete(null));
         }
         groups.forEach((id, group) ->
                 connection(id).ifPresentOrElse(to -> to.read(group), () -> group.forEach(this::noSuchPartition)));
@@ -302,7 +309,7 @@ public final class HomeRouter implements AutoCloseable {
     }
 
     /** Returns the budget for values that have been read, until their batch ends. */
-    ByteBudget loaded() {
+    public ByteBudget loaded() {
         return loaded;
     }
 

@@ -14,6 +14,7 @@ import io.foreshard.runtime.Callbacks;
 import io.foreshard.runtime.DaemonThreads;
 import io.foreshard.sidecar.items.ItemCopy;
 import io.foreshard.sidecar.items.Key;
+import io.foreshard.sidecar.memory.ByteBudget;
 import io.foreshard.sidecar.resp.Reply;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -49,6 +50,9 @@ public final class Listings implements AutoCloseable {
 
     /** Of one partition in such a search. Each match is read at its home, since the partition also lists what has expired. */
     private static final int MAX_MATCHES = 10_000;
+
+    /** What a listed item takes on the heap besides its name. */
+    private static final int LISTED_BYTES = 160;
 
     private static final String DOWN = "it has not answered recently";
     private static final int THREADS = 4;
@@ -151,9 +155,11 @@ public final class Listings implements AutoCloseable {
                 return CompletableFuture.failedFuture(unavailable(store, DOWN));
             }
         }
-        List<CompletableFuture<List<Listed>>> parts =
-                stores.values().stream().map(store -> ask(store, question)).toList();
-        return allUnlessOneFails(parts).thenCompose(done -> {
+        ByteBudget.Holding memory = homes.loaded().newHolding();
+        List<CompletableFuture<List<Listed>>> parts = stores.values().stream()
+                .map(store -> ask(store, question).thenApply(listed -> charged(listed, memory)))
+                .toList();
+        CompletableFuture<Set<ItemId>> all = allUnlessOneFails(parts).thenCompose(done -> {
             Set<ItemId> found = new TreeSet<>();
             Set<ItemId> doubtful = new TreeSet<>();
             parts.forEach(part ->
@@ -167,6 +173,23 @@ public final class Listings implements AutoCloseable {
                     value -> true,
                     found);
         });
+        Callbacks.whenDone(
+                CompletableFuture.allOf(all, CompletableFuture.allOf(parts.toArray(new CompletableFuture<?>[0]))),
+                (done, failure) -> memory.release());
+        return all;
+    }
+
+    /** The answers of near partitions stay in memory until the farthest has answered. */
+    private static List<Listed> charged(List<Listed> listed, ByteBudget.Holding memory) {
+        long bytes = listed.stream()
+                .mapToLong(one -> LISTED_BYTES
+                        + one.item().customerId().length()
+                        + one.item().itemId().length())
+                .sum();
+        if (!memory.add(bytes)) {
+            throw HomeException.noRoom();
+        }
+        return listed;
     }
 
     /** The questions to healthy partitions may be queued behind calls to one that is down. */

@@ -29,13 +29,13 @@ final class CommandOrder {
 
     private static final long TIDY_NANOS = Duration.ofSeconds(1).toNanos();
 
-    private final Deque<PendingCommand> ready = new ArrayDeque<>();
+    private Deque<PendingCommand> ready = new ArrayDeque<>();
 
     /** The last command on each key, unless it is done. */
-    private final Map<Key, PendingCommand> latest = new HashMap<>();
+    private Map<Key, PendingCommand> latest = new HashMap<>();
 
     /** The customers with commands in work, or with writes in doubt. */
-    private final Map<String, CustomerTurns> customers = new HashMap<>();
+    private Map<String, CustomerTurns> customers = new HashMap<>();
 
     private long added;
     private long round;
@@ -94,6 +94,13 @@ final class CommandOrder {
         if (--pending.blockers == 0 && !pending.started) {
             ready.add(pending);
         }
+    }
+
+    /** See {@link Pipeline#shrink}. */
+    void shrink() {
+        ready = new ArrayDeque<>(ready);
+        latest = new HashMap<>(latest);
+        customers = new HashMap<>(customers);
     }
 
     boolean hasReady() {

@@ -33,6 +33,9 @@ import org.jspecify.annotations.Nullable;
 /** Carries plans out, and logs every item accessed. Thread-safe; nothing blocks. */
 public final class CommandRunner {
 
+    /** A larger copy is logged immediately, so that it does not stay in memory until its reply is written. */
+    private static final int MAX_HIT_BYTES = 4 << 10;
+
     private final ReadPath reads;
     private final WritePath writes;
     private final Updates updates;
@@ -153,12 +156,10 @@ public final class CommandRunner {
     private CompletableFuture<List<Reply>> readOnce(List<PendingCommand> run) {
         List<Lookup> found = lookUp(run.get(0).keys, run.get(0).strict, run.get(0));
         run.get(0).lookups = found;
-        return found.get(0).thenApply(served -> {
-            run.get(0).loadedBytes = loadedBytes(served);
-            return run.stream()
-                    .map(pending -> replyOf((Plan.Read) pending.plan, found, pending))
-                    .toList();
-        });
+        return found.get(0)
+                .thenApply(served -> run.stream()
+                        .map(pending -> replyOf((Plan.Read) pending.plan, found, pending))
+                        .toList());
     }
 
     private CompletableFuture<List<Reply>> updateOnce(List<PendingCommand> run) {
@@ -238,25 +239,15 @@ public final class CommandRunner {
                 return;
             }
             ReadResult first = results.get(0).join();
-            if (results.size() == 1 && first.tier().isCache() && pending.isDemand) {
-                Reply reply = plan.answer().of(List.of(first.copy()), clock.millis());
-                pending.loadedBytes = loadedBytes(first);
-                receiver.reply(reply, first);
+            if (results.size() == 1
+                    && first.tier().isCache()
+                    && pending.isDemand
+                    && first.copy().valueWeight() <= MAX_HIT_BYTES) {
+                receiver.reply(plan.answer().of(List.of(first.copy()), clock.millis()), first);
             } else {
-                Reply reply = replyOf(plan, results, pending);
-                pending.loadedBytes = holdsValues(reply)
-                        ? results.stream()
-                                .mapToLong(result -> loadedBytes(result.join()))
-                                .sum()
-                        : 0;
-                receiver.reply(reply, null);
+                receiver.reply(replyOf(plan, results, pending), null);
             }
         });
-    }
-
-    /** A copy of the local cache is counted there. */
-    private static long loadedBytes(ReadResult served) {
-        return served.tier() == Tier.LOCAL_CACHE ? 0 : served.copy().size();
     }
 
     private static boolean holdsValues(Reply reply) {

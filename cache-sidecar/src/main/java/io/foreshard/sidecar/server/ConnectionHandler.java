@@ -4,14 +4,13 @@ import io.foreshard.runtime.LimitedLog;
 import io.foreshard.sidecar.command.ClientSession;
 import io.foreshard.sidecar.command.CommandPlanner;
 import io.foreshard.sidecar.command.Plan;
+import io.foreshard.sidecar.command.Replies;
 import io.foreshard.sidecar.items.ItemCopy;
 import io.foreshard.sidecar.items.ReadResult;
 import io.foreshard.sidecar.items.Tier;
-import io.foreshard.sidecar.memory.ByteBudget;
 import io.foreshard.sidecar.resp.ProtocolException;
 import io.foreshard.sidecar.resp.Reply;
 import io.foreshard.sidecar.resp.RequestLimits;
-import io.foreshard.sidecar.resp.RequestParser;
 import io.foreshard.sidecar.routing.WriteSequence;
 import io.foreshard.sidecar.transport.EventLoops;
 import io.netty.buffer.ByteBuf;
@@ -20,7 +19,6 @@ import io.netty.channel.ChannelConfig;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
-import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.ssl.SslCloseCompletionEvent;
 import java.io.IOException;
 import java.time.Duration;
@@ -33,7 +31,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * One connection: parses what has arrived, has it planned by {@link CommandPlanner} and carried out by {@link CommandRunner}, and answers in
- * order. It stops reading from its client while a command must wait, while too many are in work, or while the client does not take its
+ * order. It stops reading from its client while a command must wait, while too many are in work here or in all connections, or while the client does not take its
  * replies. Belongs to its event loop.
  */
 final class ConnectionHandler extends ChannelInboundHandlerAdapter {
@@ -41,31 +39,21 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
     private static final Logger LOG = LoggerFactory.getLogger(ConnectionHandler.class);
     private static final LimitedLog HTTP_WARNINGS = LimitedLog.oncePer(Duration.ofMinutes(1), LOG);
     private static final LimitedLog TLS_WARNINGS = LimitedLog.oncePer(Duration.ofMinutes(1), LOG);
-    private static final Reply TOO_MANY_UNFINISHED = new Reply.Failure(
-            "ERR too many large requests are arriving at the same time (4 to 8 times sidecar.limits.bulk); try again");
-
-    /** An unfinished request up to this size takes nothing from the budget, since the number of connections bounds such requests. */
-    private static final int MAX_UNCOUNTED_BYTES = 64 << 10;
 
     /** What all connections of a server share. */
-    record Shared(
-            RespServer.Services services,
-            ByteBudget unfinished,
-            ByteBudget requests,
-            ByteBudget replies,
-            RequestLimits limits,
-            int pipelineDepth) {}
+    record Shared(RespServer.Services services, ServerMemory memory, RequestLimits limits, int pipelineDepth) {}
 
     private final RespServer.Services services;
     private final Shared shared;
     private final Channel channel;
     private final ClientSession session;
-    private final RequestParser parser;
-    private final Pipeline pipeline;
+    private final RequestBuffer requests;
+    private final CommandAdmission admission;
     private final ReplyBuffer replyBuffer;
+    private final PipelineMemory pipelineMemory;
+    private final Pipeline pipeline;
     private final PipelineClock clock;
     private final DeadlineWatch deadlines;
-    private @Nullable ByteBuf in;
     private @Nullable PendingCommand waiting; // for its turn; nothing after it is started before
     private boolean paused; // after a login; the pending command is its answer
     private boolean starting;
@@ -74,7 +62,6 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
     private boolean settling;
     private boolean authenticated;
     private boolean received;
-    private long unfinished;
 
     ConnectionHandler(Shared shared, Channel channel, ClientSession session) {
         this.services = shared.services();
@@ -82,8 +69,12 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
         this.channel = channel;
         this.session = session;
         this.authenticated = session.user().isPresent();
-        this.parser = new RequestParser(authenticated ? shared.limits() : RequestLimits.UNAUTHENTICATED);
-        this.pipeline = new Pipeline(shared.pipelineDepth(), new PipelineMemory(shared.requests(), shared.replies()));
+        this.requests = new RequestBuffer(
+                channel, shared.memory(), authenticated ? shared.limits() : RequestLimits.UNAUTHENTICATED);
+        this.admission = new CommandAdmission(shared.memory(), channel.eventLoop(), this::proceed);
+        this.replyBuffer = new ReplyBuffer(channel, session, services, shared.memory());
+        this.pipelineMemory = new PipelineMemory(shared.memory());
+        this.pipeline = new Pipeline(shared.pipelineDepth(), pipelineMemory);
         this.clock = new PipelineClock(services.timeout());
         this.deadlines = new DeadlineWatch(
                 channel.eventLoop(),
@@ -91,7 +82,6 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
                 services.runner(),
                 clock.graceNanos(),
                 (pending, reply) -> complete(pending, reply, null));
-        this.replyBuffer = new ReplyBuffer(channel, session, services.log(), services.slowLog(), services.clock());
     }
 
     @Override
@@ -102,7 +92,9 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
             return;
         }
         received = true;
-        in = in == null ? arrived : ByteToMessageDecoder.MERGE_CUMULATOR.cumulate(channel.alloc(), in, arrived);
+        int bufferBytes = shared.memory().bufferBytes();
+        requests.add(arrived, bufferBytes);
+        replyBuffer.limit(bufferBytes);
         work();
     }
 
@@ -135,7 +127,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
 
     /** Starts as many commands as possible. The clock is read once for all that have arrived together. */
     private void work() {
-        if (in != null) {
+        if (requests.unparsedBytes() > 0) {
             long nowMillis = services.clock().millis();
             long nowNanos = System.nanoTime();
             CacheHits hits = CacheHits.begin(services.log(), nowMillis);
@@ -146,25 +138,22 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
                 hits.log();
                 end(new Reply.Failure("ERR " + e.getMessage()));
             }
-            if (in != null && !in.isReadable()) {
-                in.release();
-                in = null;
-            }
-            account();
         }
+        requests.trim();
+        account();
         startReady(); // only now, so that commands which have arrived together can share round trips
         readOn();
     }
 
     private boolean startNext(CacheHits hits, long nowMillis, long nowNanos) throws ProtocolException {
-        byte[][] request = in == null ? null : parser.next(in);
+        byte[][] request = requests.next();
         if (request == null) {
             return false;
         }
         Plan plan = services.commands().plan(request, session, nowMillis);
         if (!authenticated && session.user().isPresent()) {
             authenticated = true;
-            parser.limit(shared.limits());
+            requests.limit(shared.limits());
         }
         String command = services.commands().nameOf(request);
         Duration pause = session.takeLoginPause();
@@ -191,6 +180,10 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
     private void resume() {
         paused = false;
         clock.restart();
+        proceed();
+    }
+
+    private void proceed() {
         if (channel.isActive()) {
             drain();
             replyBuffer.flush();
@@ -212,16 +205,15 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
             return false;
         }
         Reply reply = read.answer().of(List.of(copy), nowMillis);
-        if (reply instanceof Reply.Failure) {
+        if (reply instanceof Reply.Failure || !replyBuffer.tryWrite(reply)) {
             return false;
         }
-        replyBuffer.write(reply);
         hits.add(command, copy, Tier.LOCAL_CACHE, nowNanos);
         return true;
     }
 
     private void start(PendingCommand pending) {
-        if (!pipeline.mayAdd(pending.plan)) {
+        if (!pipeline.mayAdd(pending.plan) || !isAdmitted(pending)) {
             waiting = pending;
         } else if (pending.plan instanceof Plan.Disconnect) {
             disconnect();
@@ -236,10 +228,15 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
             }
         } else {
             pipeline.add(pending);
-            if (pending.reply != null) {
-                settle();
-            }
         }
+    }
+
+    private boolean isAdmitted(PendingCommand pending) {
+        boolean entersNoPipeline =
+                pending.plan instanceof Plan.Disconnect || (pending.plan instanceof Plan.Answer && pipeline.isEmpty());
+        return entersNoPipeline
+                || !PipelineMemory.needsAdmission(pending)
+                || admission.admit(pending, requests.unparsedBytes());
     }
 
     /** A command that is done immediately may let others start: they come next in this loop, not within it. */
@@ -295,11 +292,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
                                 startReady();
                             }
                             for (int i = 0; i < replies.size(); i++) {
-                                // The reads of a run share one value, which is counted for the first of them.
-                                complete(
-                                        run.get(i),
-                                        run.get(0).isTooLarge ? PipelineMemory.OUT_OF_MEMORY : replies.get(i),
-                                        null);
+                                complete(run.get(i), replies.get(i), null);
                             }
                         },
                         channel.eventLoop())
@@ -344,17 +337,14 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
             settling = true;
             channel.eventLoop().execute(() -> {
                 settling = false;
-                if (channel.isActive()) {
-                    drain();
-                    replyBuffer.flush();
-                }
+                proceed();
             });
         }
     }
 
     /** Writes the replies that are due, and starts what waited for them. */
     private void drain() {
-        replyBuffer.writeDue(pipeline, in != null || parser.isWithinRequest() || waiting != null);
+        replyBuffer.writeDue(pipeline, pipelineMemory, !requests.isEmpty() || waiting != null);
         startReady();
         PendingCommand next = waiting;
         if (next != null && !paused && channel.isWritable()) {
@@ -398,8 +388,8 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
         boolean ready = mayContinue();
         if (ready) {
             clock.reading(pipeline.isEmpty());
-        } else if (in != null || pipeline.size() > 1) {
-            clock.paused(System.nanoTime(), waiting == null);
+        } else if (requests.unparsedBytes() > 0 || pipeline.size() > 1) {
+            clock.paused(System.nanoTime(), waiting == null || admission.isQueued());
         }
         if (finishing && ready && pipeline.isEmpty()) {
             ending = true;
@@ -418,18 +408,32 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** Large unfinished requests share one budget, because ten thousand connections that each send most of a value would fill the heap. */
+    /** Charges what has arrived and not started. Without room for that, commands are refused, and the connection ends only if nothing else helps. */
     private void account() {
-        long bytes = parser.heldBytes() + session.queuedBytes() + (in == null ? 0 : in.readableBytes());
-        if (bytes == 0 && unfinished == 0) {
-            return;
+        if (!ending && !hasRoom()) {
+            requests.dropLargeRequest();
+            session.abortTransaction(Replies.NO_ROOM);
+            if (!hasRoom() && waiting != null) {
+                waiting = PipelineMemory.lightened(waiting, session);
+                settle();
+            }
+            if (!hasRoom()) {
+                end(Replies.NO_ROOM);
+            }
         }
-        long counted = bytes <= MAX_UNCOUNTED_BYTES ? 0 : bytes;
-        if (shared.unfinished().resize(unfinished, counted)) {
-            unfinished = counted;
-        } else if (!ending) {
-            end(TOO_MANY_UNFINISHED);
+        if (ending) {
+            requests.release();
+            session.abortTransaction(Replies.NO_ROOM);
+        } else if (pipeline.isEmpty() && waiting == null && requests.isEmpty()) {
+            admission.rest();
+            if (pipelineMemory.takeGrowthAbove(replyBuffer.bufferBytes())) {
+                pipeline.shrink();
+            }
         }
+    }
+
+    private boolean hasRoom() {
+        return requests.charge(session.queuedBytes() + (waiting == null ? 0 : PipelineMemory.weight(waiting)));
     }
 
     /** Whether anything has arrived since the last call. */
@@ -441,23 +445,21 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
 
     /** Whether its client waits for a reply. */
     boolean isWorking() {
-        return !pipeline.isEmpty();
+        return !pipeline.isEmpty() || admission.isQueued();
     }
 
     /** Whether the rest of a request is missing, or a login. */
     boolean isIncomplete() {
-        return in != null || parser.isWithinRequest() || session.user().isEmpty();
+        return !requests.isEmpty() || session.user().isEmpty();
     }
 
     @Override
     public void handlerRemoved(ChannelHandlerContext context) {
         ending = true;
-        shared.unfinished().giveBack(unfinished);
-        unfinished = 0;
-        if (in != null) {
-            in.release();
-            in = null;
-        }
+        waiting = null;
+        session.abortTransaction(Replies.NO_ROOM);
+        requests.release();
+        admission.close();
         pipeline.close();
         replyBuffer.release();
     }

@@ -7,6 +7,7 @@ import io.foreshard.sidecar.command.ReadMode;
 import io.foreshard.sidecar.command.Replies;
 import io.foreshard.sidecar.items.Key;
 import io.foreshard.sidecar.items.ReadResult;
+import io.foreshard.sidecar.memory.FairBudget;
 import io.foreshard.sidecar.resp.Reply;
 import io.foreshard.sidecar.routing.Deadline;
 import io.foreshard.sidecar.routing.Delivery;
@@ -85,14 +86,18 @@ final class PendingCommand {
     /** Whether its reply is kept back for a moment, so that the rest of its pipeline can arrive. */
     boolean isHeld;
 
-    /** The bytes that it has taken from a budget: for its request until it is done, and then for its reply. */
+    /** The budget of commands that has admitted it, until it has left that. */
+    @Nullable
+    FairBudget budget;
+
+    /** What it has taken from that budget. */
     long chargedBytes;
 
-    /** The bytes of the values that were loaded for a read. The thread that delivers the reply sets them. */
-    long loadedBytes;
+    /** What it has taken from the budget of finished commands. */
+    long finishedBytes;
 
-    /** Whether its reply was dropped, because the budget had no room for it. */
-    boolean isTooLarge;
+    /** What it has taken from the budget of replies. */
+    long replyBytes;
 
     /** Whether it is a read whose value found no room, and that waits to be started again. */
     boolean isPostponed;

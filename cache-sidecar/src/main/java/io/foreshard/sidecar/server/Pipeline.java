@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Pipeline {
 
-    private final Deque<PendingCommand> commands = new ArrayDeque<>();
+    private Deque<PendingCommand> commands = new ArrayDeque<>();
     private final CommandOrder order = new CommandOrder();
     private final int maxDepth;
     private final PipelineMemory memory;
@@ -117,7 +117,6 @@ final class Pipeline {
 
     private void postpone(PendingCommand pending) {
         pending.reply = null;
-        memory.postponed(pending);
         pending.isPostponed = true;
         postponed++;
     }
@@ -130,6 +129,12 @@ final class Pipeline {
             postponed--;
             order.repeat(head);
         }
+    }
+
+    /** Frees what its queues and maps have grown to, which they would otherwise keep for as long as the connection lasts. */
+    void shrink() {
+        commands = new ArrayDeque<>(commands);
+        order.shrink();
     }
 
     /** Discards the replies of a client that has gone. Commands that are in work still end. */

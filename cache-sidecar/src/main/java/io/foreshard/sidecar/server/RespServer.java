@@ -9,8 +9,6 @@ import io.foreshard.sidecar.command.ClientSession;
 import io.foreshard.sidecar.command.CommandPlanner;
 import io.foreshard.sidecar.command.SlowLog;
 import io.foreshard.sidecar.command.Users;
-import io.foreshard.sidecar.memory.ByteBudget;
-import io.foreshard.sidecar.memory.HeapShare;
 import io.foreshard.sidecar.resp.RequestLimits;
 import io.foreshard.sidecar.transport.EventLoops;
 import io.netty.bootstrap.ServerBootstrap;
@@ -20,7 +18,6 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
-import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.handler.ssl.SslHandler;
@@ -40,11 +37,6 @@ public final class RespServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RespServer.class);
     private static final int LINE_BYTES = 64 << 10;
     private static final int BULKS_PER_REQUEST = 4;
-
-    /** Large requests that have arrived in part, of all connections together. */
-    private static final int BULKS_IN_PART = 8;
-
-    private static final long MIN_BYTES_IN_PART = 64 << 20;
 
     private static final byte[] FULL = "-ERR max number of clients reached\r\n".getBytes(US_ASCII);
 
@@ -82,9 +74,7 @@ public final class RespServer implements AutoCloseable {
         this.users = services.users();
         this.shared = new ConnectionHandler.Shared(
                 services,
-                new ByteBudget(bytesInPart(limits)),
-                new ByteBudget(HeapShare.WRITES.bytes()),
-                new ByteBudget(HeapShare.REPLIES.bytes()),
+                ServerMemory.of(limits, limits.bulkBytes() * BULKS_PER_REQUEST, connections::size),
                 new RequestLimits(
                         LINE_BYTES,
                         limits.arrayLength(),
@@ -109,7 +99,6 @@ public final class RespServer implements AutoCloseable {
                 .childOption(ChannelOption.TCP_NODELAY, true)
                 .childOption(ChannelOption.ALLOW_HALF_CLOSURE, true)
                 .childOption(ChannelOption.SO_KEEPALIVE, true)
-                .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, new WriteBufferWaterMark(64 << 10, 256 << 10))
                 .childHandler(new ChannelInitializer<Channel>() {
                     @Override
                     protected void initChannel(Channel channel) {
@@ -143,6 +132,7 @@ public final class RespServer implements AutoCloseable {
             return;
         }
         connections.add(channel);
+        ChannelBuffers.limit(channel.config(), shared.memory());
         if (tls != null) {
             SslHandler encryption = tls.newHandler(channel.alloc());
             channel.pipeline().addLast(new TlsHalfClosure(encryption), encryption);
@@ -178,6 +168,11 @@ public final class RespServer implements AutoCloseable {
         return connections.size();
     }
 
+    /** Returns how many connections wait, because all together have too many commands in work. */
+    public int waitingConnections() {
+        return shared.memory().waiting();
+    }
+
     /** Connections since the start. */
     public long accepted() {
         return accepted.get();
@@ -208,11 +203,5 @@ public final class RespServer implements AutoCloseable {
     public void close() {
         listening.close().awaitUninterruptibly();
         connections.close().awaitUninterruptibly(2, TimeUnit.SECONDS);
-    }
-
-    /** However small the heap is, one request of the largest size can arrive. */
-    private static long bytesInPart(SidecarSettings.RespLimits limits) {
-        long wanted = Math.max(MIN_BYTES_IN_PART, limits.bulkBytes() * BULKS_IN_PART);
-        return Math.min(wanted, Math.max(HeapShare.ARRIVING.bytes(), limits.bulkBytes() * BULKS_IN_PART / 2));
     }
 }

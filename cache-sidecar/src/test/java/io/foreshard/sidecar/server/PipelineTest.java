@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 class PipelineTest {
 
     private final Pipeline pipeline =
-            new Pipeline(16, new PipelineMemory(new ByteBudget(1 << 20), new ByteBudget(1 << 20)));
+            new Pipeline(16, new PipelineMemory(ServerMemory.of(withoutUsers().limits(), 1 << 20, () -> 1)));
     private final PendingCommand read = new PendingCommand(
             "get",
             new byte[0][],

@@ -9,7 +9,7 @@ public record ShardMapConfiguration(
         @Setting(
                 value = "1000000",
                 range = "1..100000000",
-                text = "Entries of the shard map that a sidecar keeps in memory")
+                text = "Entries of the shard map that a sidecar keeps in memory, up to a 12th of its heap")
         int localEntries,
 
         @Setting(

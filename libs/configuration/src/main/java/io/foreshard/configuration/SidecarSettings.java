@@ -58,7 +58,7 @@ public record SidecarSettings(
                 key = "localCache",
                 value = "64MiB",
                 range = "0B..64GiB",
-                text = "Size of the cache in the sidecar's own memory; 0B turns it off")
+                text = "Size of the cache in the sidecar's own memory, up to a fifth of its heap; 0B turns it off")
         long localCacheBytes,
 
         @Setting(

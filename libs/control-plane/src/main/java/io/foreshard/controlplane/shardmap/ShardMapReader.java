@@ -34,6 +34,9 @@ import org.slf4j.LoggerFactory;
  */
 public final class ShardMapReader implements AutoCloseable {
 
+    /** What an entry with a short name takes on the heap, or a customer without entries. */
+    public static final int BYTES_PER_ENTRY = 250;
+
     private static final Logger LOG = LoggerFactory.getLogger(ShardMapReader.class);
     private static final Duration CONTACT_EVERY = Duration.ofSeconds(1);
     private static final Duration FOREVER = Duration.ofNanos(Long.MAX_VALUE);
