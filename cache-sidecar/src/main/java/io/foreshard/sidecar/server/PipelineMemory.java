@@ -93,7 +93,8 @@ final class PipelineMemory {
         boolean keepsPlan = pending.plan instanceof Plan.Disconnect
                 || (pending.plan instanceof Plan.Answer answer && isCertain(pending, ReplySize.onHeap(answer.reply())));
         Plan plan = keepsPlan ? pending.plan : new Plan.Answer(Replies.NO_ROOM);
-        return new PendingCommand(pending.command, new byte[0][], plan, session, pending.startedNanos, pending.deadline);
+        return new PendingCommand(
+                pending.command, new byte[0][], plan, session, pending.startedNanos, pending.deadline);
     }
 
     /** Returns whether the reply must be sent as it is. */

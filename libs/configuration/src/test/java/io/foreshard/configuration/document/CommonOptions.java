@@ -57,7 +57,9 @@ final class CommonOptions {
         sentences.put(
                 "sidecar.stalenessBound",
                 "The maximum age of the data that a bounded read returns; raise it to serve more reads from the cache.");
-        sentences.put("sidecar.localCache", "The memory that each sidecar uses for its own cache, up to a fifth of its heap; `0B` turns it off.");
+        sentences.put(
+                "sidecar.localCache",
+                "The memory that each sidecar uses for its own cache, up to a fifth of its heap; `0B` turns it off.");
         sentences.put(
                 "executor.concurrency",
                 "The number of migrations that one executor runs concurrently; raise it if migrations queue up.");

@@ -2,12 +2,10 @@ package io.foreshard.partitions.postgres;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
-import io.foreshard.core.store.Bytes;
+import io.foreshard.core.store.HashFields;
 import io.foreshard.core.store.ItemValue.HashValue;
 import java.sql.SQLException;
 import java.util.HexFormat;
-import java.util.Map;
-import java.util.TreeMap;
 
 /**
  * Converts between a hash and the JSON object in which PostgreSQL keeps it. Names and values are hexadecimal, so nothing is escaped. A general parser limits
@@ -34,12 +32,12 @@ final class HashJson {
 
     /** @param json as PostgreSQL prints it, such as <code>{"61": "31", "62": ""}</code> */
     static HashValue parse(byte[] json) throws SQLException {
-        Map<Bytes, Bytes> fields = new TreeMap<>();
+        HashFields.Builder fields = new HashFields.Builder();
         Cursor cursor = new Cursor(json);
-        for (String before = "{"; cursor.position < json.length - 1 || fields.isEmpty(); before = ", ") {
-            fields.put(cursor.stringAfter(before), cursor.stringAfter(": "));
+        for (String before = "{"; cursor.position < json.length - 1 || cursor.position == 0; before = ", ") {
+            fields.add(cursor.stringAfter(before), cursor.stringAfter(": "));
         }
-        return new HashValue(fields);
+        return new HashValue(fields.build());
     }
 
     /** Reads the strings in their order. */
@@ -52,7 +50,7 @@ final class HashJson {
             this.json = json;
         }
 
-        Bytes stringAfter(String separator) throws SQLException {
+        byte[] stringAfter(String separator) throws SQLException {
             int start = position + separator.length() + 1;
             int end = start;
             while (end < json.length && HexFormat.isHexDigit(json[end])) {
@@ -70,7 +68,7 @@ final class HashJson {
                 bytes[i] = (byte) (HexFormat.fromHexDigit(json[at]) << 4 | HexFormat.fromHexDigit(json[at + 1]));
             }
             position = end + 1;
-            return Bytes.wrap(bytes);
+            return bytes;
         }
     }
 }
