@@ -39,6 +39,11 @@ public record Release(Path project) {
         return new Release(folder.toAbsolutePath().normalize());
     }
 
+    /** Returns whether it has the option {@code sidecar.boundedKeys}. Release 0.6 refuses that, and its reads are bounded by default. */
+    public boolean hasBoundedKeys() {
+        return equals(CURRENT) || read(project.resolve("docs/configuration.md")).contains("`sidecar.boundedKeys`");
+    }
+
     /** Returns the options that {@code bin/foreshard-sidecar} gives its JVM for speed on this machine. */
     public static List<String> sidecarSpeedOptions() {
         Path setting = Path.of("/sys/kernel/mm/transparent_hugepage/enabled");

@@ -34,6 +34,9 @@ record StackConfiguration(StackPlan plan, ConfigurationDocument document) {
         writer.topology();
         writer.controlPlane();
         plan.regions.forEach(writer::region);
+        if (plan.options.release.hasBoundedKeys()) {
+            writer.document.set("sidecar.boundedKeys", List.of("*:profile"));
+        }
         writer.timeScale(plan.options.timeScale);
         writer.document.set(plan.options.accessLogs);
         plan.options.settings.forEach(writer.document::set);

@@ -62,6 +62,7 @@ class ArrivalIT {
             stack.executors = 0;
             stack.sidecars = true;
             stack.settings.put("controlGroup.share", "0");
+            stack.settings.put("sidecar.boundedKeys", "*:item*,somebody:else");
         });
     }
 

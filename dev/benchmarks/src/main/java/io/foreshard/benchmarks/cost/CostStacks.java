@@ -76,6 +76,9 @@ final class CostStacks {
         stack.sidecarJvmOptions = Stream.concat(NORMAL_COMPILER.stream(), Release.sidecarSpeedOptions().stream())
                 .toList();
         stack.settings.put(REAL_TIME_INTERVALS, "true");
+        if (release.hasBoundedKeys()) {
+            stack.settings.put("sidecar.boundedKeys", "*:item-*");
+        }
     }
 
     static PartitionId partitionIn(Region region) {

@@ -68,6 +68,7 @@ final class SidecarDeployment {
                 .set("partitions.eu-1.port", homePort)
                 .set("sidecars.eu-west.bindAddress", "127.0.0.1")
                 .set("sidecar.limits.connections", 11_000)
+                .set("sidecar.boundedKeys", List.of("*:*"))
                 .set("sidecar.cacheTimeToLive", Duration.ofDays(1))
                 .set("sidecar.localCache", group == Group.LOCAL ? "256MiB" : "0B");
         if (group != Group.HOME) {

@@ -104,13 +104,15 @@ record Ways(Servers servers, Path folder, int keys) {
                 .set("caches.eu-west.port", cache.port())
                 .set("sidecars.eu-west.bindAddress", "127.0.0.1")
                 .set("sidecar.cacheTimeToLive", Duration.ofDays(1))
-                .set("sidecar.localCache", "256MiB")
-                .set("sidecar.defaultMode", "strict");
+                .set("sidecar.localCache", "256MiB");
     }
 
     private Program sidecar(String name, Release release, ConfigurationDocument document)
             throws IOException, InterruptedException {
         Path file = folder.resolve(name + ".yaml");
+        if (!release.hasBoundedKeys()) {
+            document.set("sidecar.defaultMode", "strict");
+        }
         document.write(file);
         release.initialize(file);
         List<String> options = new ArrayList<>(Release.sidecarSpeedOptions());

@@ -114,6 +114,8 @@ record DemoPlan(Workload workload, double factor, StackOptions stack) {
         settings.put("analyzer.lateness", event(Duration.ofSeconds(1), factor));
         settings.put("analyzer.catchUpBound", event(Duration.ofSeconds(20), factor));
         settings.put("analyzer.idleTimeout", "2s");
+        // A replay writes back nothing that it has read, so all its items may be stale, whatever a trace calls them.
+        settings.put("sidecar.boundedKeys", "*");
         long hourMillis = Math.round(Duration.ofHours(1).toMillis() / factor);
         settings.put("sidecar.cacheTimeToLive", Math.max(1_000, hourMillis) + "ms");
         return settings;

@@ -76,6 +76,8 @@ record ChaosPlan(
             // Long enough for records to be parked.
             stack.settings.put("executor.cooldown", "4s");
             stack.settings.put("executor.migrationDeadline", "30s");
+            // The logs are cached because of this pattern, and the other keys only after READONLY.
+            stack.settings.put("sidecar.boundedKeys", "log-*");
             stack.settings.put("sidecar.stalenessBound", STALENESS_BOUND.toMillis() + "ms");
         });
     }

@@ -103,6 +103,7 @@ class RealTrafficIT {
         StackOptions options = StackOptions.defaults(folder.resolve("run")).with(changed -> {
             changed.accessLogs = ConfigurationLoader.loadPolicy(mapping).accessLogs();
             changed.settings.put("controlGroup.share", "0.05");
+            changed.settings.put("sidecar.boundedKeys", "twin-*:cart");
         });
         stack = LocalStack.start(options, Progress.SILENT);
         stores = DirectStores.open(stack.configuration());

@@ -40,7 +40,7 @@ import redis.clients.jedis.Jedis;
 import redis.clients.jedis.exceptions.JedisDataException;
 
 /**
- * Follows one item from the log to the cache under {@code planner.policy: threshold}, with the shipped defaults otherwise. The client is silent between the
+ * Follows one item from the log to the cache under {@code planner.policy: threshold}, with a cart that may be stale and the shipped defaults otherwise. The client is silent between the
  * links, so that each of them has only one possible cause.
  */
 class ThresholdPolicyIT {
@@ -69,6 +69,7 @@ class ThresholdPolicyIT {
                     options.store = StoreKind.REDIS;
                     options.executors = 1;
                     options.settings.put("planner.policy", "threshold");
+                    options.settings.put("sidecar.boundedKeys", "*:cart");
                 }),
                 Progress.SILENT));
         var configuration = stack.configuration();

@@ -31,22 +31,27 @@ import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.AfterParameterizedClassInvocation;
+import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.cache.Cache;
 import org.springframework.mock.web.MockHttpServletResponse;
 
 /**
- * Real libraries against a stack with a PostgreSQL and a Redis partition, under the key rules of docs/guides/redis-clients.md. Each runs in both regions while its
+ * Real libraries against a stack with a PostgreSQL and a Redis partition, without any key rule and under those of docs/guides/redis-clients.md. Each runs in both regions while its
  * items move. The programs in other languages are in {@code src/test/resources/frameworks}; they print "move" to wait for a move of all their items.
  *
  * <p>Any error fails a scenario. The time limits of the sidecar, Rails and redis-semaphore are raised, because their defaults of one to ten
  * seconds would measure the machine, on which a whole stack and another test share two cores. All other settings of the libraries are their defaults.
  */
 @Tag("release")
+@ParameterizedClass(name = "with key rules: {0}")
+@ValueSource(booleans = {false, true})
 class FrameworksIT {
 
     private static final Region US = new Region("us-east");
@@ -56,11 +61,14 @@ class FrameworksIT {
     private static LocalStack stack;
     private static Mover mover;
 
-    @BeforeAll
-    static void start() throws Exception {
+    @Parameter
+    boolean hasRules;
+
+    @BeforeParameterizedClassInvocation
+    static void start(boolean hasRules) throws Exception {
         FrameworkPrograms.install();
         folder = TemporaryFolder.create("frameworks-it");
-        String rules = documentedRules();
+        String rules = hasRules ? documentedRules() : "";
         stack = LocalStack.start(
                 StackOptions.defaults(folder.resolve("run")).with(options -> {
                     options.regions = List.of(US, EU);
@@ -128,7 +136,7 @@ class FrameworksIT {
                 .collect(Collectors.joining(","));
     }
 
-    @AfterAll
+    @AfterParameterizedClassInvocation
     static void stop() {
         mover.close();
         stack.close();

@@ -45,7 +45,8 @@ class LaterPolicyIT {
     void stores_and_caches_of_a_forbidden_region_lose_everything_and_clients_lose_nothing() throws Exception {
         try (EtcdClient etcd = world.etcd()) {
             // Only a sidecar without a cache of its own puts local items into the region's Redis.
-            int port = world.startSidecar("sidecar-1", "us-east", Map.of("sidecar.localCache", "0B"));
+            int port = world.startSidecar(
+                    "sidecar-1", "us-east", Map.of("sidecar.localCache", "0B", "sidecar.boundedKeys", "de-*"));
             world.startExecutor();
             AtomicLongArray written = new AtomicLongArray(ITEMS);
             try (Jedis client = TwoRegions.connect(port);

@@ -200,6 +200,7 @@ public final class ShopDeployment implements AutoCloseable {
                   topics: {migration-requests: {partitions: 2}, access-logs: {partitions: 1}, item-changes: {partitions: 1}}
                 etcd: {endpoints: ["127.0.0.1:%d"]}
                 sidecars: {eu: {port: %d, metricsPort: 0}, us: {port: %d, metricsPort: 0}}
+                sidecar: {boundedKeys: ["*:profile"]}
                 controlGroup: {share: 0}
                 executor: {port: 0, cooldown: 1h}
                 """.formatted(
