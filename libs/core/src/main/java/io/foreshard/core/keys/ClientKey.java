@@ -61,25 +61,30 @@ public record ClientKey(int database, Bytes name, boolean complete) {
 
     /**
      * Returns whether a policy's pattern for items matches. A key that begins with its customer and a colon also matches by what follows the colon, as it would
-     * if it were its own identity. Of a long key only the beginning is known, so it matches if any continuation would.
+     * if it were its own identity.
+     *
+     * @param ifInDoubt the answer for a shortened key of which only some continuations would match
      */
-    public static boolean matchesItem(Glob pattern, ItemId item) {
-        return pattern.matches(item.itemId())
-                || decode(item)
-                        .filter(key -> key.matchesAfter(item.customerId(), pattern))
-                        .isPresent();
+    public static boolean matchesItem(Glob pattern, String customerId, String itemId, boolean ifInDoubt) {
+        return pattern.matches(itemId)
+                || (itemId.startsWith(MARKER)
+                        && decode(new ItemId(customerId, itemId))
+                                .filter(key -> key.matchesAfter(customerId, pattern, ifInDoubt))
+                                .isPresent());
     }
 
-    private boolean matchesAfter(String customerId, Glob pattern) {
+    private boolean matchesAfter(String customerId, Glob pattern, boolean ifInDoubt) {
         byte[] key = name.array();
         int colon = KeyRules.colonOf(key);
         if (colon == key.length || !customerId(Arrays.copyOf(key, colon)).equals(customerId)) {
             return false;
         }
         String rest = new String(key, colon + 1, key.length - colon - 1, UTF_8);
-        return complete
-                ? pattern.matches(rest)
-                : pattern.overlaps(new Glob(GLOB_SYNTAX.matcher(rest).replaceAll("\\\\$0") + "*"));
+        if (complete) {
+            return pattern.matches(rest);
+        }
+        Glob continuations = new Glob(GLOB_SYNTAX.matcher(rest).replaceAll("\\\\$0") + "*");
+        return ifInDoubt ? pattern.overlaps(continuations) : pattern.covers(continuations);
     }
 
     /** Empty if the item's id holds no encoded key. */

@@ -4,6 +4,7 @@ import io.foreshard.core.Glob;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.Region;
+import io.foreshard.core.keys.ClientKey;
 import java.io.Serializable;
 import java.time.Duration;
 import java.util.List;
@@ -157,7 +158,12 @@ public record OperatorPolicy(
     }
 
     public boolean matches(ItemId item) {
-        return new Glob(customerPattern).matches(item.customerId()) && new Glob(itemPattern).matches(item.itemId());
+        return new Glob(customerPattern).matches(item.customerId()) && matchesItem(item.customerId(), item.itemId());
+    }
+
+    /** A shortened key that may match gets the policy, unless that would exempt it from another. */
+    boolean matchesItem(String customerId, String itemId) {
+        return ClientKey.matchesItem(new Glob(itemPattern), customerId, itemId, exemptFrom.isEmpty());
     }
 
     /** Whether some item matches both policies. */

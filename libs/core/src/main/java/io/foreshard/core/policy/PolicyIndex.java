@@ -91,7 +91,7 @@ final class PolicyIndex {
             boolean counts = other.narrowness() >= item.customerId().length()
                     || other.policy().restricts()
                     || !other.policy().exemptFrom().isEmpty();
-            if (counts && other.matchesItem(item.itemId())) {
+            if (counts && other.matchesItem(item.customerId(), item.itemId())) {
                 return true;
             }
         }

@@ -69,7 +69,7 @@ public final class PolicySet {
         }
         List<OperatorPolicy> matching = new ArrayList<>(candidates.length);
         for (RankedPolicy ranked : candidates) {
-            if (ranked.matchesItem(itemId)) {
+            if (ranked.matchesItem(customerId, itemId)) {
                 matching.add(ranked.policy());
             }
         }

@@ -19,7 +19,7 @@ record RankedPolicy(OperatorPolicy policy, int narrowness, boolean matchesAllIte
         return new RankedPolicy(policy, policy.narrowness(), new Glob(policy.itemPattern()).matchesAll());
     }
 
-    boolean matchesItem(String itemId) {
-        return matchesAllItems || new Glob(policy.itemPattern()).matches(itemId);
+    boolean matchesItem(String customerId, String itemId) {
+        return matchesAllItems || policy.matchesItem(customerId, itemId);
     }
 }

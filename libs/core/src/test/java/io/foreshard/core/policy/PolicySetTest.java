@@ -9,6 +9,8 @@ import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.Region;
 import io.foreshard.core.Topology;
+import io.foreshard.core.keys.KeyRules;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -74,6 +76,31 @@ class PolicySetTest {
         OperatorPolicy pinned = policies.of(new ItemId("de-8", "profile")).orElseThrow();
         assertEquals(List.of(new PartitionId("eu-1")), HOMES.of(pinned));
         assertFalse(pinned.allowsRegion(US), "a pin does not free the copies");
+    }
+
+    @Test
+    void a_pattern_for_items_covers_long_and_binary_keys_and_other_databases() {
+        policies.replaceAll(List.of(
+                new OperatorPolicy("searches", "anna", "search:*", Set.of(EU), null, false, null, null),
+                new OperatorPolicy("secrets", "bert", "*:secret", Set.of(EU), null, false, null, null),
+                new OperatorPolicy("open", "anna", "*:open", null, null, false, null, null)
+                        .exempting(Set.of("searches"))));
+        String filler = "q".repeat(600);
+
+        assertTrue(restricts(0, "anna:search:" + filler), "an exemption that only may match lifts nothing");
+        assertTrue(restricts(0, "anna:search:\u00ff"));
+        assertTrue(restricts(3, "anna:search:x"));
+        assertTrue(restricts(0, "bert:" + filler + ":secret"));
+        assertFalse(restricts(0, "anna:search:\u00ff:open"));
+        assertFalse(restricts(0, "anna:other:" + filler));
+        assertFalse(restricts(3, "bert:cart"));
+    }
+
+    private boolean restricts(int database, String key) {
+        ItemId item = KeyRules.NONE
+                .map(database, key.getBytes(StandardCharsets.ISO_8859_1))
+                .item();
+        return policies.of(item).filter(OperatorPolicy::restricts).isPresent();
     }
 
     @Test
