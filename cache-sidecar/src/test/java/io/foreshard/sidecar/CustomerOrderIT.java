@@ -136,7 +136,8 @@ class CustomerOrderIT {
                 "SET c:lock held;SET c:far 1;GET c:lock;DEL c:lock",
                 "MULTI;INCR c:far;EXEC;DEL c:lock",
                 "RENAME c:far c:new;DEL c:lock",
-                "SET c:far 1;EVAL return(redis.call('del',KEYS[1])) 1 c:lock"
+                "SET c:far 1;MULTI;DEL c:lock;EXEC",
+                "EVAL return(redis.call('incr',KEYS[1])) 1 c:far;DEL c:lock"
             })
     void a_lock_is_released_only_after_the_commands_before_it(String commands) throws Exception {
         start(PATIENT);
@@ -247,7 +248,7 @@ class CustomerOrderIT {
         List<String> replies = repliesOfSilentHome();
 
         assertTrue(replies.get(0).startsWith("-UNKNOWN "), replies.get(0));
-        assertTrue(replies.stream().skip(1).allMatch(reply -> reply.startsWith("-UNAVAILABLE ")));
+        assertTrue(replies.stream().skip(1).allMatch(reply -> reply.matches("(?s)-(UNAVAILABLE|OVERLOADED) .*")));
         opened.countDown();
         assertTrue(delivered.tryAcquire(held.availablePermits(), 30, TimeUnit.SECONDS));
         Thread.sleep(200);

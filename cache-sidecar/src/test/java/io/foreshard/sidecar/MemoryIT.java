@@ -108,12 +108,18 @@ class MemoryIT {
         }
     }
 
+    /** They run one after the other, which takes longer on a busy machine than a command may by default. */
     @Test
     @Tag("release")
     void large_scripts_of_several_clients_all_succeed(@TempDir Path folder) throws Exception {
         String append = "redis.call('set', KEYS[1], redis.call('get', KEYS[1]) .. 'y') return #('x'):rep(24 * 2^20)";
         try (SidecarWorld world = new SidecarWorld(List.of(SidecarWorld.EU_1, SidecarWorld.US_1));
-                SidecarChild sidecar = SidecarChild.start(world, SidecarWorld.US, folder, "small", "-Xmx256m")) {
+                SidecarChild sidecar = SidecarChild.start(
+                        world.document().set("sidecar.requestTimeout", "30s"),
+                        SidecarWorld.US,
+                        folder,
+                        "small",
+                        "-Xmx256m")) {
             sidecar.awaitReady();
             String value = "\0".repeat(4 << 20);
             List<RawConnection> clients = new ArrayList<>();

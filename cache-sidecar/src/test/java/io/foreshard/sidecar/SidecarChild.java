@@ -34,7 +34,11 @@ final class SidecarChild implements AutoCloseable {
 
     static SidecarChild start(SidecarWorld world, Region region, Path folder, String name, String heap)
             throws IOException {
-        ConfigurationDocument document = world.document();
+        return start(world.document(), region, folder, name, heap);
+    }
+
+    static SidecarChild start(ConfigurationDocument document, Region region, Path folder, String name, String heap)
+            throws IOException {
         Path file = folder.resolve(name + ".yaml");
         document.write(file);
         ForeshardConfiguration configuration = document.toConfiguration(Map.of());

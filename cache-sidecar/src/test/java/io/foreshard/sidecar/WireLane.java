@@ -138,7 +138,7 @@ final class WireLane implements AutoCloseable {
             var unused = relay.holdNext(current.item().itemId()).thenAccept(current.held()::complete);
         }
         List<WriteOutcome> outcomes = StoreWrites.direct(store, writes);
-        if (outcomes.stream().noneMatch(WriteOutcome.Failed.class::isInstance)) {
+        if (!outcomes.stream().allMatch(WriteOutcome.Failed.class::isInstance)) {
             current.answered().complete(true);
         }
         return outcomes;

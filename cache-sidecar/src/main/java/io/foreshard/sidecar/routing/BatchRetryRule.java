@@ -22,12 +22,13 @@ public final class BatchRetryRule {
 
     private BatchRetryRule() {}
 
-    /** Returns for each write of one customer's batch whether a repetition could otherwise give it an effect after the later ones. */
+    /** Returns for each write of one customer's batch whether a repetition could otherwise give it an effect after the later ones. Different keys of one command have no order. */
     static boolean[] needMemory(List<WriteStep> batch) {
         boolean[] needed = new boolean[batch.size()];
         if (batch.size() < 2) {
             return needed;
         }
+        Delivery last = batch.get(batch.size() - 1).delivery();
         Map<Key, Integer> nextOfKey = new HashMap<>();
         for (int i = batch.size() - 1; i >= 0; i--) {
             Mutation mutation = batch.get(i).mutation();
@@ -35,7 +36,9 @@ public final class BatchRetryRule {
             needed[i] = (next != null
                             && (needed[next]
                                     || !isSafe(mutation, batch.get(next).mutation())))
-                    || (nextOfKey.size() > 1 && hasCondition(mutation));
+                    || (nextOfKey.size() > 1
+                            && !batch.get(i).delivery().isOfSameCommand(last)
+                            && hasCondition(mutation));
         }
         return needed;
     }

@@ -93,6 +93,13 @@ public final class HomeException extends RuntimeException {
                 Routing.Reason.UNREACHABLE, "UNAVAILABLE nothing was done within sidecar.requestTimeout");
     }
 
+    /** For a command whose time has ended before it could start. */
+    public static HomeException notStarted() {
+        return new HomeException(
+                Routing.Reason.OVERLOADED,
+                "OVERLOADED this command has waited behind others for all of sidecar.requestTimeout");
+    }
+
     /** Returns whether its write, or one before it, may still take effect. */
     public boolean blocksLaterWrites() {
         return reason == Routing.Reason.UNKNOWN || detail == Detail.BEHIND_UNKNOWN;

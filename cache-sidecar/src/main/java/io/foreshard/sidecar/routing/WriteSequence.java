@@ -25,6 +25,9 @@ public final class WriteSequence {
     /** One customer's batch is limited to this {@link HomeRequest.Write#size}, which is about 250 small writes. */
     static final long MAX_BATCH_BYTES = 256 << 10;
 
+    /** A rest up to this size goes with the batch before it, because it is not worth a round trip of its own. */
+    private static final long MAX_REST_BYTES = MAX_BATCH_BYTES / 2;
+
     private static final Mutation NO_CHANGE = new Mutation.Expire(new Mutation.Expiry.Keep(), false);
 
     private final HomeRouter homes;
@@ -124,12 +127,15 @@ public final class WriteSequence {
     private synchronized List<WriteStep> candidates(Lane lane) {
         List<WriteStep> steps = new ArrayList<>();
         long size = 0;
+        int fitting = 0;
         for (WriteStep step : lane.waiting) {
             size += step.size();
-            if (size > MAX_BATCH_BYTES && !steps.isEmpty()) {
+            if (size > MAX_BATCH_BYTES + MAX_REST_BYTES && fitting > 0) {
+                steps.subList(fitting, steps.size()).clear();
                 break;
             }
             steps.add(step);
+            fitting += size <= MAX_BATCH_BYTES || fitting == 0 ? 1 : 0;
         }
         lane.isBusy = !steps.isEmpty();
         return steps;

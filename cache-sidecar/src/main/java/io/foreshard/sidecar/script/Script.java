@@ -60,8 +60,8 @@ public final class Script {
     /** The memory is the process's, and so is this lock. It is fair, so that small scripts cannot keep a large one waiting. */
     private static final ReadWriteLock MEMORY = new ReentrantReadWriteLock(true);
 
-    /** Instructions that work on large strings are slow, so their number alone does not bound the time. This fits into the default timeout of a command. */
-    private static final Duration MAX_TIME = Duration.ofSeconds(3);
+    /** Instructions that work on large strings are slow, so their number alone does not bound the time. */
+    private static final Duration MAX_TIME = Duration.ofSeconds(5);
 
     private static final String SANDBOX = sandbox();
 

@@ -270,7 +270,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
 
     private void carryOut(PendingCommand pending, WriteSequence writes) {
         if (pending.inheritedRefusal == null && deadlines.isTooLate(pending)) {
-            complete(pending, services.runner().giveUp(pending), null);
+            complete(pending, DeadlineWatch.NOT_STARTED, null);
             return;
         }
         services.runner().run(pending, writes, (reply, hit) -> {

@@ -1,6 +1,8 @@
 package io.foreshard.sidecar.server;
 
+import io.foreshard.sidecar.command.Replies;
 import io.foreshard.sidecar.resp.Reply;
+import io.foreshard.sidecar.routing.HomeException;
 import io.foreshard.sidecar.transport.EventLoops;
 import io.netty.channel.EventLoop;
 import java.util.List;
@@ -12,6 +14,8 @@ import java.util.function.BiConsumer;
  * the commands, so one timer serves all. A command that has not started is refused when its turn comes. Belongs to the event loop.
  */
 final class DeadlineWatch {
+
+    static final Reply NOT_STARTED = Replies.failed(HomeException.notStarted());
 
     /** Overdue commands are checked this many times within the grace. */
     private static final int CHECKS = 10;
