@@ -52,14 +52,18 @@ public final class LogInput {
         this.options = mapping.over(configuredMapping(), namedRegions());
     }
 
-    /** @param named files, folders or patterns */
-    public AccessLog read(List<LogFile> named) throws IOException {
+    /**
+     * @param named files, folders or patterns
+     * @param outputs are refused if they would replace what is read here, or cannot be written
+     */
+    public AccessLog read(List<LogFile> named, OutputFiles outputs) throws IOException {
         for (LogFile one : named) {
             files.addAll(one.expand());
         }
         if (files.isEmpty()) {
             throw new CommandLine.ParameterException(command, "Name at least one log.");
         }
+        outputs.requireApartFrom(inputs()).requireWritable();
         AccessLog log = reading.read(files, options, this::show);
         if (log.skipped().count() + log.skipped().files() > 0) {
             log(log.skipped() + "\nskipped " + WhatIfVerdict.count(log.skipped().count(), "row") + ", read "
@@ -67,6 +71,16 @@ public final class LogInput {
         }
         showFirst(log.accesses().get(0));
         return log;
+    }
+
+    private List<Path> inputs() {
+        List<Path> inputs = new ArrayList<>();
+        files.forEach(file -> file.toProtect().ifPresent(inputs::add));
+        Optional.ofNullable(roundTrips).ifPresent(inputs::add);
+        Optional.ofNullable(options.mapping().addressDatabaseOrNull())
+                .map(Path::of)
+                .ifPresent(inputs::add);
+        return inputs;
     }
 
     /** Names the files that were read. */

@@ -133,8 +133,10 @@ public final class WhatIf implements Callable<Integer> {
         List<PolicyConfiguration> configurations = configurations();
         model.check();
         LogInput input = new LogInput(spec.commandLine(), mapping, configurations, roundTrips);
-        AccessLog log = input.read(Stream.concat(logs.files(), traces.stream().map(path -> new LogFile(path, null)))
-                .toList());
+        AccessLog log = input.read(
+                Stream.concat(logs.files(), traces.stream().map(path -> new LogFile(path, null)))
+                        .toList(),
+                outputs());
         Assumptions assumptions = model.assumptions(home == null ? null : input.home(home, log), isPlain());
         SortedSet<Region> regions = LogInput.regions(log, assumptions.home());
         Notes.Distances distances =
@@ -183,6 +185,11 @@ public final class WhatIf implements Callable<Integer> {
                 top.isEmpty() ? null : gains.example(top.get(0).customer()).orElseThrow(),
                 List.copyOf(notes),
                 input.mappings());
+    }
+
+    private OutputFiles outputs() throws IOException {
+        OutputFiles outputs = new OutputFiles().add("--html", html);
+        return (json == null ? outputs : outputs.add("--json", json)).requireApartFrom(policies);
     }
 
     private boolean isPlain() {

@@ -37,6 +37,33 @@ class WhatIfTest {
                 .execute(arguments);
     }
 
+    @Test
+    void noOutputReplacesAnInputOrAnotherOutput() throws IOException {
+        String log = csv().toString();
+        String before = Files.readString(Path.of(log));
+        Path link = Files.createSymbolicLink(folder.resolve("link"), Path.of(log));
+        String policy = write("policy.yaml", List.of("planner: {cooldown: 1h}")).toString();
+        String page = folder.resolve("page.html").toString();
+
+        assertEquals(2, run(log, "--html", log));
+        assertEquals(2, run(log, "--html", page, "--json", link.toString()));
+        assertEquals(2, run(log, "--config", policy, "--html", policy));
+        assertEquals(2, run(log, "--html", page, "--json", page));
+        assertEquals(2, run(log, "--html", folder.toString()));
+
+        assertEquals(before, Files.readString(Path.of(log)));
+        assertEquals(5, printed.toString().lines().count(), printed::toString);
+    }
+
+    @Test
+    void aFolderOfLogsMayHoldThePageOfAnEarlierRun() throws IOException {
+        String logs = csv().resolveSibling("").toString();
+        String page = folder.resolve("page.html").toString();
+
+        assertEquals(0, run(logs, "--html", page), printed::toString);
+        assertEquals(0, run(logs, "--html", page), printed::toString);
+    }
+
     private Path write(String name, List<String> lines) throws IOException {
         return Files.writeString(folder.resolve(name), String.join("\n", lines) + "\n");
     }

@@ -18,6 +18,7 @@ import io.foreshard.whatif.AccessLog;
 import io.foreshard.whatif.LogArguments;
 import io.foreshard.whatif.LogInput;
 import io.foreshard.whatif.MappingOptions;
+import io.foreshard.whatif.OutputFiles;
 import io.foreshard.whatif.report.Report;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -156,9 +157,6 @@ public final class Analyze implements Callable<Integer> {
             throw new IllegalArgumentException(
                     "--top " + top + ": expected 1 to " + MAX_TOP + "; --csv and --jsonl write all results");
         }
-        if (Files.isDirectory(html)) {
-            throw new IllegalArgumentException("--html " + html + ": expected a file, but that is a folder");
-        }
         folders().forEach((format, folder) -> {
             if (Files.exists(folder) && !Files.isDirectory(folder)) {
                 throw new IllegalArgumentException("--" + format.extension() + " " + folder
@@ -173,13 +171,25 @@ public final class Analyze implements Callable<Integer> {
                 : ConfigurationLoader.loadPolicy(configurationFile);
         AnalyzerConfiguration options = analyzerOptions(configuration);
         LogInput input = new LogInput(spec.commandLine(), mapping, List.of(configuration), roundTrips);
-        AccessLog log = input.read(logs.files().toList());
+        AccessLog log = input.read(logs.files().toList(), outputs());
         Selection selection = Selection.of(customers, top, log);
         Region home = homeName == null ? null : input.home(homeName, log);
         AnalyzerSettings settings = settings(configuration, options, input.topology(log, home));
         try (ResultFiles files = new ResultFiles(folders())) {
-            return new AnalysisRun(input, log, settings, home).report(selection, ranking, files);
+            AnalysisReport report = new AnalysisRun(input, log, settings, home).report(selection, ranking, files);
+            files.commit();
+            return report;
         }
+    }
+
+    private OutputFiles outputs() throws IOException {
+        OutputFiles outputs = new OutputFiles().add("--html", html);
+        for (Map.Entry<RowFormat, Path> folder : folders().entrySet()) {
+            for (Path file : ResultFiles.in(folder.getValue(), folder.getKey())) {
+                outputs.add("--" + folder.getKey().extension(), file);
+            }
+        }
+        return outputs.requireApartFrom(configurationFile == null ? List.of() : List.of(configurationFile));
     }
 
     private AnalyzerConfiguration analyzerOptions(PolicyConfiguration configuration) {

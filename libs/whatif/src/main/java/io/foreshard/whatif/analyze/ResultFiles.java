@@ -1,6 +1,7 @@
 package io.foreshard.whatif.analyze;
 
 import com.fasterxml.jackson.databind.ObjectWriter;
+import io.foreshard.whatif.report.DraftFile;
 import java.io.BufferedWriter;
 import java.io.Closeable;
 import java.io.IOException;
@@ -14,7 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** The files with all results: one for each kind of row, in each format that was asked for. Rows are written as they come. Not thread-safe. */
+/** The files with all results: one for each kind of row, in each format that was asked for. Rows go to drafts as they come. Not thread-safe. */
 final class ResultFiles implements Closeable {
 
     private static final Map<Class<? extends Record>, String> NAMES = Map.of(
@@ -27,15 +28,14 @@ final class ResultFiles implements Closeable {
             AlarmRow.class,
             "region-alarms");
 
-    private record OpenFile(Path path, Class<? extends Record> type, ObjectWriter rows, Writer out) {}
+    private record OpenFile(Path path, DraftFile draft, Class<? extends Record> type, ObjectWriter rows, Writer out) {}
 
     private final List<OpenFile> files = new ArrayList<>();
 
-    /** Creates the files immediately, so that a folder without permission fails before the long work. */
     ResultFiles(Map<RowFormat, Path> folders) throws IOException {
         try {
             for (Map.Entry<RowFormat, Path> folder : folders.entrySet()) {
-                create(folder.getKey(), Files.createDirectories(folder.getValue()));
+                create(folder.getKey(), folder.getValue());
             }
         } catch (IOException e) {
             close();
@@ -45,13 +45,22 @@ final class ResultFiles implements Closeable {
 
     private void create(RowFormat format, Path folder) throws IOException {
         for (Class<? extends Record> type : NAMES.keySet()) {
-            Path path = folder.resolve(NAMES.get(type) + "." + format.extension());
+            Path path = pathOf(folder, format, type);
+            DraftFile draft = new DraftFile(path);
             // Unlike Files.newBufferedWriter, this does not fail on half a surrogate pair in an id.
-            Writer out =
-                    new BufferedWriter(new OutputStreamWriter(Files.newOutputStream(path), StandardCharsets.UTF_8));
-            files.add(new OpenFile(path, type, format.writer(type), out));
+            Writer out = new BufferedWriter(
+                    new OutputStreamWriter(Files.newOutputStream(draft.path()), StandardCharsets.UTF_8));
+            files.add(new OpenFile(path, draft, type, format.writer(type), out));
             out.write(format.header(type));
         }
+    }
+
+    static List<Path> in(Path folder, RowFormat format) {
+        return NAMES.keySet().stream().map(type -> pathOf(folder, format, type)).toList();
+    }
+
+    private static Path pathOf(Path folder, RowFormat format, Class<? extends Record> type) {
+        return folder.resolve(NAMES.get(type) + "." + format.extension());
     }
 
     boolean isEmpty() {
@@ -70,10 +79,21 @@ final class ResultFiles implements Closeable {
         }
     }
 
+    /** Replaces the files of the former run. All are written out first, so that a full disk leaves no mixture of two runs. */
+    void commit() throws IOException {
+        for (OpenFile file : files) {
+            file.out().close();
+        }
+        for (OpenFile file : files) {
+            file.draft().commit();
+        }
+    }
+
     @Override
     public void close() throws IOException {
         for (OpenFile file : files) {
             file.out().close();
+            file.draft().close();
         }
     }
 }

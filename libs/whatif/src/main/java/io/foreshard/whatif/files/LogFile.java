@@ -9,6 +9,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -98,6 +99,14 @@ public record LogFile(Path path, @Nullable Region region, boolean isNamed) {
         } catch (UncheckedIOException e) {
             throw new IllegalArgumentException(path + " cannot be listed: " + e.getCause(), e);
         }
+    }
+
+    /** Returns the file that no output may replace. A folder of logs may also hold the page of an earlier run, which is none. */
+    public Optional<Path> toProtect() {
+        if (path.equals(STANDARD_INPUT)) {
+            return Optional.of(Path.of("/dev/stdin"));
+        }
+        return isNamed || !path.toString().endsWith(".html") ? Optional.of(path) : Optional.empty();
     }
 
     /** Returns its name without what a rotation adds. AWS adds a time and random letters, as in {@code _20260101T0800Z_x7Kq}. */

@@ -26,8 +26,10 @@ public final class Report {
     private Report() {}
 
     public static void writeJson(Object result, Path file) throws IOException {
-        createParent(file);
-        MAPPER.writeValue(file.toFile(), result);
+        try (DraftFile draft = new DraftFile(file)) {
+            MAPPER.writeValue(draft.path().toFile(), result);
+            draft.commit();
+        }
     }
 
     public static String toJson(Object result) throws IOException {
@@ -40,7 +42,6 @@ public final class Report {
      * @param owner the class whose resource the template is
      */
     public static void writeHtml(Class<?> owner, String template, Object result, Path file) throws IOException {
-        createParent(file);
         String json = toJson(result).replace("<", "\\u003c");
         String page = resource(owner, template)
                 .replace("{{uplot.css}}", resource(Report.class, UPLOT + "uPlot.min.css"))
@@ -49,13 +50,9 @@ public final class Report {
                 .replace("{{page.js}}", resource(Report.class, "page.js"))
                 .replace("{{uplot.js}}", resource(Report.class, UPLOT + "uPlot.iife.min.js"))
                 .replace("{{result}}", json);
-        Files.writeString(file, page);
-    }
-
-    private static void createParent(Path file) throws IOException {
-        Path parent = file.toAbsolutePath().getParent();
-        if (parent != null) {
-            Files.createDirectories(parent);
+        try (DraftFile draft = new DraftFile(file)) {
+            Files.writeString(draft.path(), page);
+            draft.commit();
         }
     }
 

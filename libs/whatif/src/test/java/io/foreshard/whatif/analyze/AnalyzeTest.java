@@ -9,10 +9,12 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
@@ -224,6 +226,34 @@ class AnalyzeTest {
         assertEquals(1, execute(Stream.of(EXAMPLE.toString(), flag)));
 
         assertPrinted(cause);
+    }
+
+    @Test
+    void noResultReplacesALog() throws IOException {
+        Path scores = Files.copy(EXAMPLE, folder.resolve("scores.csv"));
+
+        assertEquals(1, run(scores));
+        assertEquals(1, run(folder));
+        assertEquals(1, execute(Stream.of(scores.toString(), "--html=" + scores)));
+
+        assertPrinted("(?s)(--csv would write [^\n]*scores.csv, which the command reads.*){2}--html would write");
+        assertEquals(-1, Files.mismatch(EXAMPLE, scores));
+    }
+
+    @Test
+    void theFormerResultsStayUntilTheNewOnesAreComplete() throws IOException {
+        Path scores = Files.writeString(folder.resolve("scores.csv"), "former");
+        Files.setPosixFilePermissions(scores, PosixFilePermissions.fromString("rw-------"));
+
+        new ResultFiles(Map.of(RowFormat.CSV, folder)).close();
+        try (Stream<Path> left = Files.list(folder)) {
+            assertEquals(List.of(scores), left.toList());
+        }
+        assertEquals("former", Files.readString(scores));
+
+        assertEquals(0, run(EXAMPLE));
+        assertTrue(Files.readString(scores).contains("carol"));
+        assertEquals("rw-------", PosixFilePermissions.toString(Files.getPosixFilePermissions(scores)));
     }
 
     private void add(String customer, String region, int hour, int accesses) {
