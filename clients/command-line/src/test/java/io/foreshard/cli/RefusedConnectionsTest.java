@@ -64,15 +64,6 @@ class RefusedConnectionsTest {
         assertTrue(System.nanoTime() - start > Duration.ofSeconds(10).toNanos(), text);
     }
 
-    @Test
-    void aCheckAsksAboutRecordsWithoutAnItemEvenWithoutServers() throws IOException {
-        String question = "set accessLogs.withoutItem";
-
-        assertTrue(run("check", "accessLogs: {customer: user, item: page}").contains(question));
-        assertFalse(run("check", "accessLogs: {customer: user, item: page, withoutItem: reject}")
-                .contains(question));
-    }
-
     private String run(String command) throws IOException {
         return run(command, "");
     }

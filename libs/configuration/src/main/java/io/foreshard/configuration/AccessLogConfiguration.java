@@ -50,10 +50,10 @@ public record AccessLogConfiguration(
         LogField itemOrNull,
 
         @Setting(
+                value = "customer",
                 text =
-                        "What becomes of a record in which `accessLogs.item` finds no item: `customer` counts it for the customer as a whole, and `reject` makes it a dead letter. Unless you choose, it counts, and `foreshard check` asks")
-        @Nullable
-        WithoutItem withoutItemOrNull,
+                        "What becomes of a record in which `accessLogs.item` finds no item: `customer` counts it for the customer as a whole, and `reject` makes it a dead letter")
+        WithoutItem withoutItem,
 
         @Setting(
                 text =
@@ -91,12 +91,6 @@ public record AccessLogConfiguration(
 
         @Setting(value = "seconds", text = "Unit of `accessLogs.duration`")
         Unit durationUnit,
-
-        @Setting(
-                value = "false",
-                text =
-                        "Whether Foreshard's own JSON is checked beside a mapping exactly as without one. Otherwise the mapping also accepts what it accepts in a log, such as a time in seconds, and `accessLogs.only` also excludes records that fit neither")
-        boolean strictOwnJson,
 
         @Setting(
                 text =
@@ -159,12 +153,7 @@ public record AccessLogConfiguration(
 
     /** Whether records in which {@code item} finds nothing count for the customer as a whole, beside the records that name an item. */
     public boolean countsRecordsWithoutItem() {
-        return itemOrNull != null && withoutItemOrNull != WithoutItem.REJECT;
-    }
-
-    /** Whether records may lack their item, and the user has neither chosen {@code withoutItem} nor excluded them with {@code only}. */
-    public boolean needsChoiceWithoutItem() {
-        return itemOrNull != null && withoutItemOrNull == null && !only().contains(itemOrNull);
+        return itemOrNull != null && withoutItem == WithoutItem.CUSTOMER;
     }
 
     /** Returns the names of the further topics of all regions. */

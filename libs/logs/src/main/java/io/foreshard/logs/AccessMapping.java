@@ -36,7 +36,6 @@ public final class AccessMapping {
 
     private static final List<String> OWN_NAMES = List.of("customerId", "itemId", "timestamp", "region");
     private static final Pattern OWN_ID = Pattern.compile("(?i)(customer|item)[_-]?id");
-    private static final Pattern OWN_NAME = Pattern.compile(OWN_ID.pattern() + "|timestamp|region");
 
     /** A pattern of {@code accessLogs.only} that ends like this also admits the records that lack the field. */
     public static final String OR_MISSING = "|^$";
@@ -58,7 +57,6 @@ public final class AccessMapping {
     private final @Nullable String envelope;
     private final List<LogField> only;
     private final boolean rejectsWithoutItem;
-    private final boolean strictOwnJson;
     private final String defaultItem;
     private final LineFormat format;
     private final LogRecords records;
@@ -90,8 +88,7 @@ public final class AccessMapping {
                 .filter(Objects::nonNull)
                 .toList();
         this.only = mapping.only();
-        this.rejectsWithoutItem = mapping.withoutItemOrNull() == AccessLogConfiguration.WithoutItem.REJECT;
-        this.strictOwnJson = mapping.strictOwnJson();
+        this.rejectsWithoutItem = mapping.withoutItem() == AccessLogConfiguration.WithoutItem.REJECT;
         this.defaultItem = Objects.requireNonNullElse(mapping.defaultItemOrNull(), ItemId.WHOLE_CUSTOMER);
         this.format = LineFormat.insideEnvelope(mapping);
         this.records = LogRecords.of(mapping, notes);
@@ -143,7 +140,7 @@ public final class AccessMapping {
         if (isIncompleteOwn(record)) {
             pass(missingOwnField(record), record, source, out);
         } else if (only.stream().allMatch(field -> passes(record, field))
-                || (strictOwnJson && mappedNames.stream().noneMatch(record::containsKey))) {
+                || mappedNames.stream().noneMatch(record::containsKey)) {
             pass(access(record, mapped, times, source, out), record, source, out);
         } else if (only.stream().allMatch(field -> passes(record, field) || mayPassInOtherEncoding(record, field))) {
             LogField failed = only.stream()
@@ -166,18 +163,10 @@ public final class AccessMapping {
                                 .anyMatch(one -> one > Byte.MAX_VALUE));
     }
 
-    /**
-     * Such a record has neither the log's customer nor a field of its filter, but one of Foreshard's ids, perhaps misspelled. An application's other lines may
-     * have such an id too, so by default the record must lack at most one of Foreshard's fields.
-     */
+    /** Such a record has neither the log's customer nor a field of its filter, but one of Foreshard's ids, perhaps misspelled. */
     private boolean isIncompleteOwn(Map<String, String> record) {
         return !record.containsKey(mapped.customer().name())
                 && !isOwn(record)
-                && (strictOwnJson
-                        || record.keySet().stream()
-                                        .filter(OWN_NAME.asMatchPredicate())
-                                        .count()
-                                >= OWN_NAMES.size() - 1)
                 && only.stream().noneMatch(field -> record.containsKey(field.name()))
                 && record.keySet().stream()
                         .anyMatch(name -> OWN_ID.matcher(name).matches() && !mappedNames.contains(name));

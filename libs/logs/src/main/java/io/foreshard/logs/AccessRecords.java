@@ -62,7 +62,6 @@ public final class AccessRecords {
     private final Map<String, Region> topics = new HashMap<>();
     private final LineFormat format;
     private final @Nullable AccessMapping mapping;
-    private final boolean strictOwnJson;
 
     /** @throws IllegalArgumentException if a format or an alias of the mapping is malformed */
     public AccessRecords(AccessLogConfiguration configuration, List<Region> regions, AccessEventDecoder own) {
@@ -76,7 +75,6 @@ public final class AccessRecords {
             AccessEventDecoder own,
             Consumer<String> onNote) {
         this.own = own;
-        this.strictOwnJson = configuration.strictOwnJson();
         this.regions = RegionNames.of(regions, configuration.aliases()).locatingBy(AddressDatabase.of(configuration));
         this.format = LineFormat.of(configuration);
         this.mapping = configuration.customerOrNull() == null
@@ -151,8 +149,7 @@ public final class AccessRecords {
             return;
         }
         List<Decoded<Map<String, String>>> records = mapping.records().ofLines(format, text.stripTrailing());
-        if (strictOwnJson
-                && records.size() == 1
+        if (records.size() == 1
                 && records.get(0) instanceof Decoded.Value<Map<String, String>> single
                 && mapping.leavesToOwnFields(single.value())) {
             pass(

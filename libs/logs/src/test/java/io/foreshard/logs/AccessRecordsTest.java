@@ -194,24 +194,20 @@ class AccessRecordsTest {
     }
 
     @Test
-    void linesOfAnotherKindAreExcludedUnlessOwnJsonIsStrict() throws IOException {
-        String yaml = "accessLogs: {customer: user, only: status, strictOwnJson: false}";
+    void aRecordThatFitsNeitherTheMappingNorForeshardsJsonIsNotExcluded() throws IOException {
+        String yaml = "accessLogs: {customer: user, only: status}";
         for (String line : List.of("{\"time\":1767225600,\"msg\":\"sold\",\"item_id\":7}", "{\"a\":1}")) {
-            assertEquals("", read(yaml, line));
-            assertTrue(read(yaml.replace("false", "true"), line).startsWith("MISSING_FIELD"), line);
+            assertTrue(read(yaml, line).startsWith("MISSING_FIELD"), line);
         }
     }
 
     @Test
-    void onRequestAMappingChangesNothingForForeshardsOwnJson() throws IOException {
-        String strict = NGINX + "  strictOwnJson: true";
+    void aMappingChangesNothingForForeshardsOwnJson() throws IOException {
         String withoutZone = OWN.replace("1767225600000", "\"2026-01-01 00:00:00\"");
-        assertEquals("a:b 2026-01-01T00:00:00Z eu-west READ", read(NGINX, withoutZone));
-        assertTrue(read(strict, withoutZone).startsWith("INVALID_FIELD timestamp is"));
+        assertTrue(read(NGINX, withoutZone).startsWith("INVALID_FIELD timestamp is"));
         for (String record : List.of(OWN, OWN.replace("600000", "600"), OWN.replace("\"a\"", "\"a:a\""))) {
-            assertEquals(read("", record), read(strict, record));
+            assertEquals(read("", record), read(NGINX, record));
         }
-        assertEquals(ACCESS, read(strict, LINE));
     }
 
     @Test

@@ -140,11 +140,6 @@ public abstract class Checkup extends DeploymentCommand {
         if (!configuration.accessLogs().equals(AccessLogConfiguration.NONE)) {
             attempt("access logs", () -> mapping(configuration));
         }
-        if (!create && configuration.accessLogs().needsChoiceWithoutItem()) {
-            out().println(
-                            "WARNING access logs: accessLogs.item may find no item in a record, so set accessLogs.withoutItem:"
-                                    + " 'customer' counts such records for the customer as a whole, as now, and 'reject' makes them dead letters");
-        }
         if (configuration.isAnalyzerAlone()) {
             printAssumptions(configuration);
         } else {
