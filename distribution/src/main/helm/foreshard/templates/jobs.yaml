@@ -47,7 +47,6 @@ subjects:
 {{- $spec := dict
     "jarURI" "local:///opt/foreshard/foreshard-flink-jobs.jar"
     "entryClass" (printf "io.foreshard.flink.%s" $class)
-    "args" (list "--local-secrets")
     "upgradeMode" "savepoint" }}
 ---
 apiVersion: flink.apache.org/v1beta1

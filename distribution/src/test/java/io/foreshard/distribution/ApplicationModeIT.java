@@ -72,8 +72,7 @@ class ApplicationModeIT {
                 "--fromSavepoint",
                 releasedSavepoint(),
                 "--config",
-                configuration(kafka),
-                "--local-secrets");
+                configuration(kafka));
         FlinkApplication flink = resources.add(new FlinkApplication(folder.resolve("flink"), settings(), Map.of()));
         ChildProcess first = flink.startJobManager(arguments);
         flink.startTaskManager();
@@ -129,9 +128,9 @@ class ApplicationModeIT {
     regions: [us-east, eu-west]
     roundTrips: {us-east: {eu-west: 76ms}}
     partitions:
-      us-east-1: {region: us-east, kind: postgres, host: unused.invalid, port: 1, passwordFile: not-for-the-jobs}
-      eu-west-1: {region: eu-west, kind: postgres, host: unused.invalid, port: 1, passwordFile: not-for-the-jobs}
-    etcd: {endpoints: ["unused.invalid:1"]}
+      us-east-1: {region: us-east, kind: postgres, host: unused.invalid, port: 1, passwordFile: not-for-the-jobs, tls: {enabled: true}}
+      eu-west-1: {region: eu-west, kind: postgres, host: unused.invalid, port: 1, passwordFile: not-for-the-jobs, tls: {enabled: true}}
+    etcd: {endpoints: ["unused.invalid:1"], tls: {enabled: true}}
     kafka:
       bootstrapServers: ["%s"]
       securityProtocol: sasl-ssl

@@ -8,8 +8,8 @@ import io.foreshard.configuration.JsonTopic;
 import io.foreshard.configuration.Secret;
 import io.foreshard.flink.queries.Queries;
 import io.foreshard.flink.submission.JobRefusedException;
-import io.foreshard.flink.topics.JobSecrets;
 import io.foreshard.flink.topics.JobWiring;
+import io.foreshard.flink.topics.LocalSecrets;
 import io.foreshard.flink.topics.RecordSink;
 import io.foreshard.flink.topics.RecordSource;
 import io.foreshard.flink.wire.LogCounts;
@@ -128,10 +128,10 @@ public final class AnalyzerGraph {
 
     /** Describes how the job reads the topic of accesses. */
     public static RecordSource<AccessEvent> accessLogs(ForeshardConfiguration configuration) {
-        return accessLogs(configuration, JobSecrets.IN_GRAPH);
+        return accessLogs(configuration, LocalSecrets.NONE);
     }
 
-    private static RecordSource<AccessEvent> accessLogs(ForeshardConfiguration configuration, JobSecrets secrets) {
+    private static RecordSource<AccessEvent> accessLogs(ForeshardConfiguration configuration, LocalSecrets secrets) {
         Secret registry = configuration.kafka().schemaRegistryOrNull();
         AnalyzerSettings settings = settings(configuration);
         AccessLogConfiguration mapping = mapping(configuration);

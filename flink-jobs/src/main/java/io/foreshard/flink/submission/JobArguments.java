@@ -22,16 +22,10 @@ final class JobArguments {
     @Option(
             names = {"--config", "--foreshard-config"},
             paramLabel = "FILE",
-            description = "foreshard.yaml; default: the variable FORESHARD_CONFIG.")
+            description =
+                    "foreshard.yaml; default: the variable FORESHARD_CONFIG. If Kafka needs a secret, all machines of Flink need this file and the secret at the same paths.")
     @Nullable
     Path config;
-
-    @Option(
-            names = "--local-secrets",
-            description =
-                    "Keep Kafka's secrets out of the job graph. Job managers and task managers then read them from"
-                            + " the configuration, which they need at the same path.")
-    boolean localSecrets;
 
     @Option(
             names = "--set",

@@ -4,9 +4,7 @@ import io.foreshard.configuration.ConfigurationException;
 import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.configuration.JsonTopic;
 import io.foreshard.configuration.KafkaConfiguration;
-import io.foreshard.configuration.Secret;
 import io.foreshard.flink.topics.JobPace;
-import io.foreshard.flink.topics.JobSecrets;
 import io.foreshard.flink.topics.JobWiring;
 import io.foreshard.flink.topics.LocalSecrets;
 import io.foreshard.runtime.Backoff;
@@ -17,7 +15,6 @@ import io.foreshard.schemas.codec.Topic;
 import io.foreshard.schemas.topics.TopicChecks;
 import java.io.UncheckedIOException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -70,6 +67,11 @@ public final class JobSubmission {
     }
 
     private static void submit(JobDescription job, JobArguments given, CommandLine commandLine) throws Exception {
+        List<String> secrets = given.source().secretSettings();
+        if (!secrets.isEmpty()) {
+            throw new JobRefusedException("Flink would show and store what --set gives for " + secrets
+                    + "; put secrets into foreshard.yaml, or into files that it names");
+        }
         StreamExecutionEnvironment environment = StreamExecutionEnvironment.getExecutionEnvironment();
         if (given.plan) {
             assemble(job, given.source().load(job.servers()), given.delivery, environment);
@@ -79,7 +81,8 @@ public final class JobSubmission {
         JobWiring wiring = ClusterFit.isApplication(environment.getConfiguration())
                 ? prepareUntilDone(job, given)
                 : prepare(job, given);
-        warnings(wiring, given).forEach(warning -> commandLine.getErr().println("WARNING " + warning));
+        ClusterFit.warnings(wiring.environment().getConfiguration())
+                .forEach(warning -> commandLine.getErr().println("WARNING " + warning));
         commandLine
                 .getErr()
                 .println(
@@ -112,7 +115,7 @@ public final class JobSubmission {
 
     private static JobWiring prepare(JobDescription job, JobArguments given) {
         ForeshardConfiguration configuration = given.source().load(job.servers());
-        JobSecrets secrets = given.localSecrets ? given.source() : JobSecrets.IN_GRAPH;
+        LocalSecrets secrets = given.source();
         given.takePartitions(configuration.kafka(), prepareTopics(configuration));
         return assemble(
                 job,
@@ -120,23 +123,6 @@ public final class JobSubmission {
                 given.delivery,
                 StreamExecutionEnvironment.getExecutionEnvironment(),
                 secrets);
-    }
-
-    private static List<String> warnings(JobWiring wiring, JobArguments given) {
-        List<String> warnings =
-                new ArrayList<>(ClusterFit.warnings(wiring.environment().getConfiguration()));
-        List<String> secrets =
-                new ArrayList<>(LocalSecrets.secretNames(JobWiring.clientProperties(wiring.configuration())));
-        Secret registry = wiring.configuration().kafka().schemaRegistryOrNull();
-        if (registry != null && registry.value().contains("@")) {
-            secrets.add("kafka.schemaRegistry");
-        }
-        if (!given.localSecrets && !secrets.isEmpty()) {
-            warnings.add(
-                    "Flink stores the job graph with " + secrets
-                            + " in clear text; put the configuration and its files on all machines of Flink, and add --local-secrets");
-        }
-        return warnings;
     }
 
     /** Announces the schemas. @return how many partitions each topic has */
@@ -159,7 +145,7 @@ public final class JobSubmission {
             ForeshardConfiguration configuration,
             DeliveryGuarantee delivery,
             StreamExecutionEnvironment environment) {
-        return assemble(job, configuration, delivery, environment, JobSecrets.IN_GRAPH);
+        return assemble(job, configuration, delivery, environment, LocalSecrets.NONE);
     }
 
     private static JobWiring assemble(
@@ -167,7 +153,7 @@ public final class JobSubmission {
             ForeshardConfiguration configuration,
             DeliveryGuarantee delivery,
             StreamExecutionEnvironment environment,
-            JobSecrets secrets) {
+            LocalSecrets secrets) {
         Duration checkpointInterval = job.checkpointInterval().apply(configuration);
         if (delivery == DeliveryGuarantee.EXACTLY_ONCE) {
             requireCommitInTime(checkpointInterval);

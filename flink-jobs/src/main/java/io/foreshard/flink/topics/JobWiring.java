@@ -65,7 +65,7 @@ public final class JobWiring {
     private final ForeshardConfiguration configuration;
     private final String job;
     private final DeliveryGuarantee delivery;
-    private final JobSecrets secrets;
+    private final LocalSecrets secrets;
     private final JobPace pace;
     private final Map<String, String> client;
     private final List<DataStream<DeadLetter>> deadLetters = new ArrayList<>();
@@ -79,7 +79,7 @@ public final class JobWiring {
             ForeshardConfiguration configuration,
             String job,
             DeliveryGuarantee delivery,
-            JobSecrets secrets) {
+            LocalSecrets secrets) {
         this.environment = environment;
         this.configuration = configuration;
         this.job = job;
@@ -97,7 +97,7 @@ public final class JobWiring {
         return configuration;
     }
 
-    public JobSecrets secrets() {
+    public LocalSecrets secrets() {
         return secrets;
     }
 

@@ -19,16 +19,20 @@ import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.config.provider.ConfigProvider;
 
 /**
- * Leaves only references to Kafka's secrets in the job graph. Each process of Flink resolves them from its own configuration whenever it creates a client, so
+ * Leaves only references to Kafka's secrets in the job graph, which Flink stores in clear text. Each process of Flink resolves them from its own configuration whenever it creates a client, so
  * a password that was replaced reaches a running job at its next restart. Immutable.
  *
  * @param file the absolute path of {@code foreshard.yaml}, which is the same on all machines
  * @param settings the options from the job's arguments
  */
-public record LocalSecrets(String file, Map<String, String> settings) implements JobSecrets, Serializable {
+public record LocalSecrets(String file, Map<String, String> settings) implements Serializable {
+
+    /** For a graph that is assembled without a file, which works only if Kafka needs no secret. */
+    public static final LocalSecrets NONE = new LocalSecrets("", Map.of());
 
     private static final String PROVIDERS = "config.providers";
     private static final String PROVIDER = "foreshard";
+    private static final String PROPERTIES = "kafka.properties.";
     private static final String FILE = "file";
     private static final String SETTING = "set.";
 
@@ -53,7 +57,7 @@ public record LocalSecrets(String file, Map<String, String> settings) implements
     }
 
     /** Returns the properties that hold a secret. Those that refer to a provider of the user, or configure one, do not count. */
-    public static List<String> secretNames(Map<String, String> client) {
+    private static List<String> secretNames(Map<String, String> client) {
         return client.entrySet().stream()
                 .filter(property -> !property.getKey().startsWith(PROVIDERS)
                         && SECRET.matcher(property.getKey()).find())
@@ -64,8 +68,33 @@ public record LocalSecrets(String file, Map<String, String> settings) implements
                 .toList();
     }
 
-    @Override
-    public Map<String, String> forGraph(Map<String, String> client) {
+    /** Returns the options among the settings that hold a secret. The graph has all settings, and Flink shows a job's arguments. */
+    public List<String> secretSettings() {
+        return settings.entrySet().stream()
+                .filter(setting -> isSecret(setting.getKey(), setting.getValue()))
+                .map(Map.Entry::getKey)
+                .sorted()
+                .toList();
+    }
+
+    private static boolean isSecret(String option, String value) {
+        if (option.startsWith(PROPERTIES)) {
+            return !option.startsWith(PROPERTIES + PROVIDERS)
+                    && SECRET.matcher(option).find()
+                    && !value.contains("${");
+        }
+        return option.equals("kafka.schemaRegistry") ? hasLogin(value) : option.matches(".*([pP]assword|\\.token)");
+    }
+
+    private static boolean hasLogin(String url) {
+        return url.contains("@");
+    }
+
+    /** Returns the properties of a Kafka client as the job graph is to hold them. Without a secret, Flink's machines need no file. */
+    Map<String, String> forGraph(Map<String, String> client) {
+        if (secretNames(client).isEmpty()) {
+            return client;
+        }
         Map<String, String> references = new HashMap<>(client);
         secretNames(client).forEach(name -> references.put(name, "${" + PROVIDER + ":" + name + "}"));
         references.merge(PROVIDERS, PROVIDER, (others, own) -> others + "," + own);
@@ -76,8 +105,12 @@ public record LocalSecrets(String file, Map<String, String> settings) implements
         return references;
     }
 
-    @Override
+    /** Returns what gives a task the URL of the schema registry. */
     public SerializableSupplier<String> registry(Secret url) {
+        if (!hasLogin(url.value())) {
+            String plain = url.value();
+            return () -> plain;
+        }
         return () -> Objects.requireNonNull(
                         load().kafka().schemaRegistryOrNull(), file + " has no kafka.schemaRegistry on this machine")
                 .value();
@@ -86,7 +119,7 @@ public record LocalSecrets(String file, Map<String, String> settings) implements
     /** Resolves the references. Stored job graphs contain the name of this class. */
     public static final class Provider implements ConfigProvider {
 
-        private LocalSecrets source = new LocalSecrets("", Map.of());
+        private LocalSecrets source = NONE;
 
         @Override
         public void configure(Map<String, ?> parameters) {

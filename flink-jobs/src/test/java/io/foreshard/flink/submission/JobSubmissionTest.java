@@ -45,13 +45,17 @@ class JobSubmissionTest {
         String both = refused("--config", config, "--set", "analyzer.window=0s", "--set", "analyzer.parallelism=0");
         assertTrue(both.contains("analyzer.window") && both.contains("analyzer.parallelism"), both);
         assertTrue(refused("--config", config, "--delivery", "at-most-once").contains("at-least-once"));
+        for (String secret : List.of("kafka.password", "kafka.properties.sasl.jaas.config", "kafka.schemaRegistry")) {
+            String refusal = refused("--config", config, "--plan", "--set", secret + "=https://a:MARKER@b");
+            assertTrue(refusal.contains("--set gives for [" + secret + "]") && !refusal.contains("MARKER"), refusal);
+        }
     }
 
     @Test
     void withoutEtcdAndPartitionsTheAnalyzerIsAssembledAndThePlannerIsRefused() throws Exception {
         Path file = Files.writeString(
                 folder.resolve("foreshard.yaml"),
-                "regions: [eu, us]\nkafka: {bootstrapServers: [kafka.invalid:9092]}\n");
+                "regions: [eu, us]\nkafka: {bootstrapServers: [kafka.invalid:9092], securityProtocol: plaintext}\n");
         String[] plan = {"--config", file.toString(), "--plan"};
 
         AccessPatternAnalyzer.main(plan);

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.foreshard.configuration.Secret;
 import io.foreshard.flink.TestConfiguration;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -14,6 +15,16 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class LocalSecretsTest {
+
+    @Test
+    void withoutASecretTheGraphNeedsNoFile() {
+        Map<String, String> client = Map.of("bootstrap.servers", "127.0.0.1:9092");
+
+        assertEquals(client, LocalSecrets.NONE.forGraph(client));
+        assertEquals(
+                "https://registry",
+                LocalSecrets.NONE.registry(new Secret("https://registry")).get());
+    }
 
     @Test
     void kafkaResolvesTheReferencesFromTheFilesAsTheyAreNow(@TempDir Path folder) throws IOException {
