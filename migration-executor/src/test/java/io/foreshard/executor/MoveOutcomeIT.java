@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.configuration.document.ConfigurationDocument;
 import io.foreshard.core.ItemId;
@@ -177,12 +176,9 @@ class MoveOutcomeIT {
                 () -> succeed("migrations", item.key(), "--why").contains("blocked: "));
         String reason = "(?s).*the old copy in eu-1 cannot be deleted: .*the auditors need this value.*";
         assertMatches(reason, succeed("migrations", item.key(), "--why"));
-        assertMatches(
-                reason,
-                new ObjectMapper()
-                        .readTree(page("/migrations"))
-                        .findValuesAsText("obstacle")
-                        .toString());
+        String withoutLogin = page("/migrations");
+        assertTrue(withoutLogin.contains("\"blocked\":true"), withoutLogin);
+        assertFalse(withoutLogin.contains(item.customerId()) || withoutLogin.contains("auditors"), withoutLogin);
         assertMatches(
                 reason,
                 run("migrations", item.key(), "--json").json().at("/0/obstacle").asText());

@@ -11,7 +11,10 @@ import java.time.Instant;
 import java.util.Collection;
 import java.util.Map;
 
-/** The migrations of one executor as JSON: {@code {"executor": …, "migrations": [{"id": …, "state": …}, …]}}. */
+/**
+ * The migrations of one executor as JSON: {@code {"executor": …, "migrations": [{"id": …, "state": …}, …]}}. The page has no login, and a key may be the id
+ * of a session, so it has no item, and no message that could quote one.
+ */
 public final class MigrationsJson {
 
     private static final ObjectMapper MAPPER = new ObjectMapper();
@@ -22,16 +25,13 @@ public final class MigrationsJson {
             String executor, Collection<Migration> migrations, Map<ItemId, Obstacle> obstacles, Instant now) {
         ObjectNode root = MAPPER.createObjectNode().put("executor", executor);
         ArrayNode all = root.putArray("migrations");
-        migrations.forEach(migration -> {
-            Obstacle obstacle = obstacles.get(migration.record().item());
-            add(all.addObject(), migration, now).put("obstacle", obstacle == null ? null : obstacle.reason());
-        });
+        migrations.forEach(migration -> add(all.addObject(), migration, now)
+                .put("blocked", obstacles.containsKey(migration.record().item())));
         return root + "\n";
     }
 
     private static ObjectNode add(ObjectNode node, Migration migration, Instant now) {
         return node.put("id", migration.record().migrationId())
-                .put("item", migration.record().item().key())
                 .put("source", migration.source().name())
                 .put("target", migration.target().name())
                 .put("state", migration.state().name())
@@ -44,7 +44,6 @@ public final class MigrationsJson {
                         "millisInState",
                         Duration.between(migration.stateSince(), now).toMillis())
                 .put("bytes", migration.copy().bytes())
-                .put("shadowReads", migration.copy().shadowReads())
-                .put("detail", migration.detail());
+                .put("shadowReads", migration.copy().shadowReads());
     }
 }
