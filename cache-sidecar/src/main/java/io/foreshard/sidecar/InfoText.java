@@ -1,5 +1,6 @@
 package io.foreshard.sidecar;
 
+import io.foreshard.controlplane.client.SessionLease;
 import io.foreshard.core.Region;
 import io.foreshard.runtime.Build;
 import io.foreshard.sidecar.access.LocalCache;
@@ -17,7 +18,7 @@ import java.util.Set;
 import java.util.function.Supplier;
 
 /** The sections of INFO, with Redis's names where they mean the same. Thread-safe. */
-record InfoText(Region region, SidecarMetrics metrics, LocalCache local, RespServer listener) {
+record InfoText(Region region, SidecarMetrics metrics, LocalCache local, RespServer listener, SessionLease lease) {
 
     private static final Set<String> EVERYTHING = Set.of("all", "everything");
     private static final String COMMANDS = "Commandstats";
@@ -57,6 +58,7 @@ record InfoText(Region region, SidecarMetrics metrics, LocalCache local, RespSer
                 "redis_version:7.0.15",
                 "foreshard_version:" + Build.CURRENT.version(),
                 "foreshard_commit:" + Build.CURRENT.commit(),
+                "foreshard_lease:" + lease.id().orElse(0),
                 "redis_mode:standalone",
                 "os:" + System.getProperty("os.name") + " " + System.getProperty("os.version"),
                 "arch_bits:64",

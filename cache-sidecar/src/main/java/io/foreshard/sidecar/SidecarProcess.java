@@ -244,8 +244,15 @@ final class SidecarProcess implements Service {
             String role = "cache-invalidator-" + region;
             supervisor.start(changes.invalidatingForRegion(role).electedBy(new Election(etcd, lease, role, name())));
         }
-        listeners = resources.add(
-                new Listeners(configuration.sidecar(), own, plane, directory, this::info, metrics, loops, clock));
+        listeners = resources.add(new Listeners(
+                configuration.sidecar(),
+                own,
+                plane,
+                directory,
+                sections -> info(sections, lease),
+                metrics,
+                loops,
+                clock));
         PolicyFollower follower = followPolicies(policies, lease, snapshots);
         var upkeep = new StoreUpkeep(
                 supervisor,
@@ -384,8 +391,8 @@ final class SidecarProcess implements Service {
         return new HomeCommands(keys, homes, partitions, partitions.spellings()::of, signUps(policies, homes), report);
     }
 
-    private String info(List<String> sections) {
-        return new InfoText(region, metrics, plane.local(), server()).of(sections);
+    private String info(List<String> sections, SessionLease lease) {
+        return new InfoText(region, metrics, plane.local(), server(), lease).of(sections);
     }
 
     private TableSignUps signUps(RegionPolicies policies, HomeMap homes) {

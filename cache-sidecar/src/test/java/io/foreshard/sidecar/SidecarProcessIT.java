@@ -12,6 +12,7 @@ import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.configuration.document.ConfigurationDocument;
 import io.foreshard.controlplane.client.ConfiguredEtcd;
 import io.foreshard.controlplane.client.EtcdClient;
+import io.foreshard.controlplane.client.EtcdOptions;
 import io.foreshard.controlplane.shardmap.ShardMap;
 import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
@@ -34,6 +35,7 @@ import io.foreshard.schemas.PrefetchHint;
 import io.foreshard.schemas.codec.Topic;
 import io.foreshard.sidecar.items.Key;
 import io.foreshard.sidecar.items.Tier;
+import io.foreshard.workflows.transfer.Import;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -390,6 +392,17 @@ class SidecarProcessIT {
             assertTrue(report.call("CLIENT", "INFO").contains(" flags=N "));
             report.call("SET", "report:x", "used");
             await("the demand", SOON, () -> target.inspect(item).shadowReads() > 0);
+        }
+    }
+
+    @Test
+    void an_import_recognizes_a_sidecar_of_another_deployment() throws Exception {
+        URI address = URI.create("redis://127.0.0.1:" + us.server().address().getPort());
+        EtcdOptions options = EtcdOptions.of(List.of(URI.create(world.etcd.endpoint())));
+        try (EtcdClient own = EtcdClient.connect(options);
+                EtcdClient other = EtcdClient.connect(options.withPrefix("/other"))) {
+            await("the registration", SOON, () -> Import.isSidecarOf(own, address));
+            assertFalse(Import.isSidecarOf(other, address));
         }
     }
 

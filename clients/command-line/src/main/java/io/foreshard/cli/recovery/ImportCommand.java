@@ -4,7 +4,10 @@ import io.foreshard.cli.CommandFailure;
 import io.foreshard.cli.Deployment;
 import io.foreshard.cli.DeploymentCommand;
 import io.foreshard.cli.tables.TableOwner;
+import io.foreshard.configuration.Endpoint;
 import io.foreshard.configuration.ForeshardConfiguration;
+import io.foreshard.configuration.SidecarConfiguration;
+import io.foreshard.core.Region;
 import io.foreshard.core.keys.KeyRules;
 import io.foreshard.operations.Servers;
 import io.foreshard.operations.Words;
@@ -14,6 +17,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -37,9 +41,9 @@ public final class ImportCommand extends DeploymentCommand {
     @Option(
             names = "--sidecar",
             paramLabel = "URI",
-            defaultValue = "${env:FORESHARD_SIDECAR:-redis://127.0.0.1:6400}",
+            defaultValue = "${env:FORESHARD_SIDECAR:-}",
             description =
-                    "redis://[USER:PASSWORD@]HOST:PORT, or rediss: for TLS; default: $FORESHARD_SIDECAR, which keeps a password out of the process list, or port 6400 of this host")
+                    "redis://[USER:PASSWORD@]HOST:PORT, or rediss: for TLS; default: $FORESHARD_SIDECAR, which keeps a password out of the process list, or the configured sidecar of the region of --from")
     private String sidecar = "";
 
     @Option(names = "--customer", paramLabel = "ID", description = "Only this customer")
@@ -64,6 +68,12 @@ public final class ImportCommand extends DeploymentCommand {
                         "nothing was imported: install and adopt the table groups " + manifest.groups() + " first");
             }
             servers.requireAllStores();
+            if (!Import.isSidecarOf(servers.etcd(), settings.sidecar())) {
+                throw new CommandFailure("nothing was imported: the sidecar at "
+                        + settings.sidecar().getHost() + ":"
+                        + settings.sidecar().getPort()
+                        + " is not registered in this deployment's etcd; name one that is with --sidecar");
+            }
             if (manifest.failures() > 0) {
                 report.failed(
                         folder.toString(),
@@ -97,8 +107,21 @@ public final class ImportCommand extends DeploymentCommand {
         }
     }
 
+    private URI configuredAddress() {
+        Region region = deployment.region();
+        SidecarConfiguration own = deployment
+                .configuration()
+                .sidecar(region)
+                .orElseThrow(() -> wrongUse("region " + region + " has no sidecar; name one with --from or --sidecar"));
+        String host = List.of("0.0.0.0", "::").contains(own.bindAddress()) ? "127.0.0.1" : own.bindAddress();
+        return URI.create((own.tls().isPresent() ? "rediss://" : "redis://") + new Endpoint(host, own.port()));
+    }
+
     /** The message does not repeat the address, which may hold a password. */
     private URI address() {
+        if (sidecar.isEmpty()) {
+            return configuredAddress();
+        }
         try {
             URI address = URI.create(sidecar);
             if (sidecar.matches("rediss?://.*") && address.getHost() != null && address.getPort() > 0) {

@@ -441,9 +441,7 @@ class RecoveryIT {
     }
 
     private String load(String folder, String... options) {
-        return run(
-                List.of("import", folder, "--sidecar", "redis://127.0.0.1:" + deployment.port(customers.region())),
-                options);
+        return run(List.of("import", folder, "--from", customers.region()), options);
     }
 
     private String run(List<String> command, String... options) {

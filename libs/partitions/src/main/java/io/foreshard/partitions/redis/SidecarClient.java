@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import redis.clients.jedis.CommandArguments;
@@ -28,6 +29,7 @@ import redis.clients.jedis.exceptions.JedisException;
 public final class SidecarClient implements AutoCloseable {
 
     private static final int TIMEOUT_MILLIS = 60_000;
+    private static final String LEASE = "foreshard_lease:";
 
     /** Several writes can make a value that exceeds what a sidecar takes in one command. These sizes fit the default {@code sidecar.limits}. */
     private static final int BYTES_PER_COMMAND = 4 << 20;
@@ -43,6 +45,15 @@ public final class SidecarClient implements AutoCloseable {
         var unused = call(connection::readwrite);
         // As demand, the imported keys would move to this sidecar's region.
         var unusedToo = call(connection::clientNoTouchOn);
+    }
+
+    /** Returns the lease under which the sidecar is registered in its etcd, or empty if it shows none. */
+    public Optional<Long> lease() {
+        return call(() -> connection.info("server"))
+                .lines()
+                .filter(line -> line.startsWith(LEASE))
+                .map(line -> Long.valueOf(line.substring(LEASE.length())))
+                .findFirst();
     }
 
     /** Returns whether the key was written, which it is not if it exists and is to be kept. */

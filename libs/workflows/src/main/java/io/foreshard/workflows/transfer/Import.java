@@ -3,6 +3,7 @@ package io.foreshard.workflows.transfer;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
 import io.foreshard.controlplane.client.EtcdClient;
+import io.foreshard.controlplane.controls.PolicyAcks;
 import io.foreshard.controlplane.homes.ErasureRegister;
 import io.foreshard.controlplane.recovery.StoreRegister;
 import io.foreshard.core.ItemId;
@@ -69,6 +70,16 @@ public final class Import {
         this.sharesEpochs = manifest.deployment()
                 .equals(new StoreRegister(etcd).read().known().deployment());
         this.listener = listener;
+    }
+
+    /** Whatever answers at an address may belong to another deployment, such as a sandbox on the same machine. */
+    public static boolean isSidecarOf(EtcdClient etcd, URI address) {
+        try (SidecarClient sidecar = new SidecarClient(address)) {
+            return sidecar.lease()
+                    .filter(lease ->
+                            new PolicyAcks(etcd).roll().leased().stream().anyMatch(ack -> ack.lease() == lease))
+                    .isPresent();
+        }
     }
 
     public void loadKeys() throws IOException {
