@@ -31,6 +31,7 @@ partitions:
     port: 5432
     user: foreshard
     passwordFile: /run/secrets/us-east-1-password
+    tls: {enabled: true}
     # Connect to another address from this region, e.g. through a tunnel.
     endpointFrom: {ap-south: "tunnel.ap-south.example.com:15432"}
   ap-south-1:
@@ -39,12 +40,13 @@ partitions:
     host: redis-data.ap-south.example.com
     port: 6379
     passwordFile: /run/secrets/ap-south-1-password
+    tls: {enabled: true}
     capacity: 16GiB
 
 caches:
-  eu-west: {host: redis.eu-west.example.com, port: 6379}
-  us-east: {host: redis.us-east.example.com, port: 6379}
-  ap-south: {host: redis.ap-south.example.com, port: 6379}
+  eu-west: {host: redis.eu-west.example.com, port: 6379, tls: {enabled: true}}
+  us-east: {host: redis.us-east.example.com, port: 6379, tls: {enabled: true}}
+  ap-south: {host: redis.ap-south.example.com, port: 6379, tls: {enabled: true}}
 
 kafka:
   bootstrapServers: ["kafka-1.example.com:9093", "kafka-2.example.com:9093"]
@@ -60,6 +62,7 @@ etcd:
   endpoints: ["etcd-1.example.com:2379", "etcd-2.example.com:2379", "etcd-3.example.com:2379"]
   user: foreshard
   passwordFile: /run/secrets/etcd-password
+  tls: {enabled: true}
 
 sidecars:
   eu-west: {bindAddress: 0.0.0.0, port: 6400, metricsPort: 9400}

@@ -10,18 +10,20 @@ controlPlane:
   regions: [us-east]
 
 partitions:
-  us-east-1: {region: us-east, kind: postgres, host: postgres.us-east.example, port: 5432, user: foreshard, password: change-me}
-  eu-west-1: {region: eu-west, kind: postgres, host: postgres.eu-west.example, port: 5432, user: foreshard, password: change-me}
+  us-east-1: {region: us-east, kind: postgres, host: postgres.us-east.example, port: 5432, user: foreshard, password: change-me, tls: {enabled: true}}
+  eu-west-1: {region: eu-west, kind: postgres, host: postgres.eu-west.example, port: 5432, user: foreshard, password: change-me, tls: {enabled: true}}
 
 caches:
-  us-east: {host: redis.us-east.example, port: 6379}
-  eu-west: {host: redis.eu-west.example, port: 6379}
+  us-east: {host: redis.us-east.example, port: 6379, tls: {enabled: true}}
+  eu-west: {host: redis.eu-west.example, port: 6379, tls: {enabled: true}}
 
 kafka:
-  bootstrapServers: ["kafka.example:9092"]
+  bootstrapServers: ["kafka.example:9093"]
+  securityProtocol: ssl
 
 etcd:
   endpoints: ["etcd.example:2379"]
+  tls: {enabled: true}
 
 sidecars:
   us-east: {port: 6400, metricsPort: 9400}

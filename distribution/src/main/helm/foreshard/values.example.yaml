@@ -19,11 +19,11 @@ configuration:
   roundTrips:
     us-east: {eu-west: 76ms}
   partitions:
-    us-east-1: {region: us-east, kind: postgres, host: postgres.us-east.example, port: 5432, user: foreshard, passwordFile: /secrets/stores/us-east-1}
-    eu-west-1: {region: eu-west, kind: postgres, host: postgres.eu-west.example, port: 5432, user: foreshard, passwordFile: /secrets/stores/eu-west-1}
+    us-east-1: {region: us-east, kind: postgres, host: postgres.us-east.example, port: 5432, user: foreshard, passwordFile: /secrets/stores/us-east-1, tls: {enabled: true}}
+    eu-west-1: {region: eu-west, kind: postgres, host: postgres.eu-west.example, port: 5432, user: foreshard, passwordFile: /secrets/stores/eu-west-1, tls: {enabled: true}}
   caches:
-    us-east: {host: redis.us-east.example, port: 6379}
-    eu-west: {host: redis.eu-west.example, port: 6379}
+    us-east: {host: redis.us-east.example, port: 6379, tls: {enabled: true}}
+    eu-west: {host: redis.eu-west.example, port: 6379, tls: {enabled: true}}
   kafka:
     bootstrapServers: ["kafka.example:9093"]
     securityProtocol: sasl-ssl
@@ -32,6 +32,7 @@ configuration:
   etcd:
     # The member at a third site keeps the quorum when a region is lost.
     endpoints: ["etcd.us-east.example:2379", "etcd.eu-west.example:2379", "etcd.us-west.example:2379"]
+    tls: {enabled: true}
   sidecar:
     # Caches and prefetching serve the keys that may be a few seconds stale. All other reads are strict.
     boundedKeys: ["*:profile"]

@@ -14,6 +14,9 @@
 {{- $sidecar := dict "bindAddress" "0.0.0.0" "port" 6400 "forwardingPort" 6480 "metricsAddress" "0.0.0.0" "metricsPort" 9400 -}}
 {{- $_ := set $sidecar "drainDelay" (printf "%ds" (int .Values.sidecar.drainDelaySeconds)) -}}
 {{- $own := dict "sidecars" dict "executor" (dict "bindAddress" "0.0.0.0" "port" 8090) -}}
+{{- if .Values.sidecar.allowAnonymous -}}
+{{- $_ := set $own "sidecar" (dict "allowAnonymous" true) -}}
+{{- end -}}
 {{- range .Values.configuration.regions -}}
 {{- $_ := set $own.sidecars . (deepCopy $sidecar) -}}
 {{- end -}}

@@ -137,7 +137,7 @@ class ChartIT {
         }
     }
 
-    /** The example's values, with only the servers replaced. */
+    /** The example's values, with only the servers replaced, of which only Kafka has TLS. */
     private Path valuesWithOwnServers() throws IOException {
         ObjectNode values = (ObjectNode) Chart.YAML.readTree(Chart.EXAMPLE.toFile());
         ObjectNode configuration = values.withObject("/configuration");
@@ -146,14 +146,16 @@ class ChartIT {
             configuration
                     .withObject("/partitions/" + region + "-1")
                     .put("host", "127.0.0.1")
-                    .put("port", store.port());
+                    .put("port", store.port())
+                    .remove("tls");
             secret("stores/" + region + "-1", "trusted-on-loopback");
             RedisServer cache =
                     resources.add(RedisServer.start(cluster.resolve("cache-" + region), RedisOptions.cache(64 << 20)));
             configuration
                     .withObject("/caches/" + region)
                     .put("host", "127.0.0.1")
-                    .put("port", cache.port());
+                    .put("port", cache.port())
+                    .remove("tls");
         }
         KafkaServer kafka = resources.add(KafkaServer.start(
                 cluster.resolve("kafka"),
@@ -176,6 +178,7 @@ class ChartIT {
                         + resources
                                 .add(EtcdServer.start(cluster.resolve("etcd")))
                                 .port());
+        configuration.withObject("/etcd").remove("tls");
         configuration.withObject("/console").put("port", 0);
         values.withObject("/jobs")
                 .put("stateClaim", "flink")

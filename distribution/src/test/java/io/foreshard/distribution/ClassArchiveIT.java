@@ -27,8 +27,8 @@ class ClassArchiveIT {
     private static final String CONFIGURATION = """
         regions: [eu]
         partitions:
-          eu-1: {region: eu, kind: redis, host: unused.invalid, port: 6379}
-        kafka: {bootstrapServers: ["unused.invalid:9092"]}
+          eu-1: {region: eu, kind: redis, host: unused.invalid, port: 6379, tls: {enabled: true}}
+        kafka: {bootstrapServers: ["unused.invalid:9092"], securityProtocol: ssl}
         etcd: {endpoints: ["%s"]}
         """;
     private static final String FROM_ARCHIVE = "io.foreshard.cli.Foreshard source: shared objects file";

@@ -201,7 +201,7 @@ public final class HomeCommands {
             fields.put("host", address.host());
             fields.put("port", address.port());
             fields.put("database", address.database());
-            fields.put("sslmode", address.tls() ? "verify-full" : "disable");
+            fields.put("sslmode", address.tls() ? "verify-full" : "prefer");
         }
         return fields;
     }

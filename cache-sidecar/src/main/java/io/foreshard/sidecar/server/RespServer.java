@@ -111,18 +111,7 @@ public final class RespServer implements AutoCloseable {
             throw new IllegalStateException("cannot listen on " + own.bindAddress() + ":" + own.port() + ": "
                     + bound.cause().getMessage() + "; free the port or change sidecars.*.port");
         }
-        warnIfOpen(bound.channel());
         return bound.channel();
-    }
-
-    private void warnIfOpen(Channel bound) {
-        InetSocketAddress address = (InetSocketAddress) bound.localAddress();
-        if (!address.getAddress().isLoopbackAddress() && users.anonymous().isPresent()) {
-            LOG.warn(
-                    "everybody who can connect to {} may read and write every item; configure sidecar.users, or restrict"
-                            + " access to your own services",
-                    address);
-        }
     }
 
     private void accept(Channel channel) {

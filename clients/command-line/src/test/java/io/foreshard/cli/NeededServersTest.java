@@ -18,7 +18,8 @@ class NeededServersTest {
     @Test
     void commandsThatNeedADeploymentRefuseAFileForTheAnalyzerAlone(@TempDir Path folder) throws IOException {
         Path file = Files.writeString(
-                folder.resolve("foreshard.yaml"), "regions: [eu]\nkafka: {bootstrapServers: [kafka.invalid:9092]}\n");
+                folder.resolve("foreshard.yaml"),
+                "regions: [eu]\nkafka: {bootstrapServers: [kafka.invalid:9092], securityProtocol: plaintext}\n");
         for (String command : List.of(
                 "status",
                 "explain anna",

@@ -292,7 +292,7 @@ class FailuresIT {
                 assertEquals("t", query(unchanged, "SELECT ssl FROM pg_stat_ssl WHERE pid = pg_backend_pid()"));
             }
         } finally {
-            partitions.map.sslMode = "disable";
+            partitions.map.sslMode = "prefer";
             partitions.map.authority = null;
             partitions.eu.execute("ALTER SYSTEM RESET ssl;\nSELECT pg_reload_conf();");
         }

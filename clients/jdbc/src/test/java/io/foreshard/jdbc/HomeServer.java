@@ -24,7 +24,7 @@ final class HomeServer implements AutoCloseable {
     /** The error with which every command about an item is answered. */
     final Map<String, String> errors = new ConcurrentHashMap<>();
 
-    volatile String sslMode = "disable";
+    volatile String sslMode = "prefer";
 
     /** In PEM; null if the partitions have no private authority. */
     volatile @Nullable String authority;

@@ -39,16 +39,10 @@ public record ConsoleConfiguration(
     public static final int MIN_TOKEN_LENGTH = 16;
 
     private static final Pattern TOKEN = Pattern.compile("\\p{Graph}{" + MIN_TOKEN_LENGTH + ",}");
-    private static final Pattern LOOPBACK = Pattern.compile("localhost|::1|127(\\.\\d{1,3}){3}");
 
     public ConsoleConfiguration {
         hostNames = List.copyOf(hostNames);
         users = Collections.unmodifiableMap(new TreeMap<>(users));
-    }
-
-    /** Whether only programs on the same host can connect to this address. */
-    public static boolean isLoopback(String address) {
-        return LOOPBACK.matcher(address).matches();
     }
 
     /** Whether this text is long enough for a token, and can travel in a header. */

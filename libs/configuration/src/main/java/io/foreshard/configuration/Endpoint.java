@@ -1,6 +1,7 @@
 package io.foreshard.configuration;
 
 import java.io.Serializable;
+import java.util.regex.Pattern;
 
 /**
  * Where a server listens. Immutable.
@@ -9,6 +10,9 @@ import java.io.Serializable;
  * @param port 1 to 65535
  */
 public record Endpoint(String host, int port) implements Serializable {
+
+    /** One of several hosts of a PostgreSQL may have a port of its own. */
+    private static final Pattern LOOPBACK = Pattern.compile("(?i)::1|(localhost|\\[::1]|127(\\.\\d{1,3}){3})(:\\d+)?");
 
     public Endpoint {
         if (host.isEmpty() || host.contains("/") || port < 1 || port > 65535) {
@@ -35,6 +39,11 @@ public record Endpoint(String host, int port) implements Serializable {
         } catch (NumberFormatException e) {
             throw new IllegalArgumentException("'" + text + "' has no port number", e);
         }
+    }
+
+    /** Whether traffic to this host stays on the machine. A name is not resolved, since it may mean something else on another one. */
+    public static boolean isLoopback(String host) {
+        return LOOPBACK.matcher(host).matches();
     }
 
     @Override

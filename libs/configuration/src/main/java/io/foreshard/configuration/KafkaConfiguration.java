@@ -19,7 +19,10 @@ public record KafkaConfiguration(
         @Setting(key = "bootstrapServersFrom", text = "Brokers to connect to first from this region")
         Map<Region, List<Endpoint>> bootstrapServersOverrides,
 
-        @Setting(value = "plaintext", text = "Encryption and authentication, as Kafka's security.protocol")
+        @Setting(
+                value = "plaintext",
+                text =
+                        "Encryption and authentication, as Kafka's security.protocol; has to be given unless the brokers are on loopback")
         SecurityProtocol securityProtocol,
 
         @Setting(value = "scram-sha-512", text = "How to authenticate with sasl-plaintext and sasl-ssl")

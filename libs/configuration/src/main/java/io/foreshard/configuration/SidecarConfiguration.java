@@ -15,7 +15,10 @@ import org.jspecify.annotations.Nullable;
 public record SidecarConfiguration(
         Region region,
 
-        @Setting(value = "127.0.0.1", text = "Address that the sidecar of this region listens on")
+        @Setting(
+                value = "127.0.0.1",
+                text =
+                        "Address that the sidecar of this region listens on; any other than a loopback address needs sidecar.users")
         String bindAddress,
 
         @Setting(value = "6400", range = "1..65535", text = "Port for Redis clients")

@@ -18,6 +18,11 @@ public record SidecarSettings(
         Map<String, User> users,
 
         @Setting(
+                value = "false",
+                text = "Accepts a sidecar that other hosts can use without a login, and a user with an empty password")
+        boolean allowAnonymous,
+
+        @Setting(
                 key = "boundedKeys",
                 value = "",
                 text =

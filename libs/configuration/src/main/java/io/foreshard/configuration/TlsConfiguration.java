@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /** TLS of one kind of connection. Immutable. */
 public record TlsConfiguration(
-        @Setting(value = "false", text = "Whether to connect with TLS")
+        @Setting(value = "false", text = "Whether to demand TLS; has to be given unless the server is on loopback")
         boolean enabled,
 
         @Setting(text = "Authorities to trust, PEM; by default those of the JVM") @Nullable

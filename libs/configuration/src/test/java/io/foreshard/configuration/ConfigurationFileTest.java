@@ -147,7 +147,7 @@ class ConfigurationFileTest {
     @Test
     void a_region_that_is_missing_is_reported_once() {
         String refusal = refusal(REST + "partitions: {one: {" + STORE + "}}\n"
-                + "caches: {sa-east: {host: a, port: 1}}\nsidecars: {sa-east: {port: 6400}}\n");
+                + "caches: {sa-east: {host: localhost, port: 1}}\nsidecars: {sa-east: {port: 6400}}\n");
         assertTrue(refusal.startsWith("1 problem"), refusal);
         assertTrue(refusal.contains("Also named in sidecars.sa-east."), refusal);
     }
@@ -164,6 +164,7 @@ class ConfigurationFileTest {
                 "FORESHARD_SIDECAR_PORT_6400_TCP_PORT", "6400",
                 "FORESHARD_EXECUTOR_PORT", "tcp://10.0.0.2:8090",
                 "FORESHARD_PARTITIONS_AN_SERVICE_HOST", "database",
+                "FORESHARD_PARTITIONS_AN_SERVICE_TLS_ENABLED", "true",
                 "FORESHARD_PARTITIONS_AN_SERVICE_PORT", "5433");
         ForeshardConfiguration configuration =
                 load(REST + "executor: {port: 8091}\npartitions: {an-service: {" + STORE + "}}", environment);

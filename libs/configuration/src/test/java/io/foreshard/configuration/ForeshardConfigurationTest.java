@@ -104,6 +104,7 @@ class ForeshardConfigurationTest {
                         "FORESHARD_ANALYZER_WINDOW", "30m",
                         "FORESHARD_PARTITIONS_EU_1_PORT", "5433",
                         "FORESHARD_KAFKA_BOOTSTRAP_SERVERS", "a:1, b:2",
+                        "FORESHARD_KAFKA_SECURITY_PROTOCOL", "ssl",
                         "FORESHARD_HOME", "/somewhere"));
         assertEquals(Duration.ofMinutes(30), configuration.analyzer().window());
         assertEquals(
@@ -238,20 +239,10 @@ class ForeshardConfigurationTest {
     }
 
     @Test
-    void a_user_of_the_sidecar_with_an_empty_password_causes_a_warning() {
-        ConfigurationDocument document = small(folder).set("sidecar.users.alice.password", new Secret(""));
-        assertEquals(
-                new Secret(""),
-                user(document.toConfiguration(Map.of()), "alice").password());
-        assertEquals(
-                List.of("sidecar.users.alice.password is empty, so ANY CLIENT CAN LOG IN as alice. Set a password."),
-                document.warnings(Map.of()));
-    }
-
-    @Test
     void a_user_with_an_empty_password_cannot_have_the_right_to_scripts() {
         ConfigurationDocument document = small(folder)
                 .set("sidecar.users.alice.password", new Secret(""))
+                .set("sidecar.allowAnonymous", true)
                 .set("sidecar.users.alice.scripts", true);
         Exception refusal = assertThrows(RuntimeException.class, () -> document.toConfiguration(Map.of()));
         assertTrue(String.valueOf(refusal.getMessage()).contains("since this user may run scripts"));
@@ -298,6 +289,7 @@ class ForeshardConfigurationTest {
                 "pg-1,pg-2:5433",
                 small(folder)
                         .set("partitions.eu-1.host", "pg-1,pg-2:5433")
+                        .set("partitions.eu-1.tls.enabled", true)
                         .toConfiguration(Map.of())
                         .partition(new PartitionId("eu-1"))
                         .orElseThrow()
@@ -308,6 +300,7 @@ class ForeshardConfigurationTest {
                 () -> small(folder)
                         .set("partitions.eu-1.kind", "redis")
                         .set("partitions.eu-1.host", "redis-1,redis-2")
+                        .set("partitions.eu-1.tls.enabled", true)
                         .toConfiguration(Map.of()));
         assertEquals(List.of("partitions.eu-1.host"), pathsOf(refusal));
     }

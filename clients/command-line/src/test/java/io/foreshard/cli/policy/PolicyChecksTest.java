@@ -20,14 +20,14 @@ class PolicyChecksTest {
             .set("roundTrips.eu-west.us-east", Duration.ofMillis(80))
             .set("partitions.eu-west-1.region", "eu-west")
             .set("partitions.eu-west-1.kind", "redis")
-            .set("partitions.eu-west-1.host", "eu-west.example")
+            .set("partitions.eu-west-1.host", "localhost")
             .set("partitions.eu-west-1.port", 6379)
             .set("partitions.us-east-1.region", "us-east")
             .set("partitions.us-east-1.kind", "redis")
-            .set("partitions.us-east-1.host", "us-east.example")
+            .set("partitions.us-east-1.host", "localhost")
             .set("partitions.us-east-1.port", 6379)
-            .set("kafka.bootstrapServers", List.of("kafka.example:9092"))
-            .set("etcd.endpoints", List.of("etcd.example:2379"))
+            .set("kafka.bootstrapServers", List.of("localhost:9092"))
+            .set("etcd.endpoints", List.of("localhost:2379"))
             .toConfiguration(Map.of());
 
     private void assertRefused(PlacementPolicy.Builder policy, String... words) {

@@ -186,6 +186,7 @@ public final class ConfigurationDocument {
         Values values = reader.read();
         List<Violation> violations = new ArrayList<>(reader.violations());
         new CrossChecks(values, violations).check();
+        new ExposureChecks(values, reader.given(), violations).check();
         if (AnalyzerAlone.isMeantBy(root.keySet(), violations)) {
             List<Violation> remaining = AnalyzerAlone.remaining(root.keySet(), violations);
             if (servers == NeededServers.KAFKA) {

@@ -11,10 +11,12 @@ import java.time.DateTimeException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -37,6 +39,7 @@ final class ConfigurationReader {
     private final List<Violation> violations = new ArrayList<>();
     private final List<String> warnings = new ArrayList<>();
     private final Map<List<String>, Object> values = new LinkedHashMap<>();
+    private final Set<List<String>> given = new HashSet<>();
 
     ConfigurationReader(Map<String, Object> root, Path folder, Map<String, String> environment, NeededSecrets needed) {
         this.needed = needed;
@@ -59,6 +62,11 @@ final class ConfigurationReader {
 
     List<Violation> violations() {
         return violations;
+    }
+
+    /** The options that the file or the environment sets, even if to their default. */
+    Set<List<String>> given() {
+        return given;
     }
 
     Values read() {
@@ -89,6 +97,9 @@ final class ConfigurationReader {
     private @Nullable List<String> elements(Option option, List<String> path) {
         String variable = Option.environmentVariable(path);
         String fromEnvironment = environment.get(variable);
+        if (fromEnvironment != null || written(path) != null) {
+            given.add(path);
+        }
         if (fromEnvironment != null && (!fromEnvironment.isEmpty() || acceptEmptyVariable(option, path))) {
             return SettingRecords.elements(option, fromEnvironment);
         }

@@ -1,6 +1,7 @@
 package io.foreshard.configuration.document;
 
 import io.foreshard.configuration.ConsoleConfiguration;
+import io.foreshard.configuration.Endpoint;
 import io.foreshard.configuration.Secret;
 import io.foreshard.configuration.Violation;
 import java.util.HashMap;
@@ -31,7 +32,7 @@ final class ConsoleChecks {
             return;
         }
         values.<String>find("console", "bindAddress")
-                .filter(address -> !ConsoleConfiguration.isLoopback(address))
+                .filter(address -> !Endpoint.isLoopback(address))
                 .ifPresent(address -> violations.add(new Violation(
                         "console.bindAddress", address, "a loopback address, since there are no tokens", ADD_USERS)));
         if (!hostNames.isEmpty()) {

@@ -2,6 +2,7 @@ package io.foreshard.configuration.document;
 
 import io.foreshard.configuration.AccessLogConfiguration;
 import io.foreshard.configuration.DurationText;
+import io.foreshard.configuration.Endpoint;
 import io.foreshard.configuration.GroupedTable;
 import io.foreshard.configuration.KafkaConfiguration;
 import io.foreshard.configuration.LookUpColumn;
@@ -327,12 +328,13 @@ final class CrossChecks {
         return values.find(path).isPresent();
     }
 
+    /** Sidecars of several regions share a machine, and so its ports, if they listen on loopback. */
     private void checkPorts() {
         Map<String, String> taken = new HashMap<>();
         for (String region : values.names("sidecars")) {
             String address =
                     values.<String>find("sidecars", region, "bindAddress").orElse("");
-            String host = isLoopback(address) ? address : region + " " + address;
+            String host = Endpoint.isLoopback(address) ? address : region + " " + address;
             for (String option : List.of("port", "metricsPort", "forwardingPort")) {
                 String path = "sidecars." + region + "." + option;
                 int port = values.<Integer>find("sidecars", region, option).orElse(0);
@@ -342,11 +344,6 @@ final class CrossChecks {
                 }
             }
         }
-    }
-
-    /** Sidecars of several regions share a machine, and so its ports, if they listen on loopback. */
-    private static boolean isLoopback(String address) {
-        return address.startsWith("127.") || address.equals("localhost") || address.equals("::1");
     }
 
     private void checkAccessLogs() {

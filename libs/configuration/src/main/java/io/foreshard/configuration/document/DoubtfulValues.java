@@ -2,7 +2,6 @@ package io.foreshard.configuration.document;
 
 import io.foreshard.configuration.AnalyzerConfiguration;
 import io.foreshard.configuration.DurationText;
-import io.foreshard.configuration.Secret;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,19 +20,10 @@ final class DoubtfulValues {
     static List<String> warnings(Values values) {
         List<String> warnings = new ArrayList<>();
         for (String user : values.names("sidecar", "users")) {
-            checkPassword(values, user, warnings);
             checkKeyPatterns(values, user, warnings);
         }
         checkHorizon(values, warnings);
         return warnings;
-    }
-
-    private static void checkPassword(Values values, String user, List<String> warnings) {
-        Optional<Secret> password = values.readSecret("sidecar", "users", user, "password");
-        if (password.isPresent() && password.get().value().isEmpty()) {
-            warnings.add("sidecar.users." + user + ".password is empty, so ANY CLIENT CAN LOG IN as " + user
-                    + ". Set a password.");
-        }
     }
 
     private static void checkKeyPatterns(Values values, String user, List<String> warnings) {

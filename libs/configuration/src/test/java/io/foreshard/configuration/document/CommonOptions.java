@@ -28,6 +28,9 @@ final class CommonOptions {
         sentences.put("partitions.*.port", "The TCP port of this data store.");
         sentences.put("partitions.*.passwordFile", "The file with the password for this data store.");
         sentences.put(
+                "partitions.*.tls.enabled",
+                "Whether to demand TLS; you have to say so for every server that is not on loopback, also under `caches` and `etcd`.");
+        sentences.put(
                 "partitions.*.capacity",
                 "The size of the data above which nothing more is moved into this store; `0B` means no limit.");
         sentences.put("caches.*.host", "The host name or address of the Redis that caches for this region.");
@@ -39,7 +42,7 @@ final class CommonOptions {
         sentences.put("etcd.endpoints", "The members of the etcd cluster.");
         sentences.put(
                 "sidecars.*.bindAddress",
-                "The address that the sidecar of this region listens on; other hosts can only connect if you change it.");
+                "The address that the sidecar of this region listens on; any other than a loopback address needs `sidecar.users`.");
         sentences.put("sidecars.*.port", "The port that Redis clients connect to.");
         sentences.put("sidecars.*.metricsPort", "The HTTP port for health checks and metrics; 0 turns it off.");
         sentences.put(

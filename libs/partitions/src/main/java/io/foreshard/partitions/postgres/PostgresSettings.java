@@ -108,7 +108,7 @@ final class PostgresSettings {
     }
 
     private static void addTls(HikariConfig config, TlsConfiguration tls) {
-        config.addDataSourceProperty("sslmode", tls.enabled() ? "verify-full" : "disable");
+        config.addDataSourceProperty("sslmode", tls.enabled() ? "verify-full" : "prefer");
         if (tls.enabled()) {
             config.addDataSourceProperty("sslfactory", TlsSockets.class.getName());
             tls.caFile().ifPresent(file -> config.addDataSourceProperty("sslrootcert", file));

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.zaxxer.hikari.HikariDataSource;
 import io.foreshard.configuration.TlsConfiguration;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
@@ -265,6 +266,18 @@ class PostgresPartitionStoreIT extends PartitionStoreContractTest
         assertTrue(missing.contains("the file " + keys.resolve("none.pem") + " does not exist"), missing);
         String other = failureWith(keys, "certified.pem", "server");
         assertTrue(other.contains(keys.resolve("server") + " is not the key of"), other);
+        assertEncryptsWithoutBeingAsked();
+    }
+
+    private void assertEncryptsWithoutBeingAsked() throws SQLException {
+        try (HikariDataSource pool =
+                        new HikariDataSource(PostgresSettings.configuration(options(HERE, hereServer, "foreshard")));
+                Connection connection = pool.getConnection();
+                ResultSet row = connection
+                        .createStatement()
+                        .executeQuery("SELECT ssl FROM pg_stat_ssl WHERE pid = pg_backend_pid()")) {
+            assertTrue(row.next() && row.getBoolean(1));
+        }
     }
 
     private String failureWith(Path keys, String certificate, String key) {

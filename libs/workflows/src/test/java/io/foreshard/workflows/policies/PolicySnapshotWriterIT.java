@@ -53,6 +53,7 @@ class PolicySnapshotWriterIT {
     private final ForeshardConfiguration configuration = ConfigurationDocument.empty(Path.of("."))
             .set("regions", List.of("eu"))
             .set("kafka.bootstrapServers", List.of("unused.invalid:9092"))
+            .set("kafka.securityProtocol", "plaintext")
             .set("etcd.endpoints", List.of("127.0.0.1:" + etcdServer.port()))
             .set("partitions.eu-1.region", "eu")
             .set("partitions.eu-1.kind", "redis")
