@@ -6,9 +6,15 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.foreshard.configuration.document.ConfigurationDocument;
 import io.foreshard.schemas.AccessAnomaly;
+import io.foreshard.schemas.CustomerQuery;
+import io.foreshard.schemas.CustomerReport;
 import io.foreshard.schemas.DeadLetter;
+import io.foreshard.schemas.MapScope;
 import io.foreshard.schemas.MobilityScore;
+import io.foreshard.schemas.QueryKind;
 import io.foreshard.schemas.ScoreTrigger;
+import io.foreshard.schemas.ShardMapChange;
+import io.foreshard.schemas.codec.RecordCodec;
 import io.foreshard.schemas.codec.Topic;
 import io.foreshard.servers.KafkaServer;
 import io.foreshard.servers.SharedKafka;
@@ -22,9 +28,17 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
+import java.util.UUID;
 import java.util.function.Predicate;
 import org.apache.flink.api.common.JobID;
 import org.apache.flink.api.common.JobStatus;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.RecordsToDelete;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.ConfigResource;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -159,6 +173,86 @@ class AnalyzerIT {
         }
     }
 
+    @Test
+    void aJobDropsWhatRecordsWouldHaveRemovedThatKafkaDeletedWhileItWasDown() throws Exception {
+        try (TestTopics topics = TestTopics.create(kafka.bootstrapServers(), "gap.", Map.of(Topic.SHARD_MAP, 1));
+                var reports = topics.tail(Topic.CUSTOMER_REPORTS, CustomerReport.class);
+                Admin admin = Admin.create(Map.of("bootstrap.servers", kafka.bootstrapServers()))) {
+            ShardMapChange entry = ShardMapChange.newBuilder()
+                    .setScope(MapScope.ITEM)
+                    .setCustomerId("anna")
+                    .setItemId("cart")
+                    .setPartition("eu-west-1")
+                    .setEpoch(7)
+                    .setRevision(7)
+                    .build();
+            byte[] encoded = RecordCodec.of(ShardMapChange.class).encode(entry);
+            topics.write(Topic.SHARD_MAP, "i:anna:cart", encoded);
+            topics.write(Topic.ACCESS_LOGS, null, line("anna", "cart", System.currentTimeMillis(), "eu-west"));
+            JobID job = submit(topics, Map.of());
+            awaitHomes(topics, reports, List.of("eu-west-1"));
+            String savepoint = flink.stop(job, folder.resolve("gap"));
+
+            // The key is gone together with the record after it, as after the compaction of a tombstone.
+            topics.write(Topic.SHARD_MAP, "i:anna:cart", encoded);
+            deleteRecords(admin, "gap.shard-map");
+            job = submit(savepoint, topics, Map.of());
+            awaitHomes(topics, reports, List.of("us-east-1"));
+            savepoint = flink.stop(job, folder.resolve("gap"));
+
+            var unused = send(topics, QueryKind.ERASE);
+            deleteRecords(admin, "gap.customer-queries");
+            job = submit(savepoint, topics, Map.of());
+            awaitHomes(topics, reports, List.of());
+            flink.cancel(job);
+        }
+    }
+
+    private static void deleteRecords(Admin admin, String topic) throws Exception {
+        var policy = new AlterConfigOp(new ConfigEntry("cleanup.policy", "delete"), AlterConfigOp.OpType.SET);
+        admin.incrementalAlterConfigs(Map.of(new ConfigResource(ConfigResource.Type.TOPIC, topic), List.of(policy)))
+                .all()
+                .get();
+        var all = Map.of(new TopicPartition(topic, 0), RecordsToDelete.beforeOffset(-1));
+        // The broker applies the new policy a moment after the controller has confirmed it.
+        Eventually.holds(
+                SECONDS,
+                () -> admin.deleteRecords(all)
+                        .all()
+                        .toCompletionStage()
+                        .handle((done, failure) -> failure == null)
+                        .toCompletableFuture()
+                        .join(),
+                () -> "the deletion of the records of " + topic);
+    }
+
+    /** Asks about Anna until the report has items with these homes. */
+    private static void awaitHomes(TestTopics topics, TestTopics.Tail<CustomerReport> reports, List<String> homes)
+            throws Exception {
+        Set<String> asked = new TreeSet<>();
+        Eventually.holds(
+                SECONDS.multipliedBy(6),
+                () -> {
+                    asked.add(send(topics, QueryKind.EXPLAIN));
+                    return reports.read().stream()
+                            .filter(report -> asked.contains(report.getQueryId()))
+                            .anyMatch(report -> homes.equals(report.getDemands().stream()
+                                    .map(demand -> demand.getScore().getHomePartition())
+                                    .toList()));
+                },
+                () -> "the homes " + homes);
+    }
+
+    private static String send(TestTopics topics, QueryKind kind) throws Exception {
+        CustomerQuery query =
+                new CustomerQuery(UUID.randomUUID().toString(), kind, "anna", null, System.currentTimeMillis());
+        topics.write(
+                Topic.CUSTOMER_QUERIES,
+                "anna",
+                RecordCodec.of(CustomerQuery.class).encode(query));
+        return query.getId();
+    }
+
     /** The job counts the accesses of an old log's hour together, so an anomaly is compared by its hour and not by the access that raised it. */
     @Test
     void theJobAndTheCommandAnalyzeAgreeOnALogThatArimaForecasts() throws Exception {
@@ -243,12 +337,17 @@ class AnalyzerIT {
     }
 
     private static JobID submit(TestTopics topics, Map<String, ?> settings) throws Exception {
+        return submit(null, topics, settings);
+    }
+
+    private static JobID submit(@Nullable String savepoint, TestTopics topics, Map<String, ?> settings)
+            throws Exception {
         ConfigurationDocument document = TestConfiguration.document(folder, kafka.bootstrapServers());
         document.set("kafka.topicPrefix", topics.prefix());
         document.set("analyzer.checkpointInterval", Duration.ofMillis(500));
         settings.forEach(document::set);
         Path file = folder.resolve(topics.prefix() + "yaml");
         document.write(file);
-        return flink.submit(AccessPatternAnalyzer.class, "--config", file.toString());
+        return flink.submit(savepoint, AccessPatternAnalyzer.class, "--config", file.toString());
     }
 }

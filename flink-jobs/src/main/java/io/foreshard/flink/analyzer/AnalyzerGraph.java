@@ -12,6 +12,7 @@ import io.foreshard.flink.topics.JobWiring;
 import io.foreshard.flink.topics.LocalSecrets;
 import io.foreshard.flink.topics.RecordSink;
 import io.foreshard.flink.topics.RecordSource;
+import io.foreshard.flink.topics.TopicProbe;
 import io.foreshard.flink.wire.LogCounts;
 import io.foreshard.flink.wire.MapChanges;
 import io.foreshard.flink.wire.Received;
@@ -44,7 +45,7 @@ public final class AnalyzerGraph {
     /** Builds the job. */
     public static void connect(JobWiring wiring) {
         AnalyzerSettings settings = settings(wiring.configuration());
-        SingleOutputStreamOperator<Received<ShardMapChange>> map = wiring.read(
+        SingleOutputStreamOperator<Received<ShardMapChange>> map = wiring.readWithGaps(
                 RecordSource.of(ShardMapChange.class, Topic.SHARD_MAP).checkedBy(new MapCheck()));
         SingleOutputStreamOperator<Received<AnalyzerParameters>> parameters =
                 wiring.read(RecordSource.of(AnalyzerParameters.class, Topic.ANALYZER_PARAMETERS)
@@ -66,7 +67,8 @@ public final class AnalyzerGraph {
             SingleOutputStreamOperator<Received<AnalyzerParameters>> parameters,
             JobWiring wiring,
             AnalyzerSettings settings) {
-        SingleOutputStreamOperator<CustomerQuery> queries = Queries.read(wiring);
+        Queries.Streams queries = Queries.read(wiring);
+        TopicProbe mapTopic = wiring.probe(Topic.SHARD_MAP);
         SingleOutputStreamOperator<CustomerInput> accesses = received.process(new AccessCounting(settings.windowSize()))
                 .returns(CustomerInputCodec.TYPE)
                 .name("accesses")
@@ -75,12 +77,16 @@ public final class AnalyzerGraph {
         wiring.unbuffered(accesses);
         DataStream<Directive> ticks = accesses.getSideOutput(AccessCounting.TICKS);
         SingleOutputStreamOperator<MobilityScore> scores = accesses.union(
-                        wiring.unbuffered(entries(map)), wiring.unbuffered(signals(queries)))
+                        wiring.unbuffered(entries(map)), wiring.unbuffered(signals(queries.ofCustomers())))
                 .keyBy(CustomerInput::customerId, Types.STRING)
-                .connect(ticks.union(wiring.unbuffered(rules(map)), wiring.unbuffered(published(parameters)))
+                .connect(ticks.union(
+                                wiring.unbuffered(rules(map)),
+                                wiring.unbuffered(published(parameters)),
+                                wiring.unbuffered(losses(queries.ofAll())))
                         .broadcast(DirectiveState.states()))
                 .process(
-                        new ItemAnalysis(settings, HomeSource.of(wiring.configuration())),
+                        new ItemAnalysis(
+                                settings, HomeSource.of(wiring.configuration()), mapTopic::keys, StateLimits.DEFAULT),
                         RecordType.ofRecord(MobilityScore.class))
                 .name("item analysis")
                 .uid("item-analysis");
@@ -191,17 +197,29 @@ public final class AnalyzerGraph {
                 .uid("query-signals");
     }
 
+    private static SingleOutputStreamOperator<Directive> losses(SingleOutputStreamOperator<CustomerQuery> ofAll) {
+        return ofAll.map(query -> (Directive) new Directive.LostQueries(query.getTimestamp()), DirectiveCodec.TYPE)
+                .name("query losses")
+                .setParallelism(ofAll.getParallelism())
+                .uid("query-losses");
+    }
+
     private static boolean isEntry(ShardMapChange change) {
         return change.getScope() == MapScope.ITEM || change.getScope() == MapScope.CUSTOMER;
     }
 
     private static SingleOutputStreamOperator<Directive> rules(
             SingleOutputStreamOperator<Received<ShardMapChange>> map) {
-        return map.filter(change -> !change.tombstone() && change.value().getScope() == MapScope.RULE)
+        return map.filter(change ->
+                        change.isGap() || (!change.tombstone() && change.value().getScope() == MapScope.RULE))
                 .name("map rules")
                 .setParallelism(map.getParallelism())
                 .uid("map-rules")
-                .map(change -> (Directive) new Directive.Rule(change.value()), DirectiveCodec.TYPE)
+                .map(
+                        change -> change.isGap()
+                                ? new Directive.LostMapChanges()
+                                : (Directive) new Directive.Rule(change.value()),
+                        DirectiveCodec.TYPE)
                 .name("rules")
                 .setParallelism(map.getParallelism())
                 .uid("rules");

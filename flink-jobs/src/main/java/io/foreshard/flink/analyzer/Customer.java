@@ -212,12 +212,17 @@ final class Customer {
         dues = new ListedDueTimes(Map.of());
         store.items.clear();
         store.index.clear();
+        for (ShardMapChange entry : entries()) {
+            forgetIfRemoved(entry);
+        }
+    }
+
+    /** Returns the latest change of each entry that is known, those of the items first. */
+    List<ShardMapChange> entries() throws Exception {
         List<ShardMapChange> entries = new ArrayList<>();
         store.itemEntries.values().forEach(entries::add);
         Optional.ofNullable(store.entry.value()).ifPresent(entries::add);
-        for (ShardMapChange entry : entries) {
-            forgetIfRemoved(entry);
-        }
+        return entries;
     }
 
     /** Drops the entry that a change is about if it has left the shard map. */

@@ -12,6 +12,12 @@ sealed interface Directive {
     /** What operators published. */
     record Parameters(AnalyzerParameters parameters) implements Directive {}
 
+    /** Kafka has deleted queries from before this clock time unread, and they may have erased any customer. */
+    record LostQueries(long untilMillis) implements Directive {}
+
+    /** Kafka has deleted records of the shard map unread, and they may have been removals. */
+    record LostMapChanges() implements Directive {}
+
     /** Time passes: it comes about once per second. */
     record Tick() implements Directive {}
 }

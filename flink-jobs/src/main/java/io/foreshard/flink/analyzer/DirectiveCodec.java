@@ -18,6 +18,8 @@ record DirectiveCodec() implements ValueCodec<Directive> {
     private static final int TICK = 0;
     private static final int RULE = 1;
     private static final int PARAMETERS = 2;
+    private static final int LOST_QUERIES = 3;
+    private static final int LOST_MAP_CHANGES = 4;
 
     private static final TypeSerializer<ShardMapChange> RULE_SERIALIZER =
             RecordType.ofRecord(ShardMapChange.class).serializer();
@@ -32,6 +34,11 @@ record DirectiveCodec() implements ValueCodec<Directive> {
         } else if (directive instanceof Directive.Parameters given) {
             out.writeByte(PARAMETERS);
             PARAMETERS_SERIALIZER.serialize(given.parameters(), out);
+        } else if (directive instanceof Directive.LostQueries lost) {
+            out.writeByte(LOST_QUERIES);
+            out.writeLong(lost.untilMillis());
+        } else if (directive instanceof Directive.LostMapChanges) {
+            out.writeByte(LOST_MAP_CHANGES);
         } else {
             out.writeByte(TICK);
         }
@@ -44,7 +51,9 @@ record DirectiveCodec() implements ValueCodec<Directive> {
             case TICK -> new Directive.Tick();
             case RULE -> new Directive.Rule(RULE_SERIALIZER.deserialize(in));
             case PARAMETERS -> new Directive.Parameters(PARAMETERS_SERIALIZER.deserialize(in));
-            default -> throw new IOException("directive of kind " + kind + ": expected 0 to " + PARAMETERS);
+            case LOST_QUERIES -> new Directive.LostQueries(in.readLong());
+            case LOST_MAP_CHANGES -> new Directive.LostMapChanges();
+            default -> throw new IOException("directive of kind " + kind + ": expected 0 to " + LOST_MAP_CHANGES);
         };
     }
 }

@@ -18,7 +18,11 @@ import io.foreshard.schemas.CustomerReport;
 import io.foreshard.schemas.MobilityScore;
 import io.foreshard.schemas.QueryKind;
 import io.foreshard.schemas.ReportingJob;
+import io.foreshard.schemas.ShardMapChange;
+import io.foreshard.schemas.codec.RecordKeys;
+import java.io.Serializable;
 import java.util.List;
+import java.util.function.Predicate;
 import org.apache.flink.api.common.functions.OpenContext;
 import org.apache.flink.api.common.state.ListState;
 import org.apache.flink.api.common.state.ListStateDescriptor;
@@ -54,6 +58,7 @@ final class ItemAnalysis extends KeyedBroadcastProcessFunction<String, CustomerI
 
     private final AnalyzerSettings settings;
     private final HomeSource homes;
+    private final MapKeys mapKeys;
     private final StateLimits limits;
     private transient ListState<RegionSnapshot> profileState;
     private transient RegionProfiles profiles;
@@ -66,11 +71,14 @@ final class ItemAnalysis extends KeyedBroadcastProcessFunction<String, CustomerI
     private transient UntimedCustomers untimed;
     private transient UpgradePass upgrade;
 
-    ItemAnalysis(AnalyzerSettings settings, HomeSource homes) {
-        this(settings, homes, StateLimits.DEFAULT);
+    /** Reads which keys the topic {@code shard-map} has at present. */
+    interface MapKeys extends Serializable {
+
+        Predicate<byte[]> read();
     }
 
-    ItemAnalysis(AnalyzerSettings settings, HomeSource homes, StateLimits limits) {
+    ItemAnalysis(AnalyzerSettings settings, HomeSource homes, MapKeys mapKeys, StateLimits limits) {
+        this.mapKeys = mapKeys;
         this.settings = settings;
         this.homes = homes;
         this.limits = limits;
@@ -193,9 +201,45 @@ final class ItemAnalysis extends KeyedBroadcastProcessFunction<String, CustomerI
                     context,
                     Customer.AGENDA,
                     withoutTimer(context, out, visit -> visit.catchUp(directives.revision())));
+        } else if (directive instanceof Directive.LostQueries lost) {
+            eraseAll(lost.untilMillis(), context, out);
+        } else if (directive instanceof Directive.LostMapChanges) {
+            removeLostEntries(context, out);
         } else if (directive instanceof Directive.Tick) {
             closeWindowsWithoutTimer(context, out);
         }
+    }
+
+    /** The timers cannot be deleted from here. They find nothing when they fire. */
+    private void eraseAll(long untilMillis, Context context, Collector<MobilityScore> out) throws Exception {
+        erasures.add(
+                ErasureMemory.EVERYBODY,
+                settings.timeScale().toEventMillis(untilMillis),
+                context.currentProcessingTime());
+        visitAll(context, withoutTimer(context, out, visit -> {
+            visit.customer().erase();
+            untimed.remove();
+        }));
+    }
+
+    /** Every entry in the state came from the topic before this reading of it. If the topic lacks its key now, Kafka has dropped its tombstone. */
+    private void removeLostEntries(Context context, Collector<MobilityScore> out) throws Exception {
+        Predicate<byte[]> isInTopic = mapKeys.read();
+        visitAll(context, withoutTimer(context, out, visit -> {
+            for (ShardMapChange entry : visit.customer().entries()) {
+                byte[] key = RecordKeys.of(entry);
+                if (!isInTopic.test(key)) {
+                    visit.onMapChange(RecordKeys.removalOf(key).orElseThrow());
+                }
+            }
+        }));
+    }
+
+    /** This is no bounded step, because no checkpoint may come between a gap and its end. It happens only after a long outage. */
+    private static void visitAll(Context context, BoundedVisits.CustomerWork work) throws Exception {
+        context.applyToKeyedState(Customer.AGENDA, (customerId, agenda) -> {
+            int unused = work.visit(customerId);
+        });
     }
 
     private void closeWindowsWithoutTimer(Context context, Collector<MobilityScore> out) throws Exception {

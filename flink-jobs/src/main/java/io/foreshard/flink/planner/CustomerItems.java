@@ -141,8 +141,14 @@ final class CustomerItems {
         if (set != null) {
             timers.deleteEventTimeTimer(set);
         }
+        itemTimers.deleteTimers(timers);
+        clearWithoutTimers();
+    }
+
+    /** Leaves the timers, which find nothing when they fire. */
+    void clearWithoutTimers() throws Exception {
         nextSweep.clear();
-        itemTimers.clear(timers);
+        itemTimers.clear();
         count.clear();
         recentIds.clear();
         advised.remove();

@@ -96,8 +96,11 @@ final class ItemTimers {
         return names;
     }
 
-    void clear(TimerService timers) throws Exception {
+    void deleteTimers(TimerService timers) throws Exception {
         firstItems.keys().forEach(timers::deleteEventTimeTimer);
+    }
+
+    void clear() {
         firstItems.clear();
         links.clear();
     }

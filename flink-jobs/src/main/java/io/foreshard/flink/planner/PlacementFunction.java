@@ -129,6 +129,9 @@ final class PlacementFunction
     @Override
     public void processBroadcastElement(PlannerRecord record, Context context, Collector<MigrationRequest> out)
             throws Exception {
+        if (record.value() instanceof CustomerQuery ofAll) {
+            eraseAll(ofAll, context);
+        }
         demands.put(record);
         upgrade.runIfDue(
                 context,
@@ -141,6 +144,17 @@ final class PlacementFunction
         if (mode(Instant.ofEpochMilli(watermark), context.currentProcessingTime()) == DecisionEmitter.Mode.ACT) {
             items.advised().step(context, customer -> reviewAdvice(customer, context, out));
         }
+    }
+
+    /** This is no bounded step, because no checkpoint may come between a gap in the queries and its end. It happens only after a long outage. */
+    private void eraseAll(CustomerQuery query, Context context) throws Exception {
+        long eventMillis = settings.timeScale().toEventMillis(query.getTimestamp());
+        erasures.add(query.getCustomerId(), eventMillis, context.currentProcessingTime());
+        context.applyToKeyedState(CustomerItems.countDescriptor(), (customerId, count) -> {
+            cache.setCurrentKey(customerId);
+            items.clearWithoutTimers();
+        });
+        context.applyToKeyedState(moves.descriptor(), (customerId, ofCustomer) -> ofCustomer.clear());
     }
 
     /**

@@ -77,15 +77,17 @@ public final class PlannerGraph {
 
     private SingleOutputStreamOperator<MigrationRequest> placement(
             DataStream<MigrationEvent> migrations, DataStream<PlannerRecord> policies) {
-        DataStream<PlannerRecord> demands =
-                policies.union(wiring.unbuffered(wrapped(values(PlannerSources.statuses()), "statuses")));
+        Queries.Streams queries = Queries.read(wiring);
+        DataStream<PlannerRecord> demands = policies.union(
+                wiring.unbuffered(wrapped(values(PlannerSources.statuses()), "statuses")),
+                wiring.unbuffered(wrapped(queries.ofAll(), "lost queries")));
         DataStream<PlannerRecord> records = wiring.unbuffered(timed(values(PlannerSources.runs()), "runs"))
                 .union(
                         wiring.unbuffered(timed(values(PlannerSources.scores()), "scores")),
                         wiring.unbuffered(timed(values(PlannerSources.anomalies()), "anomalies")),
                         wiring.unbuffered(timed(itemChanges(), "shard map")),
                         wiring.unbuffered(timed(migrations, "migrations")),
-                        wiring.unbuffered(wrapped(Queries.read(wiring), "queries")));
+                        wiring.unbuffered(wrapped(queries.ofCustomers(), "queries")));
         return records.keyBy(PlannerRecord::customerId, Types.STRING)
                 .connect(demands.broadcast(PlacementConstraintsState.POLICIES, PlacementConstraintsState.STATUSES))
                 .process(

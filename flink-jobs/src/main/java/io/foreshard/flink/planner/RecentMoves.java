@@ -22,15 +22,19 @@ final class RecentMoves {
 
     static final int MAX_MOVES = 10;
 
+    private final MapStateDescriptor<String, MigrationEvent> descriptor;
     private final MapState<String, MigrationEvent> byMigration;
 
     /** @param timeToLive clock time */
     RecentMoves(RuntimeContext context, Duration timeToLive) {
-        MapStateDescriptor<String, MigrationEvent> descriptor =
-                new MapStateDescriptor<>("recent-moves", Types.STRING, RecordType.ofRecord(MigrationEvent.class));
+        descriptor = new MapStateDescriptor<>("recent-moves", Types.STRING, RecordType.ofRecord(MigrationEvent.class));
         descriptor.enableTimeToLive(
                 StateTtlConfig.newBuilder(timeToLive).cleanupFullSnapshot().build());
         byMigration = context.getMapState(descriptor);
+    }
+
+    MapStateDescriptor<String, MigrationEvent> descriptor() {
+        return descriptor;
     }
 
     /** Keeps the event if it is an outcome. A request that is delivered again is refused as a repeat, so a refusal replaces nothing. */

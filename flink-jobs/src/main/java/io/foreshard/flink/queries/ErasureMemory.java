@@ -21,6 +21,11 @@ import org.slf4j.LoggerFactory;
  */
 public final class ErasureMemory {
 
+    /** No customer has this id. Its erasure counts for all of them. */
+    public static final String EVERYBODY = "";
+
+    private static final long HASH_OF_EVERYBODY = StableHash.of(EVERYBODY);
+
     /** The least clock time for which an erasure is remembered. */
     static final Duration MEMORY = Duration.ofDays(1);
 
@@ -87,12 +92,19 @@ public final class ErasureMemory {
 
     /** Returns the event time up to which the customer is erased, or {@link Long#MIN_VALUE} if it is not. */
     public long erasedUpTo(String customerId) {
-        Erasure erasure = byHash.isEmpty() ? null : byHash.get(StableHash.of(customerId));
+        return byHash.isEmpty()
+                ? Long.MIN_VALUE
+                : Math.max(erasedUpTo(StableHash.of(customerId)), erasedUpTo(HASH_OF_EVERYBODY));
+    }
+
+    private long erasedUpTo(long hash) {
+        Erasure erasure = byHash.get(hash);
         return erasure == null ? Long.MIN_VALUE : erasure.eventMillis();
     }
 
+    /** Whether this very customer was erased. */
     public boolean contains(String customerId) {
-        return erasedUpTo(customerId) != Long.MIN_VALUE;
+        return !byHash.isEmpty() && byHash.containsKey(StableHash.of(customerId));
     }
 
     /** Forgets old erasures and stores the others. They form one element, since each element of such a state takes room in the job manager. */

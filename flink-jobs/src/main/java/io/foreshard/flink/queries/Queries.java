@@ -41,22 +41,47 @@ public final class Queries {
 
     private Queries() {}
 
-    /** Returns all queries. They have no event time. */
-    public static SingleOutputStreamOperator<CustomerQuery> read(JobWiring wiring) {
+    /**
+     * The queries have no event time.
+     *
+     * @param ofCustomers each about one customer
+     * @param ofAll for queries that Kafka has deleted unread, an erasure of {@linkplain ErasureMemory#EVERYBODY everybody}, since nothing shows whom they have erased
+     */
+    public record Streams(
+            SingleOutputStreamOperator<CustomerQuery> ofCustomers, SingleOutputStreamOperator<CustomerQuery> ofAll) {}
+
+    public static Streams read(JobWiring wiring) {
         SingleOutputStreamOperator<Received<CustomerQuery>> received =
-                wiring.read(RecordSource.of(CustomerQuery.class, Topic.CUSTOMER_QUERIES)
+                wiring.readWithGaps(RecordSource.of(CustomerQuery.class, Topic.CUSTOMER_QUERIES)
                         .checkedBy(query ->
                                 ItemId.violation(query.getCustomerId(), Objects.toString(query.getItemId(), "any"))));
+        FlatMapFunction<Received<CustomerQuery>, CustomerQuery> lost = (record, out) -> {
+            if (record.isGap()) {
+                out.collect(new CustomerQuery(
+                        "",
+                        QueryKind.ERASE,
+                        ErasureMemory.EVERYBODY,
+                        null,
+                        record.position().timestampMillis()));
+            }
+        };
         FlatMapFunction<Received<CustomerQuery>, CustomerQuery> value = (record, out) -> {
             if (!record.tombstone()) {
                 out.collect(record.value());
             }
         };
-        return received.flatMap(value)
+        return new Streams(unpacked(received, value, "queries"), unpacked(received, lost, "lost-queries"));
+    }
+
+    private static SingleOutputStreamOperator<CustomerQuery> unpacked(
+            DataStream<Received<CustomerQuery>> received,
+            FlatMapFunction<Received<CustomerQuery>, CustomerQuery> unpacking,
+            String name) {
+        return received.flatMap(unpacking)
                 .returns(RecordType.ofRecord(CustomerQuery.class))
-                .name("queries")
+                .name(name)
                 .setParallelism(received.getParallelism())
-                .uid("queries");
+                .uid(name);
     }
 
     /** Publishes reports, each with its job's options and time of submission. Somebody is waiting for them, so they never wait for a checkpoint. */

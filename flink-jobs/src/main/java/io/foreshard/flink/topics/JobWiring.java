@@ -132,6 +132,26 @@ public final class JobWiring {
 
     /** The good records of a topic; the others go to the dead letters. */
     public <T extends SpecificRecord> SingleOutputStreamOperator<Received<T>> read(RecordSource<T> source) {
+        KafkaSource<Incoming<T>> kafka = kafkaSource(source);
+        return accepted(source, source.timingOrNull() == null ? kafka : new BatchedSource<>(kafka));
+    }
+
+    /** The same for a topic without event time whose records remove state. A restored job first gets a {@linkplain Received#gap gap} if it has missed some. */
+    public <T extends SpecificRecord> SingleOutputStreamOperator<Received<T>> readWithGaps(RecordSource<T> source) {
+        return accepted(
+                source,
+                new GapWatch<>(
+                        kafkaSource(source),
+                        probe(source.topic()),
+                        source.topic().compacted()));
+    }
+
+    public TopicProbe probe(Topic topic) {
+        return new TopicProbe(Map.copyOf(client), configuration.kafka().name(topic));
+    }
+
+    private <T extends SpecificRecord> SingleOutputStreamOperator<Received<T>> accepted(
+            RecordSource<T> source, Source<Incoming<T>, ?, ?> kafka) {
         String name = source.topic().topicName();
         RecordSource.Timing<T> timing = source.timingOrNull();
         WatermarkStrategy<Incoming<T>> watermarks = timing == null
@@ -142,9 +162,7 @@ public final class JobWiring {
                         configuration.timeScale(),
                         Clock.systemUTC(),
                         configuration.analyzer().catchUpBound());
-        KafkaSource<Incoming<T>> kafka = kafkaSource(source);
-        DataStream<Incoming<T>> incoming =
-                stream(source, timing == null ? kafka : new BatchedSource<>(kafka), watermarks);
+        DataStream<Incoming<T>> incoming = stream(source, kafka, watermarks);
         SingleOutputStreamOperator<Received<T>> accepted = incoming.process(
                         new AcceptRecords<>(job, timing, configuration.timeScale()))
                 .returns(ReceivedCodec.typeOf(source.type()))

@@ -19,6 +19,7 @@ public record Received<T>(
         long timeToLiveMillis,
         CopyHeader copy) {
 
+    private static final long GAP = -2;
     private static final RecordPosition NOWHERE = new RecordPosition("", -1, -1, -1);
 
     /** A record without headers. */
@@ -33,6 +34,19 @@ public record Received<T>(
 
     public boolean isEndOfBatch() {
         return position.partition() < 0;
+    }
+
+    /**
+     * No record: Kafka has deleted records of this partition that the job had not read, see {@code GapWatch}. It passes for a tombstone without a key.
+     *
+     * @param untilMillis a clock time before which they were written
+     */
+    public static <T> Received<T> gap(String topic, int partition, long untilMillis) {
+        return new Received<>(new RecordPosition(topic, partition, GAP, untilMillis), null, null);
+    }
+
+    public boolean isGap() {
+        return position.offset() == GAP;
     }
 
     /** Whether the key was deleted from a compacted topic. */

@@ -1,5 +1,7 @@
 package io.foreshard.flink.analyzer;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.foreshard.analysis.AccessSegment;
 import io.foreshard.analysis.AnalyzerSettings;
 import io.foreshard.configuration.ForeshardConfiguration;
@@ -45,6 +47,9 @@ public final class AnalysisHarness implements AutoCloseable {
 
     static final long HOUR = 3_600_000;
     static final StateLimits NO_CACHE = StateLimits.DEFAULT.caching(0);
+
+    /** The topic of the shard map still has the keys that contain this, and no others. */
+    static final String STILL_MAPPED = "kept";
 
     /** A whole hour, and midnight. */
     public static final long START = 20_000L * 24 * HOUR;
@@ -113,7 +118,11 @@ public final class AnalysisHarness implements AutoCloseable {
         AnalyzerSettings given = AnalyzerSettings.of(configuration);
         var harness = new KeyedTwoInputStreamOperatorTestHarness<String, CustomerInput, Directive, MobilityScore>(
                 new CoBroadcastWithKeyedOperator<>(
-                        new ItemAnalysis(given, HomeSource.of(configuration), limits),
+                        new ItemAnalysis(
+                                given,
+                                HomeSource.of(configuration),
+                                () -> key -> new String(key, UTF_8).contains(STILL_MAPPED),
+                                limits),
                         List.of(DirectiveState.states())),
                 CustomerInput::customerId,
                 null,
@@ -212,6 +221,11 @@ public final class AnalysisHarness implements AutoCloseable {
     /** The source's sign that time passes. */
     AnalysisHarness tick() throws Exception {
         harness.processElement2(new StreamRecord<>(new Directive.Tick()));
+        return this;
+    }
+
+    AnalysisHarness direct(Directive directive) throws Exception {
+        harness.processElement2(new StreamRecord<>(directive));
         return this;
     }
 

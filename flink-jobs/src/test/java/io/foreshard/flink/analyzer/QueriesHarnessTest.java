@@ -16,6 +16,8 @@ import io.foreshard.schemas.ObservedDemand;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** The analyzer tells what it has counted of a customer, and forgets a customer that is erased. */
@@ -110,6 +112,46 @@ class QueriesHarnessTest {
 
             assertEquals(0, harness.stateEntries());
             assertEquals(0, harness.timers());
+        }
+    }
+
+    @Test
+    void afterLostQueriesNoCustomerKeepsStateOrComesBackFromALateLog() throws Exception {
+        try (AnalysisHarness harness = used(AnalysisHarness.open(DEFAULTS))) {
+            harness.direct(new Directive.LostQueries(START + 2 * HOUR + 10))
+                    .access("alice", "doc", "eu-west", START + HOUR);
+            assertEquals(0, harness.stateEntries());
+
+            harness.reach(START + 100 * 24 * HOUR);
+            assertEquals(0, harness.stateEntries());
+            assertEquals(0, harness.timers());
+            assertEquals(
+                    1,
+                    harness.access("alice", "doc", "eu-west", START + 100 * 24 * HOUR)
+                            .ask(EXPLAIN, "alice")
+                            .getItemCount());
+        }
+    }
+
+    @Test
+    void afterLostMapChangesOnlyTheEntriesThatTheTopicStillHasCount() throws Exception {
+        try (AnalysisHarness harness = used(AnalysisHarness.openOnDisk(DEFAULTS))) {
+            String kept = AnalysisHarness.STILL_MAPPED;
+            harness.map(MapScope.ITEM, "alice", "doc", "us-east-1", 5)
+                    .map(MapScope.ITEM, "alice", kept, "us-east-1", 6)
+                    .map(MapScope.CUSTOMER, "bob", null, "us-east-1", 7)
+                    .direct(new Directive.LostMapChanges())
+                    .access("alice", kept, "eu-west", START + 2 * HOUR)
+                    .access("bob", "cart", "eu-west", START + 2 * HOUR);
+
+            assertEquals(
+                    Map.of("doc", "eu-west-1", kept, "us-east-1", "cart", "eu-west-1"),
+                    Stream.concat(
+                                    harness.ask(EXPLAIN, "alice").getDemands().stream(),
+                                    harness.ask(EXPLAIN, "bob").getDemands().stream())
+                            .collect(Collectors.toMap(
+                                    ItemDemand::getItemId,
+                                    demand -> demand.getScore().getHomePartition())));
         }
     }
 

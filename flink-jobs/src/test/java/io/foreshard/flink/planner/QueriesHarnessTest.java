@@ -11,6 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.foreshard.core.ItemId;
 import io.foreshard.flink.TestCustomers;
 import io.foreshard.flink.Turns;
+import io.foreshard.flink.queries.ErasureMemory;
 import io.foreshard.schemas.AccessRun;
 import io.foreshard.schemas.CustomerQuery;
 import io.foreshard.schemas.ItemStanding;
@@ -84,6 +85,26 @@ class QueriesHarnessTest {
             assertEquals("eu-west", standing.getHomeRegion());
             assertEquals(0.02, standing.getScoreThreshold());
             assertNull(standing.getMovedAt());
+        }
+    }
+
+    @Test
+    void afterLostQueriesNoCustomerKeepsStateOrComesBackFromAnOldRun() throws Exception {
+        try (PlacementHarness harness = visit(usedAtHome(DEFAULTS, DOC), DOC)) {
+            harness.give(outcome(harness.requests().get(0), MigrationState.COMMITTED, VISIT));
+
+            harness.demand(PlannerRecord.of(
+                            new CustomerQuery("", ERASE, ErasureMemory.EVERYBODY, null, VISIT.toEpochMilli())))
+                    .give(run(DOC, "eu-west", MIDNIGHT, 2));
+            assertEquals(0, harness.stateEntries());
+
+            Instant later = VISIT.plusSeconds(400 * 86_400);
+            assertEquals(0, harness.reach(later).timers());
+            assertEquals(
+                    1,
+                    harness.give(run(DOC, "eu-west", later, 1))
+                            .ask(EXPLAIN, DOC.customerId())
+                            .getItemCount());
         }
     }
 
