@@ -267,6 +267,7 @@ class PolicyCommandIT {
             Outcome audit = run("policy", "violations");
             assertEquals(3, audit.code());
             assertTrue(audit.err().contains("UNKNOWN the cache of ap-south"), audit.err());
+            assertTrue(run("policy", "violations", "--json").out().contains("\"UNKNOWN the cache of ap-south"));
             succeed("policy", "violations", "--stores-only");
             assertTrue(run("check").out().contains("FAILED  cache of ap-south"));
         } finally {

@@ -1,29 +1,49 @@
 package io.foreshard.partitions;
 
 /**
- * A place outside the table groups that keeps data of a customer after an erasure, or may do so. Immutable.
+ * A place outside the table groups that keeps data of a customer, or may do so. Immutable.
  *
  * @param name that of a table with its schema, unless the kind says otherwise
  */
 public record Remnant(Kind kind, String name) {
 
+    /** The name is that of the table group. */
+    public static Remnant ofUnadopted(String group) {
+        return new Remnant(Kind.UNADOPTED, group);
+    }
+
     public enum Kind {
         /** A table has the customer in the group's key column. */
-        ROWS,
+        ROWS("these rows are in no table group; delete them yourself"),
         /** A materialized view has. */
-        VIEW_ROWS,
-        /** A row of the customer references the large object whose number is the name. */
-        LARGE_OBJECT,
+        VIEW_ROWS("a materialized view keeps its rows until you run REFRESH MATERIALIZED VIEW"),
+        /** An erased row referenced the large object whose number is the name, and that could not be unlinked. */
+        LARGE_OBJECT("the erased rows referenced them; call lo_unlink for each that no other row needs"),
         /** A table has the key column, and the owner of the group's tables may not read it. */
-        UNREADABLE,
+        UNREADABLE("the owner of the group's tables may not read it; grant that role SELECT"),
         /** A table has the key column, and row-level security may hide rows from that owner. */
-        HIDDEN,
+        HIDDEN("row-level security may hide rows from the owner of the group's tables; give that role BYPASSRLS"),
         /** A foreign table has the key column, or that column cannot be compared with an id. */
-        UNSEARCHABLE,
-        /** A materialized view may be computed from the group, and lacks the key column. */
-        DERIVED_VIEW,
-        /** The database has large objects whose customer is not known. */
-        UNASSIGNED_OBJECTS;
+        UNSEARCHABLE("it is a foreign table, or its key column holds no single id"),
+        /** A materialized view may be computed from customers' rows, lacks the key column, and is not known to be up to date. */
+        DERIVED_VIEW("this materialized view may be out of date; run REFRESH MATERIALIZED VIEW"),
+        /** The database has large objects that no column of the type oid is seen to name. */
+        UNASSIGNED_OBJECTS("no column of the type oid names some large objects; unlink those that you do not need"),
+        /** The configuration has the table group of this name, but Foreshard does not know its rows yet. */
+        UNADOPTED("the table group is not adopted; run foreshard tables set-up"),
+        /** A table group has rows under another spelling of the id. The name is that customer with the group. */
+        OTHER_SPELLING("that is how the key column spells this id; erase that customer too");
+
+        private final String remedy;
+
+        Kind(String remedy) {
+            this.remedy = remedy;
+        }
+
+        /** Why the data stays or cannot be seen, and what an operator does about it. */
+        public String remedy() {
+            return remedy;
+        }
 
         /** Whether data of the customer was seen there. */
         public boolean isSeen() {

@@ -12,6 +12,14 @@ import java.util.Optional;
  */
 public interface RowErasure {
 
+    /**
+     * What one partition has erased.
+     *
+     * @param largeObjects how many were unlinked
+     * @param keptObjects those that only the erased rows referenced, and that could not be unlinked
+     */
+    record ErasedRows(long rows, long largeObjects, List<Remnant> keptObjects) {}
+
     boolean isInstalled(String group);
 
     /** The customer's id as the key column prints it, or empty if the column can hold no such customer. */
@@ -19,6 +27,9 @@ public interface RowErasure {
 
     /** Whether the customer has rows or an owner record here. */
     boolean knows(ItemId item);
+
+    /** Whether the customer has rows here, in the tables or set aside. */
+    boolean hasRows(ItemId item);
 
     /** @throws StoreException BROKEN, with the way out, if deleting the customer's rows would fail or reach other rows */
     void requireErasable(ItemId item);
@@ -31,11 +42,11 @@ public interface RowErasure {
     boolean close(ItemId item, long epoch);
 
     /**
-     * Deletes the customer's rows, and returns how many there were.
+     * Deletes the customer's rows, and in the same transaction the large objects that no other row names.
      *
      * @throws StoreException BROKEN if the customer is no longer closed at this epoch, or as {@link #requireErasable} does
      */
-    long eraseRows(ItemId item, long closedAt);
+    ErasedRows eraseRows(ItemId item, long closedAt);
 
     /**
      * Makes this partition the customer's home, or has it name that home, if the customer is still closed at this epoch.
@@ -43,7 +54,4 @@ public interface RowErasure {
      * @return whether it is so now
      */
     boolean open(ItemId item, long closedAt, Home home);
-
-    /** What an erasure leaves of the customer outside all groups, or may leave. Only the customer's rows lead to its large objects, so ask first. */
-    List<Remnant> remnants(ItemId item);
 }

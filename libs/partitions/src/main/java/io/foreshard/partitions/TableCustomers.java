@@ -67,6 +67,8 @@ public interface TableCustomers {
     /** The installed groups that have a row of any customer here. */
     List<String> groupsWithRows();
 
+    RemnantSearch remnants();
+
     /** An estimate of the bytes in the rows of all groups, which may be about a minute old. */
     long bytes();
 

@@ -1,5 +1,6 @@
 package io.foreshard.cli.erase;
 
+import io.foreshard.cli.CheckedPlaces;
 import io.foreshard.cli.CommandFailure;
 import io.foreshard.cli.Confirmation;
 import io.foreshard.cli.DeploymentCommand;
@@ -9,6 +10,7 @@ import io.foreshard.core.store.StoreException;
 import io.foreshard.operations.OperationException;
 import io.foreshard.operations.OperationsJson;
 import io.foreshard.operations.Servers;
+import io.foreshard.operations.kafka.JobQueries;
 import io.foreshard.operations.steps.KeyStep;
 import io.foreshard.runtime.VisibleText;
 import io.foreshard.workflows.erasure.ErasurePlan;
@@ -19,6 +21,7 @@ import java.util.Optional;
 import java.util.TreeSet;
 import org.apache.kafka.common.KafkaException;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -33,17 +36,17 @@ import picocli.CommandLine.Parameters;
         },
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
-            "0:Erased.",
+            "0:Erased, and nothing is left.",
             "1:An error.",
             "2:Wrong use.",
             "3:No store knew this id, so check its spelling. Caches and jobs have forgotten it.",
-            "4:With --require-jobs: the data is erased, but a job has not confirmed that its state is."
+            "4:Something is left or may be, or a job has not answered. The record says what to do before you run it again."
         },
         footer = "%nExample: foreshard erase anna --yes --json > erasure.json")
 public final class EraseCommand extends DeploymentCommand {
 
     private static final int UNKNOWN_CUSTOMER = 3;
-    private static final int UNCONFIRMED = 4;
+    private static final int INCOMPLETE = 4;
     private static final int MAX_TIMEOUT_SECONDS = 600;
 
     @Parameters(paramLabel = "CUSTOMER", description = "The customer's id, which is no pattern")
@@ -61,8 +64,15 @@ public final class EraseCommand extends DeploymentCommand {
             description = "How long to wait for each of executors, sidecars and jobs; default: ${DEFAULT-VALUE}")
     private long timeoutSeconds = 10;
 
-    @Option(names = "--require-jobs", description = "Exit with 4 unless both jobs confirm the erasure")
-    private boolean requireJobs;
+    @Option(
+            names = "--jobs-gone",
+            paramLabel = "JOB",
+            split = ",",
+            description = "The analyzer, the planner or both will never run again, and their checkpoints are deleted")
+    private List<String> goneJobs = new ArrayList<>();
+
+    @Mixin
+    private CheckedPlaces checked = new CheckedPlaces();
 
     @Override
     protected int run() throws InterruptedException {
@@ -72,6 +82,10 @@ public final class EraseCommand extends DeploymentCommand {
         if (timeoutSeconds < 1 || timeoutSeconds > MAX_TIMEOUT_SECONDS) {
             throw wrongUse("--timeout " + timeoutSeconds + ": expected 1 to " + MAX_TIMEOUT_SECONDS);
         }
+        if (!JobQueries.JOBS.stream().map(JobQueries::nameOf).toList().containsAll(goneJobs)) {
+            throw wrongUse(
+                    "--jobs-gone " + VisibleText.of(String.join(",", goneJobs)) + ": expected analyzer or planner");
+        }
         try (Servers servers = new Servers(deployment.configuration(), deployment.region())) {
             ErasureRun erasure = new ErasureRun(deployment, servers, customer, Duration.ofSeconds(timeoutSeconds));
             if (!yes) {
@@ -80,17 +94,14 @@ public final class EraseCommand extends DeploymentCommand {
             // A conversion that ends during the erasure can give the customer further keys, so this is asked before.
             Optional<String> missed = missedKeys(servers);
             // The question may have waited for long, so the plan is made again.
-            ErasureRecord record = perform(erasure, plan(erasure));
+            ErasureRecord record = perform(erasure, plan(erasure), missed);
             if (json) {
                 out().println(OperationsJson.text(record));
             } else {
                 record.print(out());
             }
-            if (missed.isPresent()) {
-                throw new CommandFailure("keys may be left, so repeat the erasure later: " + missed.get());
-            }
-            if (requireJobs && !record.unconfirmed().isEmpty()) {
-                return UNCONFIRMED;
+            if (!record.complete()) {
+                return INCOMPLETE;
             }
             return record.known() ? 0 : UNKNOWN_CUSTOMER;
         }
@@ -112,9 +123,10 @@ public final class EraseCommand extends DeploymentCommand {
         }
     }
 
-    private static ErasureRecord perform(ErasureRun erasure, ErasurePlan plan) throws InterruptedException {
+    private ErasureRecord perform(ErasureRun erasure, ErasurePlan plan, Optional<String> missedKeys)
+            throws InterruptedException {
         try {
-            return erasure.perform(plan);
+            return erasure.perform(plan, checked::excuses, goneJobs, missedKeys);
         } catch (StoreException | ControlPlaneException | OperationException | KafkaException | CommandFailure e) {
             throw new CommandFailure(
                     "the erasure has not ended: " + e.getMessage()

@@ -13,15 +13,17 @@ import org.jspecify.annotations.Nullable;
  * What an erasure has done, as the command prints it. Immutable.
  *
  * @param known whether a store or the shard map knew the customer
+ * @param complete whether nothing was found, all places were searched, and all jobs have answered
  * @param interruptedRunAt when an earlier run began that did not end; what it had erased is not counted here
- * @param unconfirmed the jobs that have not answered, and may still have state of the customer
+ * @param unconfirmed the jobs that have run here and have not answered, so they may still have state of the customer
  * @param tablesWithRows the tables outside the groups in which rows of the customer were seen and stay, or which deny the look at them
- * @param largeObjects how many large objects the erased rows referenced; they stay
+ * @param largeObjects how many large objects of the erased rows could not be unlinked
  * @param notSearched the places in the databases of which it is unknown whether they keep data of the customer
  */
 public record ErasureRecord(
         String customer,
         boolean known,
+        boolean complete,
         Instant startedAt,
         Instant finishedAt,
         @Nullable Instant interruptedRunAt,
@@ -54,8 +56,9 @@ public record ErasureRecord(
         if (interruptedRunAt != null) {
             out.println("This completes a run of " + interruptedRunAt + ", whose counts are not included.");
         }
-        unconfirmed.forEach(
-                job -> out.println("UNKNOWN whether the " + job + " has erased its state: it has not answered."));
+        unconfirmed.forEach(job ->
+                out.println("UNKNOWN whether the " + job + " has erased its state: it has not answered. Start it and"
+                        + " run this command again. If it is gone for good, add --jobs-gone " + job + "."));
         int width = Stream.of(
                         erased.stream().map(Erased::place),
                         expires.stream().map(Expiring::place),
@@ -84,8 +87,11 @@ public record ErasureRecord(
         if (largeObjects > 0) {
             rest.add(" still has large objects");
         }
-        if (!notSearched.isEmpty()) {
-            rest.add(" may still have data in " + String.join(", ", notSearched));
+        List<String> unknown = Stream.concat(
+                        notSearched.stream(), unconfirmed.stream().map(job -> "the " + job))
+                .toList();
+        if (!unknown.isEmpty()) {
+            rest.add(" may still have data in " + String.join(", ", unknown));
         }
         return rest.isEmpty() ? " was erased" : String.join(", and", rest) + ". Its other data was deleted";
     }

@@ -9,18 +9,25 @@ import io.foreshard.core.store.StoreException;
 import io.foreshard.operations.Servers;
 import io.foreshard.operations.actions.KnownPolicies;
 import io.foreshard.operations.kafka.JobQueries;
+import io.foreshard.operations.status.JobTraces;
 import io.foreshard.operations.status.ServerChecks;
 import io.foreshard.partitions.AsyncPartitionStore;
+import io.foreshard.partitions.Remnant;
 import io.foreshard.partitions.redis.CachedCopies;
+import io.foreshard.schemas.ReportingJob;
 import io.foreshard.schemas.codec.Topic;
 import io.foreshard.workflows.erasure.CustomerErasure;
 import io.foreshard.workflows.erasure.ErasurePlan;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /** Takes the steps of an erasure on all servers, in the order that the package {@code workflows.erasure} explains. For one thread; blocks. */
 final class ErasureRun {
@@ -56,8 +63,19 @@ final class ErasureRun {
         return ErasurePlan.of(customer, servers.etcd(), stores);
     }
 
-    ErasureRecord perform(ErasurePlan plan) throws InterruptedException {
-        RecordWriter record = new RecordWriter(configuration, plan, Instant.now());
+    /**
+     * @param isChecked whether the operator has searched a place
+     * @param goneJobs the names of those that will never run again
+     * @param missedKeys why some keys may not belong to the customer yet
+     */
+    ErasureRecord perform(
+            ErasurePlan plan, Predicate<Remnant> isChecked, List<String> goneJobs, Optional<String> missedKeys)
+            throws InterruptedException {
+        RecordWriter record = new RecordWriter(configuration, plan, isChecked, Instant.now());
+        missedKeys.ifPresent(record::missedKeys);
+        Set<ReportingJob> awaitedJobs = JobQueries.JOBS.stream()
+                .filter(job -> !goneJobs.contains(JobQueries.nameOf(job)) && JobTraces.hasRun(servers, job))
+                .collect(Collectors.toSet());
         KnownPolicies.Content policies = new KnownPolicies(servers).read();
         if (!policies.unread().isEmpty()) {
             throw new CommandFailure(String.join("; ", policies.unread()));
@@ -86,9 +104,10 @@ final class ErasureRun {
                         record.cache(region, CachedCopies.erase(cache, deployment.region(), customer)));
         record.shardMap(topics.clearShardMap(plan, erasure.revision()));
         // Kafka has the query before the erasure ends, so a job gets it even if this process dies.
-        record.jobs(new JobQueries(servers, timeout).erase(customer));
+        record.jobs(new JobQueries(servers, timeout).erase(customer), awaitedJobs);
         erasure.openStores();
         erasure.finish();
+        plan.findRemnants(stores).forEach((partition, found) -> record.remnants(partition.name(), found));
         record.compaction(compaction);
         return record.finished(retention, Instant.now());
     }

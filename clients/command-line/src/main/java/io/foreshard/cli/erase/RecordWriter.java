@@ -7,6 +7,8 @@ import io.foreshard.configuration.DurationText;
 import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.Region;
+import io.foreshard.operations.kafka.JobQueries;
+import io.foreshard.partitions.Remnant;
 import io.foreshard.schemas.CustomerReport;
 import io.foreshard.schemas.PlacementPolicy;
 import io.foreshard.schemas.ReportingJob;
@@ -21,10 +23,12 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** Puts the results of an erasure's steps into words. For one thread. */
 final class RecordWriter {
@@ -41,8 +45,14 @@ final class RecordWriter {
     private final List<String> unconfirmed = new ArrayList<>();
     private final List<Staying> stays = new ArrayList<>();
     private final List<Staying> leftToOperator = new ArrayList<>();
+    private final Map<String, List<Remnant>> remnants = new TreeMap<>();
+    private final Predicate<Remnant> isChecked;
+    private List<String> unconverted = List.of();
 
-    RecordWriter(ForeshardConfiguration configuration, ErasurePlan plan, Instant startedAt) {
+    /** @param isChecked whether the operator has searched a place */
+    RecordWriter(
+            ForeshardConfiguration configuration, ErasurePlan plan, Predicate<Remnant> isChecked, Instant startedAt) {
+        this.isChecked = isChecked;
         this.configuration = configuration;
         this.plan = plan;
         this.startedAt = startedAt;
@@ -73,8 +83,12 @@ final class RecordWriter {
             stays.add(new Staying(place, "the id with a home and an epoch" + what, REFUSES_LATE_CALLS));
         });
         outcome.rows()
-                .forEach((group, rows) -> rows.forEach((partition, count) -> {
-                    erased.add(new Erased(partition.name(), "rows of " + group, count));
+                .forEach((group, rows) -> rows.forEach((partition, here) -> {
+                    erased.add(new Erased(partition.name(), "rows of " + group, here.rows()));
+                    if (here.largeObjects() > 0) {
+                        erased.add(new Erased(partition.name(), "large objects of " + group, here.largeObjects()));
+                    }
+                    remnants(partition.name(), here.keptObjects());
                     stays.add(new Staying(partition.name(), "the id in the fence of " + group, REFUSES_LATE_CALLS));
                 }));
         if (!outcome.items().isEmpty()) {
@@ -90,6 +104,22 @@ final class RecordWriter {
                     "when later commands replace them, or at SLOWLOG RESET",
                     null));
         }
+    }
+
+    void remnants(String place, List<Remnant> found) {
+        for (Remnant remnant : found) {
+            if (isChecked.test(remnant)) {
+                leftToOperator.add(
+                        new Staying(place, "any data in " + remnant.name(), "you have searched there yourself"));
+            } else {
+                remnants.computeIfAbsent(place, first -> new ArrayList<>()).add(remnant);
+            }
+        }
+    }
+
+    void missedKeys(String why) {
+        unconverted = List.of("long and binary keys");
+        stays.add(new Staying("stores", "keys may be left, so repeat the erasure later", why));
     }
 
     void changeLogs(Outcome outcome, Set<PartitionId> trimmed) {
@@ -146,19 +176,20 @@ final class RecordWriter {
         return configuration.kafka().name(Topic.SHARD_MAP);
     }
 
-    void jobs(Map<ReportingJob, CustomerReport> answers) {
-        for (ReportingJob job : List.of(ReportingJob.ANALYZER, ReportingJob.PLANNER)) {
-            String place = job.name().toLowerCase(Locale.ROOT);
+    /** @param awaited the jobs that may have state */
+    void jobs(Map<ReportingJob, CustomerReport> answers, Set<ReportingJob> awaited) {
+        for (ReportingJob job : JobQueries.JOBS) {
+            String place = JobQueries.nameOf(job);
             CustomerReport answer = answers.get(job);
-            if (answer == null) {
+            if (answer != null) {
+                erased.add(new Erased(place, "states of items", answer.getItemCount()));
+            } else if (awaited.contains(job)) {
                 unconfirmed.add(place);
                 expires.add(new Expiring(
                         place,
                         "its state of the customer",
-                        "it has not answered, and erases that when it reads the query",
+                        "it has not answered, and erases that when it runs again",
                         null));
-            } else {
-                erased.add(new Erased(place, "states of items", answer.getItemCount()));
             }
         }
         expires.add(new Expiring(
@@ -187,14 +218,15 @@ final class RecordWriter {
                     "when the server vacuums, recycles or rewrites them",
                     null));
         }
-        RemnantReport remnants = new RemnantReport(plan.remnants());
-        stays.addAll(remnants.stays());
         tablesLeft();
+        RemnantReport left = new RemnantReport(remnants);
+        stays.addAll(left.stays());
         stays.addAll(leftToOperator);
         stays.add(new Staying("elsewhere", "your backups, subscribers and log files", "Foreshard cannot reach them"));
         return new ErasureRecord(
                 plan.scope().customerId(),
                 plan.isKnown(),
+                left.isEmpty() && unconverted.isEmpty() && unconfirmed.isEmpty(),
                 startedAt.truncatedTo(ChronoUnit.SECONDS),
                 roundedUp(now),
                 plan.interruptedSince()
@@ -204,9 +236,9 @@ final class RecordWriter {
                 List.copyOf(expires),
                 List.copyOf(stays),
                 List.copyOf(unconfirmed),
-                remnants.tablesWithRows(),
-                remnants.largeObjects(),
-                remnants.notSearched());
+                left.tablesWithRows(),
+                left.largeObjects(),
+                Stream.concat(left.notSearched().stream(), unconverted.stream()).toList());
     }
 
     private void topics(Map<String, Optional<Duration>> retention, Instant now) {
@@ -233,18 +265,15 @@ final class RecordWriter {
                     null));
         }
         plan.otherSpellings()
-                .forEach(rows -> stays.add(new Staying(
-                        "tables",
-                        "the rows of " + rows.customerId() + " in " + rows.itemId(),
-                        "that is how the key column spells this id; erase that customer too")));
+                .forEach(rows -> remnants("tables", List.of(new Remnant(Remnant.Kind.OTHER_SPELLING, rows.key()))));
         configuration.tables().forEach((name, group) -> {
             if (!plan.rule().tableGroups().containsKey(name)) {
-                stays.add(new Staying("tables", "any rows in " + name, "the table group is not adopted"));
+                remnants("tables", List.of(Remnant.ofUnadopted(name)));
             } else if (!group.stay().isEmpty()) {
                 stays.add(new Staying(
                         "tables",
-                        "any rows in " + String.join(", ", group.stay()),
-                        "they are listed under stay, and do not belong to " + name));
+                        "rows of " + String.join(", ", group.stay()) + " that lack the id in the key column",
+                        "Foreshard cannot know whose they are"));
             }
             if (!group.shared().isEmpty()) {
                 stays.add(new Staying(

@@ -1,7 +1,7 @@
 package io.foreshard.cli.erase;
 
+import io.foreshard.cli.CheckedPlaces;
 import io.foreshard.cli.erase.ErasureRecord.Staying;
-import io.foreshard.core.PartitionId;
 import io.foreshard.partitions.Remnant;
 import io.foreshard.partitions.Remnant.Kind;
 import java.util.ArrayList;
@@ -10,7 +10,11 @@ import java.util.Map;
 import java.util.function.Predicate;
 
 /** Puts into words what the databases keep of a customer outside the table groups. Immutable. */
-record RemnantReport(Map<PartitionId, List<Remnant>> byPartition) {
+record RemnantReport(Map<String, List<Remnant>> byPlace) {
+
+    boolean isEmpty() {
+        return byPlace.values().stream().allMatch(List::isEmpty);
+    }
 
     List<String> tablesWithRows() {
         return everywhere(Kind::presumesRows);
@@ -21,24 +25,27 @@ record RemnantReport(Map<PartitionId, List<Remnant>> byPartition) {
     }
 
     long largeObjects() {
-        return byPartition.values().stream()
+        return byPlace.values().stream()
                 .mapToLong(here -> names(here, Kind.LARGE_OBJECT::equals).size())
                 .sum();
     }
 
     List<Staying> stays() {
         List<Staying> stays = new ArrayList<>();
-        byPartition.forEach((partition, here) -> here.stream()
+        byPlace.forEach((place, here) -> here.stream()
                 .map(Remnant::kind)
                 .distinct()
                 .sorted()
-                .forEach(kind -> stays.add(new Staying(
-                        partition.name(), what(kind) + String.join(", ", names(here, kind::equals)), why(kind)))));
+                .forEach(kind -> {
+                    List<String> names = names(here, kind::equals);
+                    stays.add(new Staying(
+                            place, what(kind) + String.join(", ", names), CheckedPlaces.remedy(kind, names)));
+                }));
         return stays;
     }
 
     private List<String> everywhere(Predicate<Kind> wanted) {
-        return byPartition.values().stream()
+        return byPlace.values().stream()
                 .flatMap(here -> names(here, wanted).stream())
                 .distinct()
                 .toList();
@@ -58,19 +65,5 @@ record RemnantReport(Map<PartitionId, List<Remnant>> byPartition) {
             return "the large objects ";
         }
         return kind.isSeen() ? "the customer's rows in " : "any data of the customer in ";
-    }
-
-    private static String why(Kind kind) {
-        return switch (kind) {
-            case ROWS -> "they are in no table group; delete them yourself";
-            case VIEW_ROWS, DERIVED_VIEW ->
-                "a materialized view keeps its rows until you run REFRESH MATERIALIZED VIEW";
-            case LARGE_OBJECT -> "the erased rows referenced them; call lo_unlink for each that no other row needs";
-            case UNREADABLE -> "the owner of the group's tables may not read them; search them yourself";
-            case HIDDEN -> "row-level security may hide rows; search them with a role that has BYPASSRLS";
-            case UNSEARCHABLE ->
-                "they are foreign tables, or their key column holds no single id; search them yourself";
-            case UNASSIGNED_OBJECTS -> "a large object does not name its customer; unlink those that no row references";
-        };
     }
 }

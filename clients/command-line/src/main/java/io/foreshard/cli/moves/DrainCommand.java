@@ -10,12 +10,14 @@ import io.foreshard.controlplane.controls.ControlKeys;
 import io.foreshard.controlplane.controls.OperatorControls;
 import io.foreshard.controlplane.homes.EvacuationRegister;
 import io.foreshard.controlplane.homes.EvacuationRegister.Progress;
+import io.foreshard.controlplane.shardmap.ShardMap;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.policy.AllowedHomes;
 import io.foreshard.core.policy.OperatorPolicy;
 import io.foreshard.core.policy.ResidencyConflicts;
 import io.foreshard.core.store.StoreException;
 import io.foreshard.partitions.AsyncPartitionStore;
+import io.foreshard.partitions.Remnant;
 import io.foreshard.partitions.StoreGate;
 import io.foreshard.runtime.VisibleText;
 import io.foreshard.workflows.evacuation.Removal;
@@ -41,11 +43,13 @@ import picocli.CommandLine.Parameters;
             "0:Done; with --evacuate, the partition can be removed.",
             "1:An error.",
             "2:Wrong use.",
-            "3:With --evacuate: not empty within the timeout. The evacuation continues."
+            "3:With --evacuate: not empty within the timeout. The evacuation continues.",
+            "4:With --evacuate: all customers have left, but the database has rows that no move takes along, or may have them."
         })
 public final class DrainCommand extends DeploymentCommand {
 
     private static final int TIMED_OUT = 3;
+    private static final int ROWS_REMAIN = 4;
     private static final Duration POLL = Duration.ofSeconds(1);
 
     @Parameters(paramLabel = "PARTITION")
@@ -64,6 +68,13 @@ public final class DrainCommand extends DeploymentCommand {
             description = "How long --evacuate prints the progress; 0 looks once. Default: to the end")
     private @Nullable Integer timeoutSeconds;
 
+    @Option(
+            names = "--abandon",
+            paramLabel = "TABLE",
+            split = ",",
+            description = "With --evacuate: the tables whose remaining rows you have copied or do not need")
+    private List<String> abandoned = new ArrayList<>();
+
     @Option(names = "--end", description = "Allows migrations into it again, and ends an evacuation")
     private boolean end;
 
@@ -77,6 +88,9 @@ public final class DrainCommand extends DeploymentCommand {
         }
         if (timeoutSeconds != null && (!evacuate || timeoutSeconds < 0)) {
             throw wrongUse("--timeout needs --evacuate and no negative value");
+        }
+        if (!abandoned.isEmpty() && !evacuate) {
+            throw wrongUse("--abandon needs --evacuate");
         }
         try (EtcdClient client = deployment.etcd()) {
             ControlKeys keys = new ControlKeys(client, author.author().name());
@@ -159,10 +173,7 @@ public final class DrainCommand extends DeploymentCommand {
         while (true) {
             Optional<String> state = state(client, store);
             if (state.isEmpty()) {
-                print(
-                        store.id()
-                                + " is empty and can be removed: take it out of foreshard.yaml, and restart sidecars, executors and jobs");
-                return 0;
+                return conclude(client, store);
             }
             if (!state.get().equals(printed)) {
                 printed = state.get();
@@ -176,7 +187,42 @@ public final class DrainCommand extends DeploymentCommand {
         }
     }
 
-    /** Empty once the partition can be removed. That is checked here, and not taken from an executor's report, which may be old. */
+    /** No executor does anything about the rows that remain, so waiting would not help. */
+    private int conclude(EtcdClient client, AsyncPartitionStore store) {
+        List<Remnant> remaining = Removal.remainingRows(
+                store,
+                deployment.configuration().tables().keySet(),
+                new ShardMap(client).rule().orElseThrow());
+        List<Remnant> unconfirmed = remaining.stream()
+                .filter(place -> !abandoned.contains(place.name()))
+                .toList();
+        if (unconfirmed.isEmpty()) {
+            String state = remaining.isEmpty()
+                    ? " is empty and can be removed"
+                    : " can be removed, and the rows of " + names(remaining) + " are lost with it";
+            print(store.id() + state + ": take it out of foreshard.yaml, and restart sidecars, executors and jobs");
+            return 0;
+        }
+        unconfirmed.forEach(place -> print(store.id() + ": " + VisibleText.of(describe(place))));
+        print(store.id()
+                + " is not empty, although all customers have left. Run this command again when that is settled,"
+                + " or give those rows up with --abandon " + names(remaining));
+        return ROWS_REMAIN;
+    }
+
+    private static String names(List<Remnant> places) {
+        return VisibleText.of(
+                String.join(",", places.stream().map(Remnant::name).distinct().toList()));
+    }
+
+    private static String describe(Remnant place) {
+        String remedy = place.kind() == Remnant.Kind.ROWS
+                ? "no move takes them along; copy those that you need, and delete them here"
+                : place.kind().remedy();
+        return place.name() + (place.kind().isSeen() ? " still has rows: " : " may still have rows: ") + remedy;
+    }
+
+    /** Empty once Foreshard has moved all that it can. That is checked here, and not taken from an executor's report, which may be old. */
     private Optional<String> state(EtcdClient client, AsyncPartitionStore store) {
         if (!new ControlKeys(client).read().evacuating().contains(store.id())) {
             throw new CommandFailure("the evacuation of " + store.id() + " was ended by somebody else");

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.foreshard.core.PartitionId;
 import io.foreshard.partitions.Remnant;
 import io.foreshard.partitions.Remnant.Kind;
 import java.io.PrintWriter;
@@ -39,7 +38,7 @@ class RemnantReportTest {
     }
 
     private static RemnantReport report(Remnant... remnants) {
-        return new RemnantReport(Map.of(new PartitionId("a"), List.of(remnants)));
+        return new RemnantReport(Map.of("a", List.of(remnants)));
     }
 
     private static String text(RemnantReport report) {
@@ -47,6 +46,7 @@ class RemnantReportTest {
         new ErasureRecord(
                         "7",
                         true,
+                        report.isEmpty(),
                         Instant.EPOCH,
                         Instant.EPOCH,
                         null,

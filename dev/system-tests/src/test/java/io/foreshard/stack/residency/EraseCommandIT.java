@@ -11,7 +11,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.foreshard.core.PartitionId;
+import io.foreshard.core.Region;
 import io.foreshard.jdbc.ForeshardDataSource;
+import io.foreshard.operations.Servers;
+import io.foreshard.schemas.codec.Topic;
 import io.foreshard.stack.DirectStores;
 import io.foreshard.stack.residency.ShopDeployment.Outcome;
 import io.foreshard.workflows.homes.CustomerAssignments;
@@ -24,16 +27,22 @@ import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.function.Function;
 import java.util.stream.StreamSupport;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.TestMethodOrder;
 import redis.clients.jedis.Jedis;
 import redis.clients.jedis.exceptions.JedisDataException;
 
 /** {@code foreshard erase} beside a running executor and two sidecars, one of which has a cache. No job runs. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Tag("stack")
 final class EraseCommandIT {
 
@@ -42,6 +51,13 @@ final class EraseCommandIT {
 
     EraseCommandIT() throws Exception {
         deployment.addCache("us");
+        for (String partition : List.of("eu-1", "us-1")) {
+            deployment.sql(partition, "CREATE TABLE public.audit_log (account_id text, entry text)");
+        }
+        deployment.set("tables.shop.key", "account_id");
+        deployment.set("tables.shop.tables", List.of("public.accounts(id)"));
+        deployment.set("tables.shop.stay", List.of("public.audit_log"));
+        deployment.run("tables", "install", "shop");
         // A sidecar on a slow machine would give up placing them, and leave them where the rule says.
         try (DirectStores direct = DirectStores.open(deployment.configuration())) {
             PartitionId home = new PartitionId("eu-1");
@@ -133,8 +149,8 @@ final class EraseCommandIT {
                 texts(record, "stays", "us-redis"));
         assertEquals(List.of("the id in 2 entries of the shard map"), texts(record, "stays", "etcd"));
         assertEquals(List.of("policy vip, which names the customer"), texts(record, "stays", "policies"));
-        assertEquals(List.of("its state of the customer"), texts(record, "expires", "planner"));
-        assertEquals("[\"analyzer\",\"planner\"]", record.path("unconfirmed").toString());
+        assertTrue(record.path("complete").asBoolean());
+        assertEquals("[]", record.path("unconfirmed").toString());
         assertEquals("[]", record.path("tablesWithRows").toString());
         assertEquals("[]", record.path("notSearched").toString());
         assertEquals(0, record.path("largeObjects").asInt(-1));
@@ -240,10 +256,67 @@ final class EraseCommandIT {
         assertEquals(2, deployment.attempt("erase", "", "--yes").code());
         assertEquals(
                 3, deployment.attempt("erase", "kmi", "--yes", "--timeout", "1").code());
-        Outcome strict = deployment.attempt("erase", "kmj", "--yes", "--timeout", "1", "--require-jobs");
-        assertEquals(4, strict.code());
-        assertTrue(strict.text().contains("UNKNOWN whether the planner has erased"), strict.text());
         assertEquals("kept", get("eu", "kim:profile"));
+    }
+
+    @Test
+    void aJobThatHasRunHereMustAnswerUnlessItIsGone() throws Exception {
+        var kafka = deployment.configuration().kafka();
+        String group = kafka.topicPrefix() + "foreshard-migration-planner";
+        try (Servers servers = new Servers(deployment.configuration(), new Region("eu"))) {
+            var checkpoint = Map.of(new TopicPartition(kafka.name(Topic.ACCESS_RUNS), 0), new OffsetAndMetadata(0));
+            servers.admin().alterConsumerGroupOffsets(group, checkpoint).all().get();
+            try {
+                Outcome silent = deployment.attempt("erase", "kmj", "--yes", "--timeout", "1");
+                assertEquals(4, silent.code(), silent.text());
+                assertTrue(silent.text().contains("Customer kmj may still have data in the planner."), silent.text());
+                assertEquals(
+                        3,
+                        deployment
+                                .attempt("erase", "kmj", "--yes", "--timeout", "1", "--jobs-gone", "planner")
+                                .code());
+            } finally {
+                servers.admin().deleteConsumerGroups(List.of(group)).all().get();
+            }
+        }
+    }
+
+    @Test
+    void rowsThatStayFailAnErasureAndTheAuditOfAPolicyUntilTheyAreDeleted() throws Exception {
+        ShopDeployment.sql(shop, "ida", "INSERT INTO public.accounts (id) VALUES ('ida')");
+        deployment.sql("us-1", "INSERT INTO public.audit_log VALUES ('ida', 'address'), ('other', 'address')");
+        deployment.run("policy", "set", "europe", "--customers", "ida", "--regions", "eu");
+
+        Outcome audit = deployment.attempt("policy", "violations", "europe");
+        assertEquals(3, audit.code(), audit.text());
+        assertTrue(audit.text().contains("ida:shop\tus-1\teurope\tstays in public.audit_log"), audit.text());
+        Outcome erasure = deployment.attempt("erase", "ida", "--yes", "--timeout", "1");
+        assertEquals(4, erasure.code(), erasure.text());
+        assertTrue(erasure.text().contains("Customer ida still has rows in public.audit_log"), erasure.text());
+
+        deployment.sql("us-1", "DELETE FROM public.audit_log WHERE account_id = 'ida'");
+        deployment.run("erase", "ida", "--yes", "--timeout", "1");
+        assertEquals(
+                "[]",
+                new ObjectMapper()
+                        .readTree(deployment.run("policy", "violations", "europe", "--json"))
+                        .toString());
+    }
+
+    /** This comes last, because it changes the default rule. */
+    @Test
+    @Order(Integer.MAX_VALUE)
+    void aPartitionWithRowsThatStayIsNotCalledEmpty() {
+        deployment.sql("us-1", "INSERT INTO public.audit_log VALUES ('una', 'the only copy')");
+
+        Outcome left = deployment.attempt("drain", "us-1", "--evacuate", "--timeout", "300");
+        assertEquals(4, left.code(), left.text());
+        assertTrue(left.text().contains("us-1: public.audit_log still has rows"), left.text());
+        String confirmed = deployment.run("drain", "us-1", "--evacuate", "--abandon", "public.audit_log");
+        assertTrue(confirmed.contains("us-1 can be removed, and the rows of public.audit_log are lost"), confirmed);
+
+        deployment.sql("us-1", "DELETE FROM public.audit_log");
+        assertTrue(deployment.run("drain", "us-1", "--evacuate").contains("us-1 is empty and can be removed"));
     }
 
     private static <T> T answering(String input, Callable<T> command) throws Exception {

@@ -311,8 +311,7 @@ final class ErasureStepsIT {
         for (String line : List.of(
                 "us-redis +values: 2, stored replies: 3, records of keys: 1",
                 "us-1 +values: 1, stored replies: 1, rows of shop: 1",
-                "us-redis +the names of the keys in the change log: ",
-                "planner +its state of the customer: it has not answered")) {
+                "us-redis +the names of the keys in the change log: ")) {
             assertTrue(Pattern.compile(line).matcher(record).find(), line + " in " + record);
         }
     }

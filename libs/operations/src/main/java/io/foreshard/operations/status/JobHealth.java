@@ -45,7 +45,6 @@ public final class JobHealth {
 
     private final Servers servers;
     private final JobQueries queries;
-    private final ServerChecks checks;
     private @Nullable KafkaConsumer<byte[], byte[]> consumer;
 
     /** @param age of the oldest record that the job has not checkpointed yet */
@@ -54,7 +53,6 @@ public final class JobHealth {
     public JobHealth(Servers servers, JobQueries queries) {
         this.servers = servers;
         this.queries = queries;
-        this.checks = new ServerChecks(servers);
     }
 
     /** Returns the rows of the jobs, and those of the access logs, whose figures come with the analyzer's answer. */
@@ -133,17 +131,12 @@ public final class JobHealth {
         Set<String> topics = new HashSet<>(servers.configuration().accessLogs().allTopics());
         Arrays.stream(Topic.values()).map(kafka::name).forEach(topics::add);
         topics.remove(kafka.name(Topic.CUSTOMER_QUERIES)); // the probe itself is no backlog
-        String group = kafka.topicPrefix()
-                + (job == ReportingJob.ANALYZER ? "foreshard-access-pattern-analyzer" : "foreshard-migration-planner");
         Map<TopicPartition, Long> committed = new HashMap<>();
-        checks.askKafka(
-                        "Describe",
-                        () -> servers.admin().listConsumerGroupOffsets(group).partitionsToOffsetAndMetadata())
-                .forEach((partition, offset) -> {
-                    if (offset != null && topics.contains(partition.topic())) {
-                        committed.put(partition, offset.offset());
-                    }
-                });
+        JobTraces.committedOffsets(servers, job).forEach((partition, offset) -> {
+            if (offset != null && topics.contains(partition.topic())) {
+                committed.put(partition, offset.offset());
+            }
+        });
         if (committed.isEmpty()) {
             return Optional.empty();
         }

@@ -5,6 +5,7 @@ import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.store.Role;
 import io.foreshard.core.store.StoreException;
+import io.foreshard.partitions.RemnantSearch;
 import io.foreshard.partitions.SignUpRefusedException;
 import io.foreshard.partitions.TableCustomers;
 import io.foreshard.partitions.postgres.LazyMeasurement;
@@ -221,6 +222,11 @@ final class GroupCustomers implements TableCustomers {
         return isInstalled()
                 ? pool.read(connection -> Statements.list(connection, WITH_ROWS, row -> row.getString(1)))
                 : List.of();
+    }
+
+    @Override
+    public RemnantSearch remnants() {
+        return new GroupRemnants(pool);
     }
 
     @Override

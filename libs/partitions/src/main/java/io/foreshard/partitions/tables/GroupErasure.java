@@ -8,6 +8,9 @@ import io.foreshard.partitions.Remnant;
 import io.foreshard.partitions.RowErasure;
 import io.foreshard.partitions.postgres.PostgresPool;
 import io.foreshard.partitions.postgres.Statements;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
@@ -30,10 +33,8 @@ record GroupErasure(PartitionOptions options, PostgresPool pool) implements RowE
             SELECT foreshard_tables.refuse(min(problem || '; ' || remedy))
             FROM foreshard_tables.obstacles(foreshard_tables.installed(?)) WHERE effect = 'UNLISTED'""";
 
-    private static final String REMNANTS = """
-            SELECT r.kind, r.name FROM (VALUES (%s, ?::text)) AS a(name, customer), LATERAL (
-                SELECT * FROM foreshard_tables.remnant_tables(a.name, a.customer)
-                UNION ALL SELECT * FROM foreshard_tables.remnant_objects(a.name, a.customer)) r""".formatted(GroupRevision.CHECKED_GROUP);
+    private static final String ERASE =
+            "SELECT cardinality(unlinked), kept::text[] FROM foreshard_tables.erase_rows(?, ?)";
 
     private static final String CLOSE = """
             INSERT INTO foreshard_tables.owner AS o (table_group, customer, role, epoch, fence_epoch, closed, copied)
@@ -73,6 +74,11 @@ record GroupErasure(PartitionOptions options, PostgresPool pool) implements RowE
         return holds(KNOWS, item.itemId(), item.customerId());
     }
 
+    @Override
+    public boolean hasRows(ItemId item) {
+        return holds("SELECT held_rows > 0 FROM foreshard_tables.state(?, ?, 1)", item.itemId(), item.customerId());
+    }
+
     private boolean holds(String query, Object... arguments) {
         return pool.read(connection -> Statements.one(connection, query, row -> row.getBoolean(1), arguments));
     }
@@ -89,16 +95,6 @@ record GroupErasure(PartitionOptions options, PostgresPool pool) implements RowE
     }
 
     @Override
-    public List<Remnant> remnants(ItemId item) {
-        return pool.inLongTransaction(connection -> Statements.list(
-                connection,
-                REMNANTS,
-                row -> new Remnant(Remnant.Kind.valueOf(row.getString(1)), row.getString(2)),
-                item.itemId(),
-                item.customerId()));
-    }
-
-    @Override
     public boolean close(ItemId item, long epoch) {
         return pool.write(connection -> PostgresPool.transaction(connection, unused -> {
             Statements.run(connection, "SET LOCAL lock_timeout = '1s'");
@@ -108,7 +104,7 @@ record GroupErasure(PartitionOptions options, PostgresPool pool) implements RowE
     }
 
     @Override
-    public long eraseRows(ItemId item, long closedAt) {
+    public ErasedRows eraseRows(ItemId item, long closedAt) {
         String group = item.itemId();
         String customer = item.customerId();
         return pool.inLongTransaction(connection -> {
@@ -123,14 +119,20 @@ record GroupErasure(PartitionOptions options, PostgresPool pool) implements RowE
                     group,
                     customer,
                     Integer.MAX_VALUE);
-            if (rows > 0) {
-                Statements.call(connection, "SELECT foreshard_tables.begin_writing(?, ?, true)", group, customer);
-                Statements.call(connection, "SELECT foreshard_tables.delete_old_copy(?, ?)", group, customer);
-            }
+            ErasedRows erased = rows == 0
+                    ? new ErasedRows(0, 0, List.of())
+                    : Statements.one(connection, ERASE, row -> erased(rows, row), group, customer);
             // The copy of a large customer has logged the keys of its rows.
             Statements.run(connection, "SELECT foreshard_tables.sweep_logs()");
-            return rows;
+            return erased;
         });
+    }
+
+    private static ErasedRows erased(long rows, ResultSet objects) throws SQLException {
+        List<Remnant> kept = Arrays.stream((String[]) objects.getArray(2).getArray())
+                .map(number -> new Remnant(Remnant.Kind.LARGE_OBJECT, number))
+                .toList();
+        return new ErasedRows(rows, objects.getLong(1), kept);
     }
 
     @Override

@@ -69,6 +69,7 @@ final class Scripts {
                         "install",
                         "customers",
                         "remnants",
+                        "large-objects",
                         "rolling-upgrade")
                 .map(name -> resource(name + ".sql"))
                 .collect(Collectors.joining("\n", queryFunctions(), "\n"));

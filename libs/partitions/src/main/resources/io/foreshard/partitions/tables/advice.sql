@@ -103,7 +103,7 @@ UNION ALL
         AND EXISTS (SELECT FROM pg_class WHERE relname IN ('flyway_schema_history', 'databasechangelog'))
     HAVING count(*) > 0
 UNION ALL
-    SELECT 'WARNING', 'the database has large objects, which stay behind when a customer moves or is erased',
+    SELECT 'WARNING', 'the database has large objects, which stay behind when a customer moves',
         'a number in a moved row could name another customer''s object, so keep the content of a column with @Lob in the row, as bytea or text'
     WHERE EXISTS (SELECT FROM pg_largeobject_metadata)
 UNION ALL

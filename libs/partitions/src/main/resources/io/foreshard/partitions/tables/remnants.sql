@@ -1,17 +1,24 @@
--- What a database keeps of a customer outside the rows of its groups. An erasure names these places, since only their owner knows who else needs them.
--- The kinds are those of the class Remnant.
+-- What a database keeps of customers outside the rows of its groups. Erasures, the audit of policies and evacuations all search with these functions.
+-- The kinds are those of the class Remnant. A null customer stands for any row at all.
 
--- Looks for a customer in one column. The result is ROWS, HIDDEN or UNSEARCHABLE, or null if the customer is certainly not there.
+-- Looks for a customer in one column. The result is a kind, or null if the customer is certainly not there.
 CREATE OR REPLACE FUNCTION foreshard_tables.search_column(p_table regclass, p_column text, p_customer text) RETURNS text LANGUAGE plpgsql STABLE AS $$
 DECLARE
+    v_table pg_class := (SELECT c FROM pg_class c WHERE c.oid = p_table);
     v_is_filtered boolean := row_security_active(p_table);
     v_is_found boolean;
 BEGIN
-    IF (SELECT typcategory IN ('A', 'C') FROM pg_type WHERE oid = foreshard_tables.base_type(p_table, p_column)) THEN
+    IF v_table.relkind = 'f' THEN
+        RETURN 'UNSEARCHABLE';
+    ELSIF NOT has_schema_privilege(v_table.relnamespace, 'USAGE')
+        OR NOT coalesce(has_column_privilege(p_table, p_column, 'SELECT'), has_any_column_privilege(p_table, 'SELECT')) THEN
+        RETURN 'UNREADABLE';
+    ELSIF p_customer IS NOT NULL AND NOT foreshard_tables.holds_one_id(p_table, p_column) THEN
         RETURN 'UNSEARCHABLE';
     END IF;
-    EXECUTE format('SELECT EXISTS (SELECT FROM %s WHERE %I %s %L)', p_table, p_column, foreshard_tables.equals(p_table, p_column), p_customer) INTO v_is_found;
-    RETURN CASE WHEN v_is_found THEN 'ROWS' WHEN v_is_filtered THEN 'HIDDEN' END;
+    EXECUTE format('SELECT EXISTS (SELECT FROM %s WHERE %s)', p_table, CASE WHEN p_customer IS NULL THEN 'true'
+        ELSE format('%I %s %L', p_column, foreshard_tables.equals(p_table, p_column), p_customer) END) INTO v_is_found;
+    RETURN CASE WHEN v_is_found AND v_table.relkind = 'm' THEN 'VIEW_ROWS' WHEN v_is_found THEN 'ROWS' WHEN v_is_filtered THEN 'HIDDEN' END;
 EXCEPTION
     -- A policy may fail without the application's settings. Otherwise the column cannot hold this customer, or has no equality.
     WHEN data_exception THEN
@@ -21,45 +28,102 @@ EXCEPTION
 END
 $$;
 
+CREATE OR REPLACE FUNCTION foreshard_tables.holds_one_id(p_table regclass, p_column text) RETURNS boolean LANGUAGE sql STABLE AS $$
+    SELECT typcategory NOT IN ('A', 'C') AND typname NOT IN ('json', 'jsonb') FROM pg_type WHERE oid = foreshard_tables.base_type(p_table, p_column)
+$$;
+
+-- The application's tables and materialized views.
+CREATE OR REPLACE FUNCTION foreshard_tables.application_tables() RETURNS TABLE (id regclass, is_member boolean)
+LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp AS $$
+    SELECT c.oid::regclass, c.oid::regclass::text IN (SELECT m.name FROM foreshard_tables.member m) FROM pg_class c
+    WHERE c.oid >= 16384 AND c.relkind IN ('r', 'p', 'm', 'f') AND c.relispopulated AND NOT c.relispartition
+        AND c.relnamespace::regnamespace::text !~ '^(pg_|foreshard_tables$)'
+        AND c.oid::regclass::text !~ '^foreshard[.](schema_version|partition|item|operation|change_log|change_log_floor|customer_owner)$'
+$$;
+
+-- Those outside all groups that have the group's key column. Every table has an id of its own, so for that key the names in the group's tables count.
+CREATE OR REPLACE FUNCTION foreshard_tables.keyed_tables(p_group text) RETURNS TABLE (id regclass, key text) LANGUAGE sql STABLE AS $$
+    SELECT t.id, a.attname::text FROM foreshard_tables.application_tables() t JOIN pg_attribute a ON a.attrelid = t.id
+    WHERE NOT t.is_member AND a.attname <> 'id' AND a.attname IN (
+        SELECT (CASE g.key WHEN 'id' THEN m.key ELSE g.key END)::name
+        FROM foreshard_tables.table_group g JOIN foreshard_tables.member m ON m.table_group = g.name WHERE g.name = p_group)
+$$;
+
 -- The tables and materialized views outside all groups that name a customer in the group's key column, or may do so, as the owner of the group's tables sees them.
 CREATE OR REPLACE FUNCTION foreshard_tables.remnant_tables(p_group text, p_customer text) RETURNS TABLE (kind text, name text)
+LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET row_security = on AS $$
+    WITH keyed AS MATERIALIZED (SELECT * FROM foreshard_tables.keyed_tables(p_group))
+    SELECT found, id::text FROM keyed, foreshard_tables.search_column(id, key, p_customer) found WHERE found IS NOT NULL
+    UNION
+    SELECT 'DERIVED_VIEW', v.id::text
+    FROM foreshard_tables.derived_views((SELECT jsonb_build_object('tables', jsonb_agg(s)) FROM (
+        SELECT m.name FROM foreshard_tables.member m WHERE m.table_group = p_group
+        UNION SELECT k.id::text FROM keyed k JOIN pg_class c ON c.oid = k.id WHERE has_schema_privilege(c.relnamespace, 'USAGE')) s)) v
+    WHERE v.id IN (SELECT id FROM foreshard_tables.application_tables() EXCEPT SELECT id FROM keyed)
+$$;
+
+-- Whether a materialized view has only rows that its query still yields, and so keeps nothing that its sources have lost. Another role's query must not
+-- run with the owner's rights.
+CREATE OR REPLACE FUNCTION foreshard_tables.is_refreshed(p_view text) RETURNS boolean
+LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET row_security = on AS $$
+DECLARE
+    v_is_refreshed boolean;
+BEGIN
+    EXECUTE format('SELECT NOT EXISTS (SELECT FROM %s)', p_view::regclass) INTO v_is_refreshed;
+    IF NOT v_is_refreshed AND (SELECT relkind = 'm' AND pg_get_userbyid(relowner) = current_user FROM pg_class WHERE oid = p_view::regclass) THEN
+        EXECUTE format('SELECT NOT EXISTS (SELECT ROW(v.*)::text FROM %s v EXCEPT ALL SELECT ROW(q.*)::text FROM (%s) q)',
+            p_view::regclass, rtrim(pg_get_viewdef(p_view::regclass), ';')) INTO v_is_refreshed;
+    END IF;
+    RETURN v_is_refreshed;
+EXCEPTION WHEN syntax_error_or_access_rule_violation OR data_exception OR plpgsql_error OR object_not_in_prerequisite_state THEN
+    RETURN false;
+END
+$$;
+
+-- The customers that one of the keyed tables names. A row with a kind says why there may be others.
+CREATE OR REPLACE FUNCTION foreshard_tables.remnant_customers(p_group text, p_table text) RETURNS TABLE (kind text, customer text)
 LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET row_security = on AS $$
 DECLARE
     v_table record;
 BEGIN
-    FOR v_table IN SELECT c.oid::regclass AS id, c.relkind, a.attname AS key,
-            has_schema_privilege(c.relnamespace, 'USAGE') AND has_column_privilege(c.oid, a.attnum, 'SELECT') AS is_readable
-        FROM foreshard_tables.table_group g CROSS JOIN pg_class c LEFT JOIN pg_attribute a ON a.attrelid = c.oid AND a.attname = g.key::name AND g.key <> 'id'
-        WHERE g.name = p_group AND c.oid >= 16384 AND c.relkind IN ('r', 'p', 'm', 'f') AND c.relispopulated AND NOT c.relispartition
-            AND (a.attname IS NOT NULL OR c.oid IN (SELECT id FROM foreshard_tables.derived_views(foreshard_tables.settings(p_group))))
-            AND c.relnamespace::regnamespace::text !~ '^(pg_|foreshard_tables$)' AND c.oid::regclass::text NOT IN (SELECT m.name FROM foreshard_tables.member m)
-            AND c.oid::regclass::text !~ '^foreshard[.](schema_version|partition|item|operation|change_log|change_log_floor|customer_owner)$'
-        ORDER BY c.relname
-    LOOP
-        name := v_table.id;
-        kind := CASE WHEN v_table.key IS NULL THEN 'DERIVED_VIEW' WHEN v_table.relkind = 'f' THEN 'UNSEARCHABLE' WHEN NOT v_table.is_readable THEN 'UNREADABLE'
-            ELSE foreshard_tables.search_column(v_table.id, v_table.key, p_customer) END;
-        IF kind = 'ROWS' AND v_table.relkind = 'm' THEN kind := 'VIEW_ROWS'; END IF;
-        IF kind IS NOT NULL THEN RETURN NEXT; END IF;
+    FOR v_table IN SELECT * FROM foreshard_tables.keyed_tables(p_group) WHERE id::text = p_table LOOP
+        RETURN QUERY SELECT 'HIDDEN', NULL WHERE row_security_active(v_table.id);
+        IF foreshard_tables.holds_one_id(v_table.id, v_table.key) THEN
+            RETURN QUERY EXECUTE format('SELECT NULL::text, coalesce(foreshard_tables.spelling($1, key), key) '
+                'FROM (SELECT DISTINCT %1$I::text COLLATE "default" FROM %2$s WHERE %1$I IS NOT NULL OFFSET 0) k (key)', v_table.key, v_table.id) USING p_group;
+        ELSE
+            RETURN QUERY SELECT 'UNSEARCHABLE', NULL;
+        END IF;
     END LOOP;
 END
 $$;
 
--- The large objects that the customer's rows name in a column of the type oid or oid[], at most 10,000 per column, and whether the database has others.
--- Those may be the customer's too: Hibernate, for example, keeps such numbers in text columns.
-CREATE OR REPLACE FUNCTION foreshard_tables.remnant_objects(p_group text, p_customer text) RETURNS TABLE (kind text, name text) LANGUAGE plpgsql STABLE AS $$
-DECLARE
-    v_column record;
-    v_named oid[] := '{}';
+-- The tables under stay that have any row, or may have one.
+CREATE OR REPLACE FUNCTION foreshard_tables.staying_rows(p_group text) RETURNS TABLE (kind text, name text)
+LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET row_security = on AS $$
+    WITH staying AS MATERIALIZED (
+        SELECT t.id FROM foreshard_tables.settings(p_group) s, foreshard_tables.application_tables() t JOIN pg_class c ON c.oid = t.id
+        JOIN pg_namespace n ON n.oid = c.relnamespace
+        WHERE NOT t.is_member AND c.relkind <> 'f' AND (s -> 'stay' ?| ARRAY[t.id::text, c.relname::text]
+            OR EXISTS (SELECT FROM jsonb_array_elements_text(s -> 'patterns') p WHERE c.relname LIKE p OR n.nspname || '.' || c.relname LIKE p)))
+    SELECT found, id::text FROM staying, foreshard_tables.search_column(id, NULL, NULL) found WHERE found IS NOT NULL
+$$;
+
+-- The whole search. The group's own tables are searched elsewhere, which must not take hidden rows for none.
+CREATE OR REPLACE FUNCTION foreshard_tables.remnants(p_group text, p_customer text) RETURNS TABLE (kind text, name text) LANGUAGE plpgsql AS $$
 BEGIN
-    FOR v_column IN SELECT s.key AS table_name, s.value AS condition, c.name
-        FROM jsonb_each_text(foreshard_tables.all_rows(p_group, p_customer)) s, foreshard_tables.table_columns(s.key) c
-        WHERE foreshard_tables.base_type(to_regclass(s.key), c.name) IN ('oid'::regtype, 'oid[]'::regtype) AND foreshard_tables.spelling(p_group, p_customer) = p_customer
-    LOOP
-        EXECUTE format('SELECT $1 || ARRAY(SELECT oid FROM pg_largeobject_metadata WHERE oid IN (SELECT unnest(ARRAY[t.%I]::oid[]) FROM %s t WHERE %s) LIMIT 10000)',
-            v_column.name, v_column.table_name, v_column.condition) INTO v_named USING v_named;
-    END LOOP;
-    RETURN QUERY SELECT DISTINCT 'LARGE_OBJECT', id::text FROM unnest(v_named) id;
-    RETURN QUERY SELECT 'UNASSIGNED_OBJECTS', 'pg_largeobject' WHERE EXISTS (SELECT FROM pg_largeobject_metadata WHERE oid NOT IN (SELECT unnest(v_named)));
+    PERFORM foreshard_tables.require_visible(p_group);
+    RETURN QUERY SELECT t.kind, t.name FROM foreshard_tables.remnant_tables(p_group, p_customer) t
+        WHERE CASE t.kind WHEN 'DERIVED_VIEW' THEN NOT foreshard_tables.is_refreshed(t.name) ELSE true END;
+    RETURN QUERY SELECT 'UNASSIGNED_OBJECTS', 'pg_largeobject'
+        WHERE foreshard_tables.unnamed_objects(p_group, ARRAY(SELECT oid FROM pg_largeobject_metadata)) <> '{}';
 END
+$$;
+
+-- All that is lost with a partition whose customers have left.
+CREATE OR REPLACE FUNCTION foreshard_tables.remaining_rows(p_group text) RETURNS TABLE (kind text, name text) LANGUAGE sql AS $$
+    SELECT * FROM foreshard_tables.remnants(p_group, NULL)
+    UNION SELECT * FROM foreshard_tables.staying_rows(p_group)
+    UNION SELECT 'ROWS', name FROM jsonb_object_keys(foreshard_tables.occupied(
+        (SELECT jsonb_object_agg(m.name, 'true'::text) FROM foreshard_tables.member m WHERE m.table_group = p_group))) name
 $$;

@@ -256,7 +256,7 @@ class NeighboursIT {
         RowErasure erasure =
                 ((AsyncPartitionStore) regions.store(A)).rowErasure().orElseThrow();
         assertTrue(erasure.close(item, 1_000_000));
-        assertEquals(2, erasure.eraseRows(item, 1_000_000));
+        assertEquals(2, erasure.eraseRows(item, 1_000_000).rows());
         assertEquals("DELETE", regions.asSuperuser(A, CHANGES));
     }
 

@@ -14,6 +14,8 @@ import io.foreshard.core.store.OwnerRecord;
 import io.foreshard.core.store.Role;
 import io.foreshard.partitions.AsyncPartitionStore;
 import io.foreshard.partitions.OwnerRecords;
+import io.foreshard.partitions.Remnant;
+import io.foreshard.partitions.RemnantSearch;
 import io.foreshard.partitions.RowErasure;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -48,7 +50,10 @@ import org.jspecify.annotations.Nullable;
  * --! aside a|b                 sets the old copies there aside
  * --! back a|b                  makes that partition the home again, as reconcile does
  * --! holding a|b: TEXT         what the guard on deletions learns there
- * --! erasable a|b              refused if an erasure would be, or with all that it would leave
+ * --! erasable a|b              refused if an erasure would be, or with all that is outside the group
+ * --! erase a|b                 erases the rows there; refused with all that is left
+ * --! named a|b                 refused with the customers that are outside the group, and the places that may have others
+ * --! remaining a|b             refused with all that would be lost with that partition
  * --! verify                    what tables verify does
  * --! copy a|b, cutover, settle the three parts of a move; commit a|b is the first two
  * --! move a|b                  all three; the rows of both partitions together must stay the same, but for copies of shared rows
@@ -56,6 +61,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class SchemaCase {
 
+    private static final long ERASURE_EPOCH = 1_000_000;
     private static final Pattern STEP = Pattern.compile("(\\w+) ?(.*?)(?:: (.*))?");
     private static final Pattern TABLE = Pattern.compile("(\\w+)(?:\\((\\w+)\\)|>(\\w+))?");
 
@@ -148,7 +154,10 @@ final class SchemaCase {
                         .handle((held, failure) -> failure == null ? "version " + held.version() : failure.toString())
                         .join());
             case "back" -> Move.refusal(() -> makeHome(store(words)));
-            case "erasable" -> erasable(store(words).rowErasure().orElseThrow());
+            case "erasable" -> erasable(store(words));
+            case "erase" -> erase(store(words));
+            case "named" -> named(searchOf(store(words)));
+            case "remaining" -> leaves(searchOf(store(words)).remainingRows(TwoRegions.GROUP));
             case "copy" -> begin(partition(words)).copy();
             case "commit" -> begin(partition(words)).commit();
             case "cutover" -> Objects.requireNonNull(move).cutOver();
@@ -175,14 +184,40 @@ final class SchemaCase {
         assertTrue(records.replace(item, seen, owner, OwnerRecords.Data.KEEP));
     }
 
-    private Optional<String> erasable(RowErasure erasure) {
+    private Optional<String> erasable(AsyncPartitionStore store) {
         ItemId item = new ItemId(customer, TwoRegions.GROUP);
-        return Move.refusal(() -> erasure.requireErasable(item))
-                .or(() -> erasure.remnants(item).stream()
-                        .map(one -> one.kind() + " " + one.name())
-                        .sorted()
-                        .reduce((one, other) -> one + ", " + other)
-                        .map(all -> "leaves " + all + "."));
+        return Move.refusal(() -> store.rowErasure().orElseThrow().requireErasable(item))
+                .or(() -> leaves(searchOf(store).ofCustomer(item)));
+    }
+
+    private Optional<String> erase(AsyncPartitionStore store) {
+        ItemId item = new ItemId(customer, TwoRegions.GROUP);
+        RowErasure erasure = store.rowErasure().orElseThrow();
+        assertTrue(erasure.close(item, ERASURE_EPOCH));
+        List<Remnant> left =
+                new ArrayList<>(erasure.eraseRows(item, ERASURE_EPOCH).keptObjects());
+        left.addAll(searchOf(store).ofCustomer(item));
+        return leaves(left);
+    }
+
+    private static Optional<String> named(RemnantSearch search) {
+        List<Remnant> found = new ArrayList<>();
+        List<Remnant> unsearched = search.forEachCustomer(
+                TwoRegions.GROUP, (place, id) -> found.add(new Remnant(place.kind(), id + " in " + place.name())));
+        found.addAll(unsearched);
+        return leaves(found);
+    }
+
+    private static RemnantSearch searchOf(AsyncPartitionStore store) {
+        return store.tables().orElseThrow().remnants();
+    }
+
+    private static Optional<String> leaves(List<Remnant> remnants) {
+        return remnants.stream()
+                .map(one -> one.kind() + " " + one.name())
+                .sorted()
+                .reduce((one, other) -> one + ", " + other)
+                .map(all -> "leaves " + all + ".");
     }
 
     private Move begin(PartitionId to) {

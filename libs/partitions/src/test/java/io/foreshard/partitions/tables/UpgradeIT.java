@@ -20,6 +20,7 @@ import io.foreshard.partitions.AsyncPartitionStore;
 import io.foreshard.partitions.PartitionOptions;
 import io.foreshard.partitions.PartitionStores;
 import io.foreshard.partitions.Remnant;
+import io.foreshard.partitions.RemnantSearch;
 import io.foreshard.partitions.RowErasure;
 import io.foreshard.partitions.postgres.Statements;
 import io.foreshard.servers.Await;
@@ -137,7 +138,7 @@ class UpgradeIT {
             }
             String rows = us.run(ROWS.formatted(41));
             assertRefused(Move.refusal(() -> us.erasure().requireErasable(STAYED)));
-            assertRefused(Move.refusal(() -> us.erasure().remnants(STAYED)));
+            assertRefused(Move.refusal(() -> us.remnants().ofCustomer(STAYED)));
             assertRefused(new Move(us.store, eu.store, STAYED).commit());
             freezeAndThaw(us, new Move(us.store, eu.store, STAYED).fence());
 
@@ -228,7 +229,12 @@ class UpgradeIT {
             us.run("CREATE VIEW departed WITH (security_barrier) AS SELECT customer FROM foreshard_tables.old_row");
             us.run("CREATE VIEW needs_a_table AS SELECT ctid AS place FROM foreshard_tables.old_row");
             us.install();
-            assertEquals(List.of(log), erasure.remnants(MOVED));
+            assertEquals(List.of(log), us.remnants().ofCustomer(MOVED));
+            // Release 0.6 erases with these two.
+            assertEquals(
+                    "1",
+                    us.run("SELECT count(*) FROM (SELECT * FROM foreshard_tables.remnant_tables('shop', '42')"
+                            + " UNION ALL SELECT * FROM foreshard_tables.remnant_objects('shop', '42')) r"));
             assertEquals(exported, us.export());
             assertEquals("2", us.run(BRING_BACK + "; SELECT count(*) FROM orders WHERE customer_id = '42'"));
             // This compares the rows with the checksums that release 0.4 has recorded at their move.
@@ -242,7 +248,7 @@ class UpgradeIT {
 
             for (ItemId item : List.of(MOVED, new ItemId("anna", "shop"))) {
                 assertTrue(erasure.close(item, 1000));
-                assertEquals(9, erasure.eraseRows(item, 1000));
+                assertEquals(9, erasure.eraseRows(item, 1000).rows());
             }
             assertEquals("0", us.run("SELECT count(*) FROM foreshard_tables.old_row WHERE customer IN ('42', 'anna')"));
         }
@@ -349,6 +355,10 @@ class UpgradeIT {
 
         String run(String sql) throws SQLException {
             return TwoRegions.lastValue(connection, sql);
+        }
+
+        RemnantSearch remnants() {
+            return ((AsyncPartitionStore) store).tables().orElseThrow().remnants();
         }
 
         RowErasure erasure() {

@@ -20,6 +20,7 @@ import io.foreshard.partitions.AsyncPartitionStore;
 import io.foreshard.partitions.BusyRetry;
 import io.foreshard.partitions.ItemErasure.Erased;
 import io.foreshard.partitions.RowErasure;
+import io.foreshard.partitions.RowErasure.ErasedRows;
 import io.foreshard.runtime.Backoff;
 import io.foreshard.workflows.recovery.RetirementDriver;
 import java.time.Duration;
@@ -57,9 +58,9 @@ public final class CustomerErasure {
      * What the stores have erased. Immutable.
      *
      * @param items by partition; empty if the customer has never had an item
-     * @param rows the number of rows, by table group and partition
+     * @param rows by table group and partition
      */
-    public record Outcome(Map<PartitionId, Erased> items, Map<String, Map<PartitionId, Long>> rows) {}
+    public record Outcome(Map<PartitionId, Erased> items, Map<String, Map<PartitionId, ErasedRows>> rows) {}
 
     /** The numbers of keys that were removed from etcd. */
     public record RemovedKeys(int mapEntries, int migrations, int controls) {}
@@ -143,9 +144,9 @@ public final class CustomerErasure {
                         RETRY.get(() -> store.itemErasure().eraseItems(scope.customerId(), closure.closed())));
             }
         }
-        Map<String, Map<PartitionId, Long>> rows = new TreeMap<>();
+        Map<String, Map<PartitionId, ErasedRows>> rows = new TreeMap<>();
         for (var group : tables.entrySet()) {
-            Map<PartitionId, Long> counts = new TreeMap<>();
+            Map<PartitionId, ErasedRows> counts = new TreeMap<>();
             for (var one : group.getValue().entrySet()) {
                 counts.put(one.getKey(), RETRY.get(() -> one.getValue().eraseRows(group.getKey(), closure.epoch())));
             }

@@ -15,31 +15,28 @@ import io.foreshard.core.relocation.HomeChoice;
 import io.foreshard.core.store.StoreException;
 import io.foreshard.partitions.AsyncPartitionStore;
 import io.foreshard.partitions.Remnant;
+import io.foreshard.partitions.RemnantSearch;
 import io.foreshard.partitions.RowErasure;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What an erasure is going to do, as found before it changes anything. It closes only what knows the customer, since closing writes the id. Immutable.
  *
  * @param otherSpellings rows that a table group holds under another spelling of the id, which is another customer for Foreshard
- * @param remnants by partition, what stays of the customer outside the groups, or may stay
  * @param interruptedSince when an earlier run began that has not ended
  */
 public record ErasurePlan(
-        Scope scope,
-        DefaultRule rule,
-        List<ItemId> otherSpellings,
-        Map<PartitionId, List<Remnant>> remnants,
-        Optional<Instant> interruptedSince) {
+        Scope scope, DefaultRule rule, List<ItemId> otherSpellings, Optional<Instant> interruptedSince) {
 
     /**
      * Asks etcd and every store.
@@ -55,6 +52,25 @@ public record ErasurePlan(
     /** Whether any store or the map has ever held something of the customer. */
     public boolean isKnown() {
         return scope.items().isPresent() || !scope.groups().isEmpty();
+    }
+
+    /** Searches all databases for what the customer has outside the groups. That is also done for a customer that no group knows. */
+    public Map<PartitionId, List<Remnant>> findRemnants(Map<PartitionId, ? extends AsyncPartitionStore> stores) {
+        Map<PartitionId, List<Remnant>> found = new TreeMap<>();
+        for (String group : rule.tableGroups().keySet()) {
+            if (ItemId.violation(scope.customerId(), group).isEmpty()) {
+                ItemId item = new ItemId(scope.customerId(), group);
+                installations(group, stores)
+                        .keySet()
+                        .forEach(id -> found.computeIfAbsent(id, none -> new ArrayList<>())
+                                .addAll(searchOf(stores.get(id)).ofCustomer(item)));
+            }
+        }
+        return found;
+    }
+
+    private static RemnantSearch searchOf(@Nullable AsyncPartitionStore store) {
+        return Objects.requireNonNull(store).tables().orElseThrow().remnants();
     }
 
     boolean covers(ItemId item) {
@@ -82,7 +98,6 @@ public record ErasurePlan(
         private final Set<PartitionId> evacuating;
         private final Map<ItemId, MapEntry> entries = new HashMap<>();
         private final Set<ItemId> inEtcd = new HashSet<>();
-        private final Map<PartitionId, List<Remnant>> remnants = new TreeMap<>();
         private final List<ItemId> otherSpellings = new ArrayList<>();
 
         Survey(String customerId, EtcdClient etcd, Map<PartitionId, ? extends AsyncPartitionStore> stores) {
@@ -119,7 +134,6 @@ public record ErasurePlan(
                     new Scope(customerId, homeOfItems(), groups),
                     rule,
                     List.copyOf(otherSpellings),
-                    Collections.unmodifiableMap(remnants),
                     Optional.ofNullable(new ErasureRegister(etcd).unfinished().get(customerId)));
         }
 
@@ -158,15 +172,16 @@ public record ErasurePlan(
             PartitionId adopted = rule.homeOf(item).partition();
             RowErasure first = Optional.ofNullable(installations.get(adopted))
                     .orElseThrow(() -> refused("run foreshard tables install " + item.itemId() + " for " + adopted));
-            installations.forEach((id, one) ->
-                    remnants.computeIfAbsent(id, none -> new ArrayList<>()).addAll(one.remnants(item)));
+            // The search comes after the deletion. What would make it fail has to show before anything is changed.
+            installations.keySet().forEach(id -> searchOf(stores.get(id)).requireCurrent(item.itemId()));
             Optional<ItemId> spelled = first.spelling(item)
                     .filter(id -> ItemId.violation(id, item.itemId()).isEmpty())
                     .map(id -> new ItemId(id, item.itemId()))
                     .filter(rows -> inEtcd.contains(rows)
                             || installations.values().stream().anyMatch(one -> one.knows(rows)));
             if (!spelled.equals(Optional.of(item))) {
-                spelled.ifPresent(otherSpellings::add);
+                spelled.filter(rows -> installations.values().stream().anyMatch(one -> one.hasRows(rows)))
+                        .ifPresent(otherSpellings::add);
                 return Optional.empty();
             }
             installations.values().forEach(one -> one.requireErasable(item));

@@ -6,11 +6,17 @@ import io.foreshard.controlplane.homes.EvacuationRegister;
 import io.foreshard.controlplane.migrations.MigrationRecordStore;
 import io.foreshard.controlplane.migrations.ParkedRecords;
 import io.foreshard.controlplane.shardmap.ShardMap;
+import io.foreshard.core.DefaultRule;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.migration.StoredRecord;
 import io.foreshard.core.store.PartitionStore;
 import io.foreshard.core.store.PartitionStore.ItemPage;
 import io.foreshard.partitions.AsyncPartitionStore;
+import io.foreshard.partitions.Remnant;
+import io.foreshard.partitions.TableCustomers;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
 import java.util.Optional;
 
 /** Finds out whether anything still depends on a partition that is being evacuated. Blocks. */
@@ -40,6 +46,25 @@ public final class Removal {
                         .map(count -> "customers who live there: " + count))
                 .or(() -> underWay(etcd, partition))
                 .or(() -> leftOver(store));
+    }
+
+    /**
+     * The places in the partition's database whose rows no move takes along, and which are therefore lost with it. Ask once there is no obstacle.
+     *
+     * @param configuredGroups the names of all table groups
+     */
+    public static List<Remnant> remainingRows(
+            AsyncPartitionStore store, Collection<String> configuredGroups, DefaultRule rule) {
+        List<Remnant> remaining = new ArrayList<>();
+        store.tables().map(TableCustomers::remnants).ifPresent(search -> {
+            List<String> installed = search.groups();
+            installed.forEach(group -> remaining.addAll(search.remainingRows(group)));
+            configuredGroups.stream()
+                    .filter(group ->
+                            !installed.contains(group) && !rule.tableGroups().containsKey(group))
+                    .forEach(group -> remaining.add(Remnant.ofUnadopted(group)));
+        });
+        return remaining.stream().distinct().toList();
     }
 
     private static Optional<String> underWay(EtcdClient etcd, PartitionId partition) {

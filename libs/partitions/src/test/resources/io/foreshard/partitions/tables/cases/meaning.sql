@@ -170,16 +170,79 @@ DROP TABLE audit, tenants, lists; CREATE VIEW bodies AS SELECT body FROM notes;
 CREATE FUNCTION longest() RETURNS text LANGUAGE sql AS 'SELECT max(body) FROM public.notes';
 CREATE MATERIALIZED VIEW totals AS SELECT owner_id, count(*) FROM notes GROUP BY 1; CREATE MATERIALIZED VIEW words AS TABLE bodies;
 CREATE MATERIALIZED VIEW record AS SELECT longest(); CREATE MATERIALIZED VIEW unrelated AS SELECT count(*) FROM others;
---! erasable a: leaves DERIVED_VIEW public.record, DERIVED_VIEW public.words, VIEW_ROWS public.totals.
+--! erase a: leaves DERIVED_VIEW public.record, DERIVED_VIEW public.words, VIEW_ROWS public.totals.
 --! warnings: the rows of the materialized view totals do not move
 --! check
 --! a
-DROP MATERIALIZED VIEW totals, words, record; CREATE DOMAIN blob AS oid; ALTER TABLE notes ADD photo blob, ADD scans oid[];
-UPDATE notes SET photo = lo_create(7001), scans = ARRAY[lo_create(7002), 9] WHERE owner_id = 1;
---! erasable a: leaves LARGE_OBJECT 7001, LARGE_OBJECT 7002.
+REFRESH MATERIALIZED VIEW totals; REFRESH MATERIALIZED VIEW words; REFRESH MATERIALIZED VIEW record;
+--! erase a
 --! customer 2
---! erasable a: leaves ROWS public.others, UNASSIGNED_OBJECTS pg_largeobject.
+--! erase a: leaves DERIVED_VIEW public.record, DERIVED_VIEW public.words, ROWS public.others, VIEW_ROWS public.totals.
+--! a
+DROP MATERIALIZED VIEW totals, words, record; DELETE FROM others;
+--! erase a: leaves DERIVED_VIEW public.unrelated.
+
+--! case an erasure unlinks the large objects that only the customer's rows name, and reports those that it cannot
+--! group owner_id notes -logos
+--! both
+CREATE TABLE notes (owner_id int PRIMARY KEY, body text); CREATE TABLE logos (image oid);
+--! a
+INSERT INTO notes SELECT generate_series(1, 5);
+--! install
+--! a
+CREATE DOMAIN blob AS oid; ALTER TABLE notes ADD photo blob, ADD scans oid[]; SELECT lo_create(n::oid) FROM generate_series(7001, 7005) n;
+UPDATE notes SET photo = 7001, scans = '{7002, 7003, 7004, 9}' WHERE owner_id = 1; UPDATE notes SET photo = 7003, scans = '{7005}' WHERE owner_id = 2;
+INSERT INTO logos VALUES (7004);
 --! warnings: the database has large objects
+--! erase a
+--! expect a 7003 7004 7005
+SELECT string_agg(oid::text, ' ' ORDER BY oid) FROM pg_largeobject_metadata;
+--! a
+ALTER TABLE logos ENABLE ROW LEVEL SECURITY, FORCE ROW LEVEL SECURITY;
+--! customer 2
+--! erase a: leaves LARGE_OBJECT 7003, LARGE_OBJECT 7005, UNASSIGNED_OBJECTS pg_largeobject.
+--! a
+ALTER TABLE logos DISABLE ROW LEVEL SECURITY; SELECT lo_unlink(7003), lo_unlink(7005);
+--! erase a
+--! a postgres
+SELECT lo_create(7006);
+--! a
+UPDATE notes SET photo = 7006, body = lo_create(7007)::text WHERE owner_id = 3;
+--! customer 3
+--! erase a: leaves LARGE_OBJECT 7006, LARGE_OBJECT 7007, UNASSIGNED_OBJECTS pg_largeobject.
+--! a postgres
+SELECT lo_unlink(oid) FROM pg_largeobject_metadata;
+
+--! case the search outside the group lists customers for a policy, and all rows for an evacuation
+--! group owner_id notes -audit -jobs -lists -unused
+--! both
+CREATE TABLE notes (id int PRIMARY KEY, owner_id int); CREATE TABLE audit (owner_id text); CREATE TABLE jobs (payload text);
+CREATE TABLE lists (owner_id int[]); CREATE TABLE unused (owner_id int);
+--! b
+INSERT INTO notes VALUES (9, NULL);
+--! install
+--! named a
+--! remaining a
+--! b
+INSERT INTO audit VALUES ('1'), ('1'), ('02'), (NULL); INSERT INTO jobs VALUES ('mail'); INSERT INTO lists VALUES ('{3}');
+--! named b: leaves ROWS 1 in public.audit, ROWS 2 in public.audit, UNSEARCHABLE public.lists.
+--! remaining b: leaves ROWS public.audit, ROWS public.jobs, ROWS public.lists, ROWS public.notes.
+--! b
+DELETE FROM lists; ALTER TABLE audit ENABLE ROW LEVEL SECURITY, FORCE ROW LEVEL SECURITY; CREATE POLICY one ON audit USING (owner_id = '1');
+ALTER TABLE jobs ENABLE ROW LEVEL SECURITY, FORCE ROW LEVEL SECURITY;
+--! named b: leaves HIDDEN public.audit, ROWS 1 in public.audit.
+--! remaining b: leaves HIDDEN public.jobs, ROWS public.audit, ROWS public.notes.
+
+--! case a group whose key is id is searched by the key columns of its tables
+--! group id owners notes(owner_id) -audit
+--! both
+CREATE TABLE owners (id int PRIMARY KEY); CREATE TABLE notes (owner_id int PRIMARY KEY); CREATE TABLE audit (id int, owner_id int);
+--! a
+INSERT INTO owners VALUES (1), (2); INSERT INTO audit VALUES (2, 1);
+--! install
+--! erase a: leaves ROWS public.audit.
+--! customer 2
+--! erase a
 
 --! case an erasure names a foreign table without reading it, and the check warns of it
 --! group owner_id notes
