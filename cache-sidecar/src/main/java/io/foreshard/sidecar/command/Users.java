@@ -15,6 +15,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -39,20 +40,23 @@ public final class Users {
 
     /** Those of the configuration; without any, everybody is the unrestricted default user. */
     public static Users of(SidecarSettings settings) {
-        Users result = new Users(User.of("default", ReadMode.DEFAULT, true, List.of("*")));
+        ReadMode common = readModeOf(settings.modeOrNull(), ReadMode.DEFAULT);
+        Users result = new Users(User.of("default", common, true, List.of("*")));
         settings.users().forEach((name, user) -> {
-            result.users.put(name, User.of(user.name(), readModeOf(user), user.scripts(), user.keyPatterns()));
+            result.users.put(
+                    name,
+                    User.of(user.name(), readModeOf(user.modeOrNull(), common), user.scripts(), user.keyPatterns()));
             result.passwords.put(name, user.password());
         });
         result.refresh();
         return result;
     }
 
-    private static ReadMode readModeOf(SidecarSettings.User user) {
-        if (user.modeOrNull() == null) {
-            return ReadMode.DEFAULT;
+    private static ReadMode readModeOf(@Nullable Mode configured, ReadMode otherwise) {
+        if (configured == null) {
+            return otherwise;
         }
-        return user.modeOrNull() == Mode.STRICT ? ReadMode.STRICT : ReadMode.BOUNDED;
+        return configured == Mode.STRICT ? ReadMode.STRICT : ReadMode.BOUNDED;
     }
 
     /** Reads the passwords' files again. A user whose file is missing, unreadable or empty cannot log in. */

@@ -30,6 +30,13 @@ public record SidecarSettings(
         List<String> boundedKeyPatterns,
 
         @Setting(
+                key = "defaultMode",
+                text =
+                        "Starts every connection as if it had sent READWRITE (strict) or READONLY (bounded); without it, sidecar.boundedKeys decides")
+        @Nullable
+        Mode modeOrNull,
+
+        @Setting(
                 key = "keyRules",
                 value = "",
                 text =
@@ -100,7 +107,7 @@ public record SidecarSettings(
         int prefetchPerSecond)
         implements Serializable {
 
-    /** The command with which the connections of a user begin. */
+    /** The command with which a connection begins. */
     public enum Mode {
         /** READWRITE: all reads go to the home. */
         STRICT,
@@ -114,11 +121,7 @@ public record SidecarSettings(
 
             @Setting(text = "Password of this user") Secret password,
 
-            @Setting(
-                    key = "defaultMode",
-                    text =
-                            "Starts this user's connections as if they had sent READWRITE (strict) or READONLY (bounded); without it, sidecar.boundedKeys decides")
-            @Nullable
+            @Setting(key = "defaultMode", text = "Replaces sidecar.defaultMode for this user") @Nullable
             Mode modeOrNull,
 
             @Setting(

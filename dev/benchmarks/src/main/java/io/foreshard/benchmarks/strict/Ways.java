@@ -110,9 +110,7 @@ record Ways(Servers servers, Path folder, int keys) {
     private Program sidecar(String name, Release release, ConfigurationDocument document)
             throws IOException, InterruptedException {
         Path file = folder.resolve(name + ".yaml");
-        if (!release.hasBoundedKeys()) {
-            document.set("sidecar.defaultMode", "strict");
-        }
+        document.set("sidecar.defaultMode", "strict"); // an earlier release has another default
         document.write(file);
         release.initialize(file);
         List<String> options = new ArrayList<>(Release.sidecarSpeedOptions());
