@@ -40,6 +40,9 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
     private static final LimitedLog HTTP_WARNINGS = LimitedLog.oncePer(Duration.ofMinutes(1), LOG);
     private static final LimitedLog TLS_WARNINGS = LimitedLog.oncePer(Duration.ofMinutes(1), LOG);
 
+    /** A buffer of decrypted bytes is never quite full, so its size has to show that more may wait in the socket. */
+    private static final int LARGE_READ_BYTES = 8 << 10;
+
     /** What all connections of a server share. */
     record Shared(RespServer.Services services, ServerMemory memory, RequestLimits limits, int pipelineDepth) {}
 
@@ -93,21 +96,23 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
         }
         received = true;
         int bufferBytes = shared.memory().bufferBytes();
+        boolean mayHaveMore = !arrived.isWritable() || arrived.readableBytes() >= LARGE_READ_BYTES;
         requests.add(arrived, bufferBytes);
         replyBuffer.limit(bufferBytes);
         work();
+        clock.received(mayHaveMore);
     }
 
     @Override
     public void channelReadComplete(ChannelHandlerContext context) {
-        clock.caughtUp();
+        clock.readsEnded();
         replyBuffer.flush();
     }
 
     @Override
     public void channelWritabilityChanged(ChannelHandlerContext context) {
+        clock.writable(channel.isWritable());
         if (channel.isWritable()) {
-            clock.restart();
             drain();
             replyBuffer.flush();
         }

@@ -12,8 +12,10 @@ import java.util.function.LongSupplier;
  */
 final class PipelineClock {
 
-    /** What is read this soon after a pause was waiting in the socket. */
+    /** What is read this soon after a pause, or after a part of its backlog, was waiting in the socket. */
     private static final long PROMPT_NANOS = Duration.ofMillis(100).toNanos();
+
+    private static final long MAX_BURST_NANOS = Duration.ofMillis(500).toNanos();
 
     /** Commands without keys run one at a time and never fill a pipeline, so this many behind a pause make a stream too. */
     private static final int MAX_BACKLOG = 512;
@@ -25,9 +27,11 @@ final class PipelineClock {
     private boolean isStream;
     private boolean isPaused;
     private boolean hasBacklog;
+    private boolean mayHaveMore;
     private int backlog;
     private long backlogSinceNanos;
     private long resumedNanos;
+    private long blockedNanos = System.nanoTime();
 
     PipelineClock(Duration timeout) {
         this.timeoutNanos = timeout.toNanos();
@@ -72,14 +76,35 @@ final class PipelineClock {
         isStream &= !isIdle;
     }
 
-    /** Takes note that the socket had nothing more. */
-    void caughtUp() {
-        hasBacklog &= isPaused;
+    /**
+     * Takes note that a read from the socket has been worked on.
+     *
+     * @param mayHaveMore whether it was limited by its buffer, and not by what had arrived
+     */
+    void received(boolean mayHaveMore) {
+        this.mayHaveMore = mayHaveMore;
+        if (hasBacklog) {
+            resumedNanos = System.nanoTime();
+        }
+    }
+
+    /** Takes note that the socket is not read any further in this turn of the event loop. */
+    void readsEnded() {
+        hasBacklog &= isPaused || mayHaveMore;
     }
 
     /** Takes note that the oldest command in work has succeeded. */
     void progressed() {
         if (isStream) {
+            restart();
+        }
+    }
+
+    /** Takes note of whether the client takes replies. A burst of replies blocks the connection for a moment, which is not the client's doing. */
+    void writable(boolean isWritable) {
+        if (!isWritable) {
+            blockedNanos = System.nanoTime();
+        } else if (System.nanoTime() - blockedNanos > MAX_BURST_NANOS) {
             restart();
         }
     }
