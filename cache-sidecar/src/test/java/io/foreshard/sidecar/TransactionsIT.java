@@ -154,7 +154,7 @@ class TransactionsIT {
     @Test
     void an_import_writes_values_that_exceed_the_limits_of_one_command() throws IOException {
         Map<Bytes, Bytes> fields = new HashMap<>();
-        IntStream.range(0, 9_000).forEach(i -> fields.put(Bytes.utf8("f" + i), Bytes.utf8("v")));
+        IntStream.range(0, 170_000).forEach(i -> fields.put(Bytes.utf8("f" + i), Bytes.utf8("v")));
         byte[] string = new byte[(9 << 20) + 1];
         new Random(1).nextBytes(string);
         try (ModelSidecar sidecar = new ModelSidecar(List.of(ModelSidecar.EU_1), PATIENT);

@@ -42,6 +42,11 @@ final class Arguments {
                 .sum();
     }
 
+    /** The sum of their lengths. */
+    long length() {
+        return Arrays.stream(all).mapToLong(argument -> argument.length).sum();
+    }
+
     /** The same arguments for use on another thread, whatever the connection does meanwhile. */
     Arguments detached() {
         return new Arguments(all, session.copy(), keys);

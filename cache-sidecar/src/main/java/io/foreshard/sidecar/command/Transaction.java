@@ -28,6 +28,7 @@ final class Transaction {
     private final Set<Key> keys = new HashSet<>();
     private final BatchPattern pattern = new BatchPattern();
     private long bytes;
+    private long requestBytes;
     private @Nullable Reply aborted;
 
     /** @param asBatch whether it may use several keys */
@@ -54,7 +55,9 @@ final class Transaction {
             throw CommandException.unsupported("'" + command.name() + "' cannot be part of a transaction");
         }
         bytes += arguments.size();
-        if (bytes > MAX_BYTES || plans.size() == MAX_COMMANDS) {
+        // The memory has its own budget. The largest hash must fit, since an import writes it in one transaction.
+        requestBytes += arguments.length();
+        if (requestBytes > MAX_BYTES || plans.size() == MAX_COMMANDS) {
             throw CommandException.unsupported(
                     "a transaction may have " + MAX_COMMANDS + " commands and " + (MAX_BYTES >> 20) + " MiB");
         }
