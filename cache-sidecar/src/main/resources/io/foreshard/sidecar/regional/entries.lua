@@ -1,15 +1,24 @@
 -- Functions on the entries of the cache, whose format CacheEntryCodec.java describes.
 
+-- Compares the 16 hexadecimal digits that two texts have from a position on. Lua would compare texts by the server's locale, and its numbers have only 53 bits.
+local function is_below(text, other, from)
+  local high, other_high = string.sub(text, from, from + 7), string.sub(other, from, from + 7)
+  if high ~= other_high then
+    return tonumber(high, 16) < tonumber(other_high, 16)
+  end
+  return tonumber(string.sub(text, from + 8, from + 15), 16) < tonumber(string.sub(other, from + 8, from + 15), 16)
+end
+
 -- See core.access.ItemVersion.mayPrecede. It holds both ways for two lives of a key, of which nobody knows here which is the later one.
 local function may_precede(version, other)
-  return string.sub(version, 1, 16) < string.sub(other, 1, 16) or string.sub(version, 17, 32) < string.sub(other, 17, 32)
+  return is_below(version, other, 1) or is_below(version, other, 17)
 end
 
 -- Drops what is below a state; fills under way have to reach it. If the home is closing, that state itself goes as well.
 local function invalidate(key, version, closing, marker_millis)
   local old = redis.call('GETRANGE', key, 0, 65)
   if #old == 66 and string.sub(old, 1, 1) == '1' then
-    if closing and string.sub(old, 19, 34) <= string.sub(version, 1, 16) then
+    if closing and not is_below(version, string.sub(old, 19, 34), 1) then
       redis.call('DEL', key)
     elseif not closing and may_precede(string.sub(old, 19, 50), version) then
       local marker = '1L' .. string.sub(old, 3, 18) .. version .. string.rep('0', 16)

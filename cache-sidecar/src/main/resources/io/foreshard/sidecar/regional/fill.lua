@@ -7,7 +7,7 @@ for i, key in ipairs(KEYS) do
   if #old == 66 and string.sub(old, 1, 1) == '1' and string.sub(old, 3, 18) == string.sub(new, 3, 18) then
     local before, after = string.sub(old, 19, 50), string.sub(new, 19, 50)
     local first = string.sub(old, 2, 2) == 'L'
-    local later = first or string.sub(new, 51, 66) > string.sub(old, 51, 66)
+    local later = first or is_below(old, new, 51)
     if may_precede(before, after) and may_precede(after, before) then
       redis.call('DEL', key)
     elseif may_precede(before, after) or (after == before and later) then

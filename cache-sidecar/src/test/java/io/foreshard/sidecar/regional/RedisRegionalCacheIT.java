@@ -191,6 +191,19 @@ class RedisRegionalCacheIT {
         assertNull(read(other, key("c:new")).copy());
     }
 
+    /** In Danish, "aa" sorts after "ab". The last pair is beyond what the numbers of Lua tell apart. */
+    @Test
+    void versions_are_compared_as_numbers() {
+        for (long version : List.of(0xaaL, 0xffff_ffffL, 1L << 60)) {
+            Key key = key("c:" + version);
+            fill(one, copy(key, 1, version), read(one, key).token());
+            invalidate(other, key, new ItemVersion(1, version), false);
+            assertEquals(version, version(read(other, key)));
+            invalidate(other, key, new ItemVersion(1, version + 1), false);
+            assertNull(read(other, key).copy());
+        }
+    }
+
     @Test
     void an_invalidation_between_read_and_fill_wins() {
         Key key = key("c:x");

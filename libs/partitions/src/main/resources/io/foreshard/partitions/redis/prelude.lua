@@ -11,11 +11,13 @@ local function customer_key(customer) return 'fs:c:' .. customer end
 -- Lets the rest of the script run on a full Redis, which refuses only a script whose first write needs memory. This key never exists.
 local function continue_when_full() redis.call('DEL', 'fs:never') end
 
--- -1, 0, 1 for non-negative decimals
+-- -1, 0, 1 for non-negative decimals. Lua would compare texts by the server's locale.
 local function compare(a, b)
     if a == b then return 0 end
     if #a ~= #b then return #a < #b and -1 or 1 end
-    return a < b and -1 or 1
+    local difference = #a > 15 and string.sub(a, 1, -16) - string.sub(b, 1, -16) or 0
+    if difference == 0 then difference = string.sub(a, -15) - string.sub(b, -15) end
+    return difference < 0 and -1 or 1
 end
 
 -- A script is one step, so it reads the clock and the epoch of the rule once, however many writes it does.
