@@ -8,7 +8,8 @@ import java.util.Optional;
  *
  * @param partition is empty if the store was never initialized
  * @param database differs between a database and one that was made from its dump; it is empty for Redis, which cannot show that
- * @param incarnation changes with every start of the server, and so with every failover
+ * @param incarnation changes with every start of the server, and so with every failover. It stays when PostgreSQL recovers from the crash of a backend,
+ *     which loses no commit
  * @param lacksStep whether {@code foreshard init} has yet to convert the store, as after the restore of an old backup
  */
 public record StoreProof(

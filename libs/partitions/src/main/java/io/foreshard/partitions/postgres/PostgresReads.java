@@ -134,7 +134,11 @@ final class PostgresReads {
             // vouches for anything.
             return new ChangeLogPage(List.of(), 0, asOfMillis, true, floor, server);
         }
-        long next = full ? entries.get(limit - 1).sequence() + 1 : horizon;
+        // Not the horizon: when a backend has crashed, the same server gives out again the ids that had not reached
+        // its log. Those of entries and of the floor have.
+        long next = entries.isEmpty()
+                ? Math.max(sequence, floor)
+                : entries.get(entries.size() - 1).sequence() + 1;
         return new ChangeLogPage(entries, next, asOfMillis, full, floor, server);
     }
 
