@@ -27,6 +27,7 @@ import io.foreshard.core.Region;
 import io.foreshard.core.Topology;
 import io.foreshard.core.access.Staleness;
 import io.foreshard.core.capacity.PartitionChooser;
+import io.foreshard.core.capacity.PartitionState;
 import io.foreshard.core.keys.FormerItems;
 import io.foreshard.core.keys.KeyRules;
 import io.foreshard.core.policy.AllowedHomes;
@@ -436,7 +437,14 @@ final class SidecarProcess implements Service {
     }
 
     private PartitionChooser chooser() {
-        return new PartitionChooser(topology, configuration.planner().capacityHeadroom(), states::of);
+        return new PartitionChooser(topology, configuration.planner().capacityHeadroom(), this::stateOf);
+    }
+
+    /** A store that is not durable counts as drained, also while no executor publishes that. */
+    private Optional<PartitionState> stateOf(PartitionId partition) {
+        return partitions.lacksDurability(partition)
+                ? Optional.of(new PartitionState(partition, true, 0, 0, 0, 0, /* draining= */ true))
+                : states.of(partition);
     }
 
     private int connectionsPerHome() {

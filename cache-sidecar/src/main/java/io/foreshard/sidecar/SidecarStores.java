@@ -125,6 +125,12 @@ final class SidecarStores implements HomeCommands.Partitions {
         return guard(partition).options().reachability();
     }
 
+    boolean lacksDurability(PartitionId partition) {
+        return Optional.ofNullable(all.get(partition))
+                .flatMap(AsyncPartitionStore::lackOfDurability)
+                .isPresent();
+    }
+
     StoreGuard guard(PartitionId partition) {
         return requireNonNull(guards.get(partition));
     }

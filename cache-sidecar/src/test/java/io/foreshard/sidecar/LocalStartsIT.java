@@ -101,6 +101,30 @@ class LocalStartsIT {
     }
 
     @Test
+    void a_store_that_stops_syncing_gets_no_write_and_no_customer_that_the_rule_would_give_it() throws Exception {
+        String existing = near(keys("sess:c", "", 32)).orElseThrow();
+        assertEquals(OK, client.call("SET", existing, "old"));
+        world.postgres.execute("ALTER SYSTEM SET fsync = off;\nSELECT pg_reload_conf();");
+        try {
+            SidecarWorld.await(
+                    "the refusal",
+                    Duration.ofMinutes(1),
+                    () -> client.call("SET", existing, "old").contains("fsync is off"));
+            assertEquals("$3\r\nold\r\n", client.call("GET", existing));
+            for (String key : keys("unsynced", ":cart", 12)) {
+                assertEquals(OK, client.call("SET", key, "book"));
+                assertEquals("eu-2", partitionOf(client, key), key);
+            }
+        } finally {
+            world.postgres.execute("ALTER SYSTEM RESET fsync;\nSELECT pg_reload_conf();");
+            SidecarWorld.await(
+                    "a write",
+                    Duration.ofMinutes(1),
+                    () -> client.call("SET", existing, "new").equals(OK));
+        }
+    }
+
+    @Test
     void a_named_session_is_created_while_etcd_and_the_other_region_are_silent() throws Exception {
         world.etcd.pause();
         world.usStore.pause();

@@ -157,7 +157,7 @@ class LastCopyIT {
     @Test
     @Order(2)
     void a_postgres_standby_that_lacks_the_move_keeps_the_old_copy_but_one_that_only_delays_its_replay_does_not() {
-        PostgresOptions delayed = PostgresOptions.relaxed().with("recovery_min_apply_delay", "1h");
+        PostgresOptions delayed = PostgresOptions.durable().with("recovery_min_apply_delay", "1h");
         try (PostgresServer standby =
                 PostgresServer.startStandby(servers.folder.resolve("delayed"), delayed, servers.us)) {
             TestClient.await("the standby", SOON, () -> run("check").out().contains("has only asynchronous standbys"));
@@ -211,7 +211,7 @@ class LastCopyIT {
     @Test
     @Order(4)
     void a_redis_replica_that_lacks_the_move_keeps_the_old_copy() {
-        RedisOptions following = RedisOptions.relaxedStore().with("replicaof", "127.0.0.1 " + servers.ap.port());
+        RedisOptions following = RedisOptions.store().with("replicaof", "127.0.0.1 " + servers.ap.port());
         try (Jedis primary = new Jedis("127.0.0.1", servers.ap.port())) {
             primary.configSet("repl-diskless-sync-delay", "0");
             try (RedisServer replica = RedisServer.start(servers.folder.resolve("replica"), following)) {
@@ -262,7 +262,7 @@ class LastCopyIT {
         ItemId item = itemIn(EU);
         ItemId rows = new ItemId("1", "shop");
         ItemId returning = new ItemId("2", "shop");
-        PostgresOptions options = PostgresOptions.relaxed();
+        PostgresOptions options = PostgresOptions.durable();
         Path folder = servers.folder.resolve("standby");
         PostgresServer.startStandby(folder, options, servers.us).close();
         restartExecutor(LONG);

@@ -12,7 +12,9 @@ import io.foreshard.core.Region;
 import io.foreshard.schemas.MigrationEvent;
 import io.foreshard.schemas.MigrationState;
 import io.foreshard.schemas.MoveOutcome;
+import io.foreshard.schemas.PartitionStatus;
 import io.foreshard.schemas.Verdict;
+import io.foreshard.schemas.codec.Topic;
 import io.foreshard.servers.PostgresServer;
 import java.io.IOException;
 import java.io.InputStream;
@@ -32,6 +34,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import redis.clients.jedis.Jedis;
 
 /** What an operator learns about moves that are refused, aborted or cannot clean up. Triggers in the real stores cause the failures. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -110,6 +113,52 @@ class MoveOutcomeIT {
             assertEquals(1, run("retry", item.key(), "--wait").code());
         } finally {
             succeed("drain", "ap-1", "--end");
+        }
+    }
+
+    @Test
+    void aStoreThatStopsSyncingFailsTheChecksAndGetsNoMoveUnlessItIsDeclared() throws Exception {
+        ItemId item = itemInEurope("unsynced");
+        try (Jedis admin = new Jedis("127.0.0.1", servers.ap.port())) {
+            admin.configSet("appendfsync", "everysec");
+            try {
+                for (String command : List.of("init", "check")) {
+                    Outcome failed = run(command);
+                    assertEquals(1, failed.code(), failed.out());
+                    assertTrue(failed.out().contains("set appendfsync always, or declare"), failed.out());
+                }
+                awaitStatus("ap-1", true);
+                Outcome refused = run("migrate", item.key(), "--to", "ap-1", "--wait");
+                assertTrue(refused.err().contains("TARGET_NOT_DURABLE"), refused.err());
+
+                ConfigurationDocument.read(file)
+                        .set("partitions.ap-1.durable", false)
+                        .write(file);
+                assertTrue(succeed("check").contains("it is declared as not durable"));
+            } finally {
+                admin.configSet("appendfsync", "always");
+                ConfigurationDocument.read(file)
+                        .set("partitions.ap-1.durable", true)
+                        .write(file);
+            }
+            awaitStatus("ap-1", false);
+        }
+    }
+
+    private void awaitStatus(String partition, boolean takesNothing) throws InterruptedException {
+        ForeshardConfiguration configuration = servers.document().toConfiguration(Map.of());
+        var log = new TopicLog<>(configuration, Topic.PARTITION_STATUS, PartitionStatus.class);
+        try {
+            long since = System.currentTimeMillis();
+            TestClient.await(
+                    "the status of " + partition,
+                    SOON,
+                    () -> log.records().stream()
+                            .anyMatch(status -> status.getPartition().equals(partition)
+                                    && status.getTimestamp() > since
+                                    && status.getDraining() == takesNothing));
+        } finally {
+            log.close();
         }
     }
 

@@ -43,10 +43,10 @@ public final class TestServers implements AutoCloseable {
     public TestServers() {
         CompletableFuture<KafkaServer> starting = CompletableFuture.supplyAsync(SharedKafka::get);
         CompletableFuture<PostgresServer> second = CompletableFuture.supplyAsync(
-                () -> PostgresServer.start(folder.resolve("us"), PostgresOptions.relaxed()));
+                () -> PostgresServer.start(folder.resolve("us"), PostgresOptions.durable()));
         etcd = EtcdServer.start(folder.resolve("etcd"));
-        eu = PostgresServer.start(folder.resolve("eu"), PostgresOptions.relaxed());
-        ap = RedisServer.start(folder.resolve("ap"), RedisOptions.relaxedStore());
+        eu = PostgresServer.start(folder.resolve("eu"), PostgresOptions.durable());
+        ap = RedisServer.start(folder.resolve("ap"), RedisOptions.store());
         us = second.join();
         kafka = starting.join();
     }

@@ -15,6 +15,7 @@ import io.foreshard.core.store.Refusal;
 import io.foreshard.core.store.StoreClock;
 import io.foreshard.core.store.StoreException;
 import io.foreshard.core.store.WriteOutcome;
+import io.foreshard.partitions.Durability;
 import io.foreshard.partitions.Reachability;
 import io.foreshard.partitions.StoreGate;
 import io.foreshard.partitions.redis.RedisFailures;
@@ -438,6 +439,11 @@ public final class HomeRouter implements AutoCloseable {
             Routing.Step step = routing.afterFailure(code, attempt, request.elapsedMillis());
             if (failure.getCause() instanceof StoreGate.Closed closed && closed.needsOperator()) {
                 refuse(request, String.valueOf(closed.getMessage()));
+            } else if (failure.getCause() instanceof Durability.Lacking lacking) {
+                giveUp(
+                        request,
+                        Routing.Reason.BROKEN,
+                        "partition " + request.home().partition() + " " + lacking.getMessage());
             } else {
                 take(request, step);
             }

@@ -246,7 +246,7 @@ class FailuresIT {
     @Test
     void a_standby_is_refused() throws Exception {
         try (PostgresServer standby = PostgresServer.startStandby(
-                partitions.folder.resolve("standby"), PostgresOptions.relaxed(), partitions.eu)) {
+                partitions.folder.resolve("standby"), PostgresOptions.durable(), partitions.eu)) {
             partitions.map.homes.put(customer + ":shop", TwoPartitions.home("eu-1", standby));
             SQLException refused = assertThrows(SQLTransientConnectionException.class, () -> query(hasty, ownId));
             assertEquals("57P03", refused.getSQLState(), refused::toString);

@@ -28,7 +28,7 @@ public record PostgresOptions(int port, String user, String password, String dat
                 0, "foreshard", "", "foreshard", Map.of("shared_buffers", "32MB", "max_connections", "100"));
     }
 
-    /** As {@link #durable()} without fsync: for tests that do not pull the plug (a kill of the process loses nothing). */
+    /** As {@link #durable()} without fsync, for tests of a store alone: a deployment would give it no data. */
     public static PostgresOptions relaxed() {
         return durable().with("fsync", "off").with("full_page_writes", "off");
     }

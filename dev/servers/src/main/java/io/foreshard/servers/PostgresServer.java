@@ -56,9 +56,9 @@ public final class PostgresServer extends Server {
         return server;
     }
 
-    /** As {@link #start(Path, PostgresOptions)} with {@link PostgresOptions#relaxed()}. */
+    /** As {@link #start(Path, PostgresOptions)} with {@link PostgresOptions#durable()}. */
     public static PostgresServer start(Path folder) {
-        return start(folder, PostgresOptions.relaxed());
+        return start(folder, PostgresOptions.durable());
     }
 
     /**

@@ -25,7 +25,7 @@ public record RedisOptions(int port, String password, Map<String, String> settin
                 0, "", Map.of("appendonly", "yes", "appendfsync", "always", "maxmemory-policy", "noeviction"));
     }
 
-    /** A store that syncs once a second: for tests that do not pull the plug. */
+    /** A store that syncs once a second, for tests of a store alone: a deployment would give it no data. */
     public static RedisOptions relaxedStore() {
         return store().with("appendfsync", "everysec");
     }

@@ -25,9 +25,9 @@ public final class RedisServer extends Server {
         return launch(options.port(), () -> new RedisServer(folder, options));
     }
 
-    /** As {@link #start(Path, RedisOptions)} with {@link RedisOptions#relaxedStore()}. */
+    /** As {@link #start(Path, RedisOptions)} with {@link RedisOptions#store()}. */
     public static RedisServer start(Path folder) {
-        return start(folder, RedisOptions.relaxedStore());
+        return start(folder, RedisOptions.store());
     }
 
     /** The default user's password, or empty. */

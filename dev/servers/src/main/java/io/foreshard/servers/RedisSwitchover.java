@@ -21,7 +21,7 @@ public final class RedisSwitchover implements AutoCloseable {
     public RedisSwitchover(RedisServer primary, Path folder) {
         address = primary.port();
         order(address, "CONFIG SET repl-diskless-sync-delay 0");
-        successor = RedisServer.start(folder, RedisOptions.relaxedStore().with("replicaof", "127.0.0.1 " + address));
+        successor = RedisServer.start(folder, RedisOptions.store().with("replicaof", "127.0.0.1 " + address));
         awaitReplication("state=online");
     }
 

@@ -32,6 +32,12 @@ public record PartitionConfiguration(
                         "Size of its items and table groups above which it hands customers to others of its region; 0B for no limit")
         long capacityBytes,
 
+        @Setting(
+                value = "true",
+                text =
+                        "Whether the store must have every write on disk before it acknowledges it; with false it gets data whatever its settings, and a crash may lose writes")
+        boolean durable,
+
         @Setting(value = "8", range = "1..512", text = "Maximum number of connections per process")
         int maximumConnections,
 

@@ -103,8 +103,8 @@ class OperationsIT {
     void start() {
         TemporaryFolder folder = resources.add(TemporaryFolder.create("operations-it"));
         EtcdServer etcd = resources.add(EtcdServer.start(folder.resolve("etcd")));
-        RedisServer eu = resources.add(RedisServer.start(folder.resolve("eu"), RedisOptions.relaxedStore()));
-        RedisServer us = resources.add(RedisServer.start(folder.resolve("us"), RedisOptions.relaxedStore()));
+        RedisServer eu = resources.add(RedisServer.start(folder.resolve("eu"), RedisOptions.store()));
+        RedisServer us = resources.add(RedisServer.start(folder.resolve("us"), RedisOptions.store()));
         cache = resources.add(RedisServer.start(folder.resolve("cache"), RedisOptions.cache(8L << 20)));
         configuration = Samples.document()
                 .set("kafka.topicPrefix", SharedKafka.newPrefix())

@@ -54,6 +54,9 @@ public interface AsyncPartitionStore extends PartitionStore {
 
     Standbys standbys();
 
+    /** Returns why the store takes no data, as of its latest proof or ping: see {@link Durability}. Does not block. */
+    Optional<String> lackOfDurability();
+
     /** Returns a ping that the caller has to close. */
     StorePing openPing(PartitionOptions.Timeouts timeouts);
 
@@ -132,16 +135,21 @@ public interface AsyncPartitionStore extends PartitionStore {
         return Optional.empty();
     }
 
+    /** Refuses the first step of a move into a store that is not durable. The later steps are not refused, because the move may be committed by then. */
+    default Optional<CommandOutcome> refusalOfCopy(StoreCommand command) {
+        return lackOfDurability()
+                .filter(lack -> command.kind() == StoreCommand.Kind.INSTALL_SHADOW)
+                .map(this::refusal);
+    }
+
     /** The refusal of a copy that only tables can take. */
     default Optional<CommandOutcome> refusalOfRows(StoreCommand command) {
-        return command.carried()
-                .filter(ItemSnapshot::isOfRows)
-                .map(copy -> new CommandOutcome(
-                        false,
-                        OwnerRecord.NONE,
-                        0,
-                        Optional.empty(),
-                        Optional.of("partition " + id() + " has no tables of this group")));
+        return command.carried().filter(ItemSnapshot::isOfRows).map(copy -> refusal("has no tables of this group"));
+    }
+
+    private CommandOutcome refusal(String why) {
+        return new CommandOutcome(
+                false, OwnerRecord.NONE, 0, Optional.empty(), Optional.of("partition " + id() + " " + why));
     }
 
     /** The answer, or what the call failed with. */

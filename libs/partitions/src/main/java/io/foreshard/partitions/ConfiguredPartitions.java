@@ -21,6 +21,7 @@ public final class ConfiguredPartitions {
         return PartitionOptions.of(partition.id(), kind, endpoint.host(), endpoint.port(), partition.database())
                 .withCredentials(partition.user(), partition.password())
                 .withTls(partition.tls())
+                .withDurability(partition.durable())
                 .withMaximumConnections(partition.maximumConnections())
                 .withRetryWindow(configuration.shardMap().operationRetryWindow());
     }

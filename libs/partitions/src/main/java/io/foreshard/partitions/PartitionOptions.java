@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param retryWindow how long an operation is remembered at least, so how long a client may retry one
  * @param gate every store and pool that is opened with these options passes it; if it is empty, nothing verifies the store
  * @param reachability is shared by all options that are derived from these
+ * @param durability is shared in the same way
  */
 public record PartitionOptions(
         PartitionId id,
@@ -39,6 +40,7 @@ public record PartitionOptions(
         Duration retryWindow,
         Optional<StoreGate> gate,
         Reachability reachability,
+        Durability durability,
         IdleConnections idleConnections) {
 
     /** Long enough for a client to give up for good, short enough to keep few operations. */
@@ -76,7 +78,7 @@ public record PartitionOptions(
         ONE
     }
 
-    /** Plain text, user and password of the server's default, 8 connections. */
+    /** Plain text, user and password of the server's default, 8 connections. Neither the store's identity nor its durability is verified. */
     public static PartitionOptions of(PartitionId id, Kind kind, String host, int port, String database) {
         return new PartitionOptions(
                 id,
@@ -92,6 +94,7 @@ public record PartitionOptions(
                 DEFAULT_RETRY_WINDOW,
                 Optional.empty(),
                 new Reachability(id),
+                new Durability(false),
                 IdleConnections.SEVERAL);
     }
 
@@ -130,6 +133,10 @@ public record PartitionOptions(
         return with(draft -> draft.gate = Optional.of(newGate));
     }
 
+    public PartitionOptions withDurability(boolean isRequired) {
+        return with(draft -> draft.durability = new Durability(isRequired));
+    }
+
     public PartitionOptions withIdleConnections(IdleConnections kept) {
         return with(draft -> draft.idleConnections = kept);
     }
@@ -151,6 +158,7 @@ public record PartitionOptions(
                 draft.retryWindow,
                 draft.gate,
                 reachability,
+                draft.durability,
                 draft.idleConnections);
     }
 
@@ -166,6 +174,7 @@ public record PartitionOptions(
         Timeouts timeouts = timeouts();
         Duration retryWindow = retryWindow();
         Optional<StoreGate> gate = gate();
+        Durability durability = durability();
         IdleConnections idleConnections = idleConnections();
     }
 

@@ -67,6 +67,10 @@ public record CustomerHomes(
         if (throttle.isDraining(target)) {
             return Optional.of("an operator lets nothing move into " + target);
         }
+        Optional<String> lack = stores.lackOfDurability(target);
+        if (lack.isPresent()) {
+            return Optional.of(target + " " + lack.get());
+        }
         return throttle.isPaused(all, source, target)
                 ? Optional.of("an operator has paused migrations")
                 : Optional.empty();

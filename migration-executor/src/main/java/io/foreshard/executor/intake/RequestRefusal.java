@@ -23,6 +23,8 @@ record RequestRefusal(Cause cause, String detail) {
         POLICY_REGION,
         /** An operator lets nothing move into the target. */
         TARGET_DRAINING,
+        /** The target may lose acknowledged writes, and is not declared so. */
+        TARGET_NOT_DURABLE,
         /** The target did not answer the last probe. */
         TARGET_UNREACHABLE
     }

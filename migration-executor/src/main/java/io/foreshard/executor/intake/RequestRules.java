@@ -13,6 +13,7 @@ import io.foreshard.schemas.MigrationRequest;
 import io.foreshard.workflows.residency.MoveRequests;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
@@ -23,7 +24,11 @@ import java.util.function.Predicate;
 record RequestRules(Topology topology, ControlGroup controlGroup, TimeScale timeScale) {
 
     /** The facts that differ from request to request. */
-    record Facts(Optional<OperatorPolicy> policy, Predicate<PartitionId> draining, Predicate<PartitionId> reachable) {}
+    record Facts(
+            Optional<OperatorPolicy> policy,
+            Predicate<PartitionId> draining,
+            Predicate<PartitionId> reachable,
+            Function<PartitionId, Optional<String>> lackOfDurability) {}
 
     /** Returns why a request is malformed, whatever the time and the policies, or empty if it is not. */
     Optional<RequestRefusal> refusalOfForm(MigrationRequest request) {
@@ -93,7 +98,9 @@ record RequestRules(Topology topology, ControlGroup controlGroup, TimeScale time
         if (!facts.reachable().test(target)) {
             return refuse(RequestRefusal.Cause.TARGET_UNREACHABLE, target + " did not answer the last probe");
         }
-        return Optional.empty();
+        return facts.lackOfDurability()
+                .apply(target)
+                .flatMap(lack -> refuse(RequestRefusal.Cause.TARGET_NOT_DURABLE, target + " " + lack));
     }
 
     /** Returns the item of a request, or empty if it names none. */

@@ -60,7 +60,8 @@ public final class RequestStarter {
         return new RequestRules.Facts(
                 policies.of(incoming.item()),
                 throttle::isDraining,
-                partition -> stores.status(partition).reachable());
+                partition -> stores.status(partition).reachable(),
+                stores::lackOfDurability);
     }
 
     /**

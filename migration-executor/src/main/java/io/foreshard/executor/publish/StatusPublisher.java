@@ -50,6 +50,9 @@ public final class StatusPublisher {
 
     private void publish(PartitionConfiguration partition) {
         StoreStatus status = stores.status(partition.id());
+        // Planner and sidecars have to pass by a store that is not durable, just as they pass by a drained one.
+        boolean takesNothing = controls.get().isDraining(partition.id())
+                || stores.lackOfDurability(partition.id()).isPresent();
         PartitionStatus record = PartitionStatus.newBuilder()
                 .setPartition(partition.id().name())
                 .setRegion(partition.region().name())
@@ -59,7 +62,7 @@ public final class StatusPublisher {
                 .setBytes(status.bytes())
                 .setCapacityBytes(partition.capacityBytes())
                 .setLatencyMicros(status.latencyMicros())
-                .setDraining(controls.get().isDraining(partition.id()))
+                .setDraining(takesNothing)
                 .build();
         var unused = outbox.send(Topic.PARTITION_STATUS, RecordKeys.of(record), codec.encode(record));
     }

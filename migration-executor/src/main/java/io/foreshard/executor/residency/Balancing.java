@@ -120,13 +120,16 @@ final class Balancing {
             if (isNear && probed.spaceIn().apply(id).reachable()) {
                 measured.put(
                         id,
-                        new RelocationTargets.Space(true, other.measureSize().bytes()));
+                        new RelocationTargets.Space(
+                                true,
+                                other.measureSize().bytes(),
+                                other.lackOfDurability().isPresent()));
             }
         });
         return new RelocationTargets(
                 probed.configuration(),
                 probed.controls(),
-                id -> measured.getOrDefault(id, new RelocationTargets.Space(false, 0)));
+                id -> measured.getOrDefault(id, RelocationTargets.Space.UNREACHABLE));
     }
 
     private void carryOut(CapacityMoves plan) throws InterruptedException {

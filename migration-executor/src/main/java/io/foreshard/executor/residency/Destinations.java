@@ -26,7 +26,10 @@ public record Destinations(
     RelocationTargets relocations() {
         return new RelocationTargets(configuration, controls.get(), partition -> {
             StoreStatus status = stores.status(partition);
-            return new RelocationTargets.Space(status.reachable(), status.bytes());
+            return new RelocationTargets.Space(
+                    status.reachable(),
+                    status.bytes(),
+                    stores.lackOfDurability(partition).isPresent());
         });
     }
 

@@ -61,6 +61,12 @@ public final class Stores implements AutoCloseable {
         return storeProbe == null ? StoreStatus.unknown(id) : storeProbe.status();
     }
 
+    /** Returns why a partition takes no data, as far as its guard has seen. */
+    public Optional<String> lackOfDurability(PartitionId id) {
+        return Optional.ofNullable(storeProbes.get(id))
+                .flatMap(probe -> probe.store().lackOfDurability());
+    }
+
     /** Makes the next probes measure a store anew, whose size could otherwise be a minute old. */
     public void expectGrowth(PartitionId id) {
         Optional.ofNullable(storeProbes.get(id)).ifPresent(StoreProbe::expectGrowth);

@@ -10,8 +10,8 @@ import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.migration.MigrationRecord;
 import io.foreshard.core.relocation.Relocation;
-import io.foreshard.core.store.PartitionStore;
 import io.foreshard.operations.kafka.TopicReading;
+import io.foreshard.partitions.AsyncPartitionStore;
 import io.foreshard.runtime.VisibleText;
 import io.foreshard.schemas.MigrationEvent;
 import io.foreshard.schemas.MigrationState;
@@ -38,13 +38,16 @@ final class ViolationStatus {
 
     /** As things are now. */
     ViolationStatus(
-            Deployment deployment, EtcdClient etcd, List<PartitionStore> stores, List<ResidencyViolation> violations) {
+            Deployment deployment,
+            EtcdClient etcd,
+            List<AsyncPartitionStore> stores,
+            List<ResidencyViolation> violations) {
         Map<PartitionId, Space> spaces = new HashMap<>();
         stores.forEach(store -> spaces.put(store.id(), Space.of(store)));
         relocations = new RelocationTargets(
                 deployment.configuration(),
                 new ControlKeys(etcd).read(),
-                partition -> spaces.getOrDefault(partition, new Space(false, 0)));
+                partition -> spaces.getOrDefault(partition, Space.UNREACHABLE));
         ParkedRecords parked = new ParkedRecords(etcd);
         for (List<ResidencyViolation> batch : Lists.partition(violations, ParkedRecords.MAX_BATCH)) {
             parked.get(batch.stream().map(ResidencyViolation::item).toList())

@@ -64,6 +64,7 @@ final class SidecarDeployment {
                 .set("regions", List.of(REGION))
                 .set("partitions.eu-1.region", REGION)
                 .set("partitions.eu-1.kind", "redis")
+                .set("partitions.eu-1.durable", false)
                 .set("partitions.eu-1.host", "127.0.0.1")
                 .set("partitions.eu-1.port", homePort)
                 .set("sidecars.eu-west.bindAddress", "127.0.0.1")

@@ -216,7 +216,7 @@ class DistantHomesIT {
 
     private PostgresServer securePostgres() {
         PostgresServer server = resources.add(PostgresServer.start(
-                folder.resolve("ap-1"), PostgresOptions.relaxed().withPassword(PASSWORD)));
+                folder.resolve("ap-1"), PostgresOptions.durable().withPassword(PASSWORD)));
         Path certificate = server.folder().resolve("server.pem");
         Path key = server.folder().resolve("server.key");
         SelfSigned.create(folder.path(), "ap-1", "EC").write(certificate, key);

@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import redis.clients.jedis.Jedis;
 
 /**
  * The files that one deployment of a release has left behind.
@@ -61,12 +62,16 @@ record Fixture(String release, String kind, String name) {
         return settings.toString();
     }
 
-    /** Starts a Redis with the saved partitions. */
+    /** Starts a Redis with the saved partitions. It reads a dump only without an append-only file, so it is made durable afterwards. */
     RedisServer restoreRedis(Path folder) throws IOException {
-        return startRedis(
+        RedisServer server = startRedis(
                 folder,
                 "dump.rdb",
-                RedisOptions.relaxedStore().with("appendonly", "no").with("databases", "2"));
+                RedisOptions.store().with("appendonly", "no").with("databases", "2"));
+        try (Jedis admin = new Jedis("127.0.0.1", server.port())) {
+            admin.configSet("appendonly", "yes");
+        }
+        return server;
     }
 
     /** Starts a Redis on a copy of a dump, below the folder. */

@@ -166,7 +166,7 @@ class RecoveryIT {
         customers.write("point", "before");
         customers.move("point", US);
         PostgresServer primary = deployment.postgresOf(EU);
-        PostgresOptions untilThen = PostgresOptions.relaxed()
+        PostgresOptions untilThen = PostgresOptions.durable()
                 .with("recovery_target_name", "then")
                 .with("recovery_target_action", "promote");
         try (PostgresServer recovering = PostgresServer.startStandby(deployment.path("point"), untilThen, primary)) {
@@ -332,8 +332,7 @@ class RecoveryIT {
 
     private void assertLoadsIntoPlainServers(Path folder, String odd) {
         try (RedisServer plain = RedisServer.start(
-                        deployment.path("plain-redis"),
-                        RedisOptions.relaxedStore().with("databases", "16"));
+                        deployment.path("plain-redis"), RedisOptions.store().with("databases", "16"));
                 Jedis redis = new Jedis("127.0.0.1", plain.port())) {
             assertContains(
                     Backups.shell("redis-cli -p %d --pipe < %s/keys.resp".formatted(plain.port(), folder)),

@@ -64,7 +64,7 @@ public final class ShopDeployment implements AutoCloseable {
     private final String topicPrefix = SharedKafka.newPrefix();
     private final EtcdServer etcd = opened(EtcdServer.start(folder.resolve("etcd")));
     private final PostgresServer postgres =
-            opened(PostgresServer.start(folder.resolve("postgres"), PostgresOptions.relaxed()));
+            opened(PostgresServer.start(folder.resolve("postgres"), PostgresOptions.durable()));
     private final Map<String, Integer> sidecarPorts = Map.of(
             "eu",
             opened(PortLease.take()).port(),
@@ -97,7 +97,7 @@ public final class ShopDeployment implements AutoCloseable {
         for (String name : names) {
             String region = "region: " + name.substring(0, 2) + ", host: 127.0.0.1, ";
             if (name.endsWith("redis")) {
-                RedisServer redis = opened(RedisServer.start(folder.resolve(name), RedisOptions.relaxedStore()));
+                RedisServer redis = opened(RedisServer.start(folder.resolve(name), RedisOptions.store()));
                 ownServers.put(name, redis);
                 partitions.put(name, region + "kind: redis, port: " + redis.port());
             } else {

@@ -63,9 +63,9 @@ final class TwoRegions implements AutoCloseable {
     private final String topicPrefix = SharedKafka.newPrefix();
     private final EtcdServer etcd = opened(EtcdServer.start(folder.resolve("etcd")));
     private final PostgresServer postgres =
-            opened(PostgresServer.start(folder.resolve("us-1"), PostgresOptions.relaxed()));
-    private final RedisServer us = opened(RedisServer.start(folder.resolve("us-2"), RedisOptions.relaxedStore()));
-    private final RedisServer eu = opened(RedisServer.start(folder.resolve("eu-1"), RedisOptions.relaxedStore()));
+            opened(PostgresServer.start(folder.resolve("us-1"), PostgresOptions.durable()));
+    private final RedisServer us = opened(RedisServer.start(folder.resolve("us-2"), RedisOptions.store()));
+    private final RedisServer eu = opened(RedisServer.start(folder.resolve("eu-1"), RedisOptions.store()));
     final RedisServer cache = opened(RedisServer.start(folder.resolve("us-cache"), RedisOptions.cache(32L << 20)));
 
     TwoRegions() throws IOException {

@@ -12,7 +12,6 @@ import io.foreshard.core.PartitionId;
 import io.foreshard.core.recovery.KnownStores;
 import io.foreshard.core.recovery.StoreProof;
 import io.foreshard.core.recovery.StoreVerdict;
-import io.foreshard.core.store.PartitionStore;
 import io.foreshard.operations.NoAnswer;
 import io.foreshard.operations.OperationException;
 import io.foreshard.operations.Servers;
@@ -136,10 +135,14 @@ public final class ServerChecks {
         });
     }
 
-    /** Requires only that the store answers. */
-    public String contents(PartitionConfiguration partition, PartitionStore store) {
+    /** Requires only that the store answers, and that its latest proof has shown it to be durable, unless it is declared not to be. */
+    public String contents(PartitionConfiguration partition, AsyncPartitionStore store) {
+        Optional<String> lack = store.lackOfDurability();
+        if (lack.isPresent()) {
+            throw OperationException.refused(lack.get());
+        }
         return partition.kind() + " at " + partition.endpointFrom(servers.from()) + " holds "
-                + store.size().items() + " items";
+                + store.size().items() + " items" + (partition.durable() ? "" : "; it is declared as not durable");
     }
 
     /** A failure of etcd has a row of its own, and is not waited for again. */

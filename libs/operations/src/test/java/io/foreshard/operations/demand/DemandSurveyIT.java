@@ -380,7 +380,7 @@ class DemandSurveyIT {
     private Operations openAsOperator() {
         create(Topic.SCHEMAS, Topic.MIGRATION_EVENTS, Topic.PLACEMENT_POLICIES);
         EtcdServer etcd = resources.add(EtcdServer.start(folder.resolve("etcd")));
-        RedisServer store = resources.add(RedisServer.start(folder.resolve("eu"), RedisOptions.relaxedStore()));
+        RedisServer store = resources.add(RedisServer.start(folder.resolve("eu"), RedisOptions.store()));
         Servers all = resources.add(Samples.servers(asOperator(document())
                 .set("etcd.endpoints", List.of(URI.create(etcd.endpoint()).getAuthority()))
                 .set("partitions.eu-1.port", store.port())

@@ -2,8 +2,11 @@ package io.foreshard.partitions.calls;
 
 import io.foreshard.core.DefaultRule;
 import io.foreshard.core.store.PartitionStore.Write;
+import io.foreshard.core.store.Refusal;
 import io.foreshard.core.store.StoreException;
 import io.foreshard.core.store.WriteOutcome;
+import io.foreshard.partitions.Durability;
+import io.foreshard.partitions.PartitionOptions;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Iterator;
@@ -14,11 +17,11 @@ import java.util.stream.IntStream;
 /**
  * Sends clients' writes with what this process knows of a store: its default rule, and its clock for the writes' deadline. A store does not judge a write
  * for which that is outdated, and says so. Such a write has certainly not happened, so it is sent once more with fresh knowledge. Nothing else is repeated
- * here. Thread-safe; calls block.
+ * here. A store that lacks {@link Durability} gets no write. Thread-safe; calls block.
  *
  * @param readClock asks the store for its time
  */
-public record WriteSender(KnownRule rule, Runnable readClock, Call call) {
+public record WriteSender(PartitionOptions options, KnownRule rule, Runnable readClock, Call call) {
 
     /** One round trip to the store. */
     @FunctionalInterface
@@ -51,7 +54,7 @@ public record WriteSender(KnownRule rule, Runnable readClock, Call call) {
 
     /** A store skips a write that follows one which it has not accepted, so its answer to that write means nothing. */
     private List<Optional<WriteOutcome>> send(DefaultRule known, List<Write> writes) {
-        List<Optional<WriteOutcome>> outcomes = new ArrayList<>(call.send(known, writes));
+        List<Optional<WriteOutcome>> outcomes = new ArrayList<>(sendIfDurable(known, writes));
         for (int i = 1; i < writes.size(); i++) {
             if (writes.get(i).follows() && !isAccepted(outcomes.get(i - 1))) {
                 if (isAccepted(outcomes.get(i))) {
@@ -73,6 +76,21 @@ public record WriteSender(KnownRule rule, Runnable readClock, Call call) {
 
     private static boolean isAccepted(Optional<WriteOutcome> outcome) {
         return outcome.orElse(null) instanceof WriteOutcome.Accepted;
+    }
+
+    private List<Optional<WriteOutcome>> sendIfDurable(DefaultRule known, List<Write> writes) {
+        return Durability.refusalOf(options)
+                .map(failure -> writes.stream()
+                        .map(write -> Optional.of(refused(write, failure)))
+                        .toList())
+                .orElseGet(() -> call.send(known, writes));
+    }
+
+    /** A customer who may be new is offered another home first. If it has data here after all, its write comes again, and fails then. */
+    private static WriteOutcome refused(Write write, StoreException failure) {
+        return write.onlyIfKnown()
+                ? new WriteOutcome.Refused(new Refusal.UnknownCustomer())
+                : new WriteOutcome.Failed(failure);
     }
 
     private static StoreException notJudged() {

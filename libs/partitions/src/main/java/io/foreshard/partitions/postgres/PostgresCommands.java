@@ -131,7 +131,9 @@ final class PostgresCommands implements AutoCloseable {
 
     /** @param most how large a value may be that comes along */
     private List<Answer> send(List<StoreCall> calls, long most) {
-        return pool.write(connection -> perform(connection, calls, most));
+        PostgresPool.Work<List<Answer>> work = connection -> perform(connection, calls, most);
+        // A command that is done writes its item's record, also when it is repeated.
+        return calls.stream().anyMatch(call -> call.command().isPresent()) ? pool.writeDirectly(work) : pool.read(work);
     }
 
     private List<Answer> perform(Connection connection, List<StoreCall> calls, long most) throws SQLException {

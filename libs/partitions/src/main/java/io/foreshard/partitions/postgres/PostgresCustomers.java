@@ -34,7 +34,7 @@ final class PostgresCustomers {
                 ELSE foreshard.assign_customer(a.customer, a.customer_lock, ?, a.home, a.epoch) END
             FROM unnest(?::bytea[], ?::bigint[], ?::text[], ?::bigint[])
                 WITH ORDINALITY AS a(customer, customer_lock, home, epoch, position)
-            ORDER BY a.position""";
+            ORDER BY a.position;""" + SynchronousCommits.AWAIT_STANDBY;
 
     /** Waits for the writes in flight that were judged by the customer's present home. */
     private static final String HAND_OVER = """
@@ -90,7 +90,8 @@ final class PostgresCustomers {
             set.texts(rows, row -> row.getValue().partition().name());
             set.numbers(rows, row -> row.getValue().epoch());
             Map<String, Boolean> answers = new HashMap<>();
-            try (ResultSet answer = statement.executeQuery()) {
+            statement.execute();
+            try (ResultSet answer = statement.getResultSet()) {
                 for (Map.Entry<String, Home> row : rows) {
                     answer.next();
                     boolean done = answer.getBoolean(1);

@@ -7,6 +7,7 @@ import io.foreshard.core.store.StoreException.Code;
 import io.foreshard.partitions.PartitionOptions;
 import java.net.ConnectException;
 import java.net.NoRouteToHostException;
+import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;
 import java.sql.SQLException;
 import java.sql.SQLTimeoutException;
@@ -33,7 +34,7 @@ public final class PostgresFailures {
     private static final Set<String> MISSING = Set.of("3F000", "42P01", "42883");
 
     /** It does not take connections now: starting, stopping, recovering. */
-    private static final String CANNOT_CONNECT_NOW = "57P03";
+    static final String CANNOT_CONNECT_NOW = "57P03";
 
     private static final String UNABLE_TO_CONNECT = "08001";
 
@@ -88,11 +89,19 @@ public final class PostgresFailures {
         return cause instanceof SQLTimeoutException || isPoolFull(cause);
     }
 
+    /** Returns whether the server has not answered a statement in time. It may still be working on it. */
+    static boolean isSocketTimeout(SQLException failure) {
+        return failure.getCause() instanceof SocketTimeoutException;
+    }
+
     /** After a statement was sent. A read has no effect, so one that got no answer just did not reach it. */
     public static StoreException answering(PartitionOptions options, boolean reads, SQLException failure) {
         String state = rootState(failure);
         if (ROLLED_BACK.contains(state)) {
             return exception(Code.OVERLOADED, options, "gave up", failure);
+        }
+        if (SynchronousCommits.UNCONFIRMED.equals(state)) {
+            return exception(Code.OUTCOME_UNKNOWN, options, "has no confirmation from its standby", failure);
         }
         if (CANNOT_CONNECT_NOW.equals(state) || neverConnected(failure)) {
             return exception(Code.UNREACHABLE, options, "cannot be reached; is it running?", failure);

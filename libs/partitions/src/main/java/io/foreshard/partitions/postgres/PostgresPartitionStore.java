@@ -91,6 +91,7 @@ public final class PostgresPartitionStore implements AsyncPartitionStore {
         this.rule = new KnownRule(options, () -> pool.read(PostgresSchema::rule));
         PlainWrites plain = new PlainWrites(new PostgresWrites(options.id(), reads.clock()), ticker);
         this.writes = new WriteSender(
+                options,
                 rule,
                 this::readClock,
                 (known, given) -> pool.writeOnce(connection -> plain.apply(connection, known, given)));
@@ -108,8 +109,7 @@ public final class PostgresPartitionStore implements AsyncPartitionStore {
     @Override
     public void initialize(DefaultRule given) {
         pool.requireSessions();
-        PostgresSchema schema = new PostgresSchema(id());
-        rule.set(pool.write(connection -> schema.initialize(connection, given)));
+        rule.set(new PostgresSchema(id()).initialize(pool, given));
         readClock();
     }
 
@@ -153,6 +153,10 @@ public final class PostgresPartitionStore implements AsyncPartitionStore {
     @Override
     public CompletableFuture<CommandOutcome> executeAsync(ItemId item, StoreCommand command) {
         DefaultRule held = rule.get();
+        Optional<CommandOutcome> refused = refusalOfCopy(command);
+        if (refused.isPresent()) {
+            return CompletableFuture.completedFuture(refused.get());
+        }
         if (held.isOfTables(item)) {
             return rows.execute(held, item, command);
         }
@@ -182,7 +186,7 @@ public final class PostgresPartitionStore implements AsyncPartitionStore {
 
     @Override
     public ReadOutcome readShadow(ItemId item) {
-        return pool.write(connection -> reads.readShadow(connection, item));
+        return pool.read(connection -> reads.readShadow(connection, item));
     }
 
     @Override
@@ -214,6 +218,11 @@ public final class PostgresPartitionStore implements AsyncPartitionStore {
     }
 
     @Override
+    public Optional<String> lackOfDurability() {
+        return options.durability().lack();
+    }
+
+    @Override
     public boolean assignCustomer(String customerId, Home home) {
         return !assignCustomers(Map.of(customerId, home)).isEmpty();
     }
@@ -224,11 +233,11 @@ public final class PostgresPartitionStore implements AsyncPartitionStore {
         Map<String, Home> left = new HashMap<>(homes);
         Map<String, Boolean> answers = new HashMap<>();
         for (int pass = 1; pass <= SHARED_PASSES && left.size() > 1; pass++) {
-            answers.putAll(pool.write(connection -> PostgresCustomers.assign(connection, left)));
+            answers.putAll(pool.writeDirectly(connection -> PostgresCustomers.assign(connection, left)));
             left.keySet().removeAll(answers.keySet());
         }
         left.forEach((customerId, home) -> answers.putAll(
-                pool.write(connection -> PostgresCustomers.assign(connection, Map.of(customerId, home)))));
+                pool.writeDirectly(connection -> PostgresCustomers.assign(connection, Map.of(customerId, home)))));
         answers.values().removeIf(done -> !done);
         return answers.keySet();
     }
@@ -317,7 +326,7 @@ public final class PostgresPartitionStore implements AsyncPartitionStore {
     @Override
     public Sweep sweep(String cursor, int limit, Duration forgetAfter) {
         PartitionStore.requirePage(limit);
-        return pool.write(connection -> new PostgresSweep(forgetAfter).page(connection, cursor, limit));
+        return pool.writeDirectly(connection -> new PostgresSweep(forgetAfter).page(connection, cursor, limit));
     }
 
     @Override
@@ -390,7 +399,7 @@ public final class PostgresPartitionStore implements AsyncPartitionStore {
 
     @Override
     public Stamps stamps() {
-        return new PostgresStamps(pool);
+        return new PostgresStamps(pool, options.durability());
     }
 
     @Override

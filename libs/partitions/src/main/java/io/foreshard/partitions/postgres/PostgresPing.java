@@ -21,6 +21,8 @@ final class PostgresPing implements StorePing {
     /** The wait for the pool delays the detection of an outage, so it is shorter than that of other tasks. */
     private static final Duration TIMEOUT = Duration.ofMillis(500);
 
+    private static final String PING = "SELECT pg_is_in_recovery(), " + PostgresDurability.WEAKNESS;
+
     private final PartitionOptions options;
     private final PostgresPool pool;
     private final PrimarySearch primary;
@@ -55,11 +57,17 @@ final class PostgresPing implements StorePing {
         }
     }
 
-    /** Asks the server whether it is a primary. The pool restores its own timeout when it gets the connection back. */
-    private long ask(Connection open) throws SQLException {
+    /** Asks the server whether it is a primary, and whether it is durable. The pool restores its own timeout when it gets the connection back. */
+    private boolean ask(Connection open) throws SQLException {
         open.setNetworkTimeout(
                 Runnable::run, Math.toIntExact(options.timeouts().socket().toMillis()));
-        return Statements.call(open, PostgresSettings.REQUIRE_PRIMARY);
+        return Statements.one(open, PING, row -> {
+            if (row.getBoolean(1)) {
+                throw new SQLException(PostgresSettings.IS_STANDBY, PostgresFailures.CANNOT_CONNECT_NOW);
+            }
+            PostgresDurability.note(row, options.durability());
+            return true;
+        });
     }
 
     /**

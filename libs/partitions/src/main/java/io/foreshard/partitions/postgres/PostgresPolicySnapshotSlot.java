@@ -43,14 +43,14 @@ record PostgresPolicySnapshotSlot(PostgresPool pool) implements PolicySnapshotSl
     @Override
     public boolean replace(Optional<PolicySnapshotHead> seen, PolicySnapshotHead next, Bytes body) {
         String expected = seen.map(PolicySnapshotHead::text).orElse("");
-        long rows = pool.write(
+        long rows = pool.writeDirectly(
                 connection -> Statements.call(connection, REPLACE, next.text(), body.array(), next.server(), expected));
         return rows == 1;
     }
 
     @Override
     public void extendLease(Duration period) {
-        long unused = pool.write(connection -> Statements.call(connection, EXTEND_LEASE, period.toMillis()));
+        long unused = pool.writeDirectly(connection -> Statements.call(connection, EXTEND_LEASE, period.toMillis()));
     }
 
     @Override

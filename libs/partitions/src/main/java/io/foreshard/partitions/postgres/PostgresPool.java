@@ -42,6 +42,7 @@ public final class PostgresPool implements AutoCloseable {
     private final HikariDataSource pool;
     private final Runnable evictConnections;
     private final ConnectionTurn turn;
+    private final WriteSlots slots;
     private final AtomicInteger users = new AtomicInteger(1);
 
     public PostgresPool(PartitionOptions options) {
@@ -59,6 +60,7 @@ public final class PostgresPool implements AutoCloseable {
     private PostgresPool(PartitionOptions options, HikariConfig configuration, Ticker ticker) {
         this.options = options;
         this.turn = new ConnectionTurn(ticker);
+        this.slots = new WriteSlots(options);
 
         if (System.getProperty(ALIVE_BYPASS) == null) {
             System.setProperty(ALIVE_BYPASS, Long.toString(ALIVE_BYPASS_WINDOW.toMillis()));
@@ -76,23 +78,33 @@ public final class PostgresPool implements AutoCloseable {
     synchronized PostgresPool share(int furtherConnections) {
         users.incrementAndGet();
         pool.setMaximumPoolSize(pool.getMaximumPoolSize() + furtherConnections);
+        slots.release(furtherConnections);
         return this;
     }
 
     /** Reads, on a second connection if the first is dead. */
     public <T> T read(Work<T> work) {
-        return run(work, true, () -> once(work));
+        return run(true, () -> readOnce(work), () -> readOnce(work));
     }
 
     /**
      * Runs the work, on a second connection if the first is dead. The first attempt may have been applied, or may arrive later, so the work has to be harmless
-     * in both cases.
+     * in both cases. A second round trip then waits for the synchronous standby, since the work may only have found what an earlier attempt has committed.
      */
     public <T> T write(Work<T> work) {
-        return run(work, false, () -> once(work));
+        return writeDirectly(connection -> {
+            T result = work.on(connection);
+            SynchronousCommits.awaitStandby(connection);
+            return result;
+        });
     }
 
-    /** Runs the work at most once, for a caller that repeats it itself and has to know of every unanswered attempt. */
+    /** As {@link #write} without the second round trip, for work that writes whenever it succeeds, or whose effect a failover may undo. */
+    public <T> T writeDirectly(Work<T> work) {
+        return run(false, () -> once(work), () -> once(work));
+    }
+
+    /** As {@link #writeDirectly}, but at most once, for a caller that repeats it itself and has to know of every unanswered attempt. */
     <T> T writeOnce(Work<T> work) {
         try {
             return once(work);
@@ -105,18 +117,36 @@ public final class PostgresPool implements AutoCloseable {
     }
 
     /**
-     * Takes a connection out of the pool until the result is closed.
+     * Takes a connection for writes out of the pool until the result is closed.
      *
      * @throws StoreException if none can be had
      */
     public Reserved reserve() {
+        long deadlineNanos = System.nanoTime() + options.timeouts().statement().toNanos();
         requireUp();
+        while (!slots.take()) {
+            if (!isGrowing() || System.nanoTime() - deadlineNanos >= 0) {
+                throw options.overloaded();
+            }
+        }
+        try {
+            return lend(() -> slots.release(1));
+        } catch (RuntimeException | Error e) {
+            slots.release(1);
+            throw e;
+        }
+    }
+
+    private Reserved lend(Runnable afterReturn) {
         if (!keepsOne() || !takeTurn()) {
-            return new Reserved(connection(), () -> {});
+            return new Reserved(connection(), afterReturn);
         }
         try {
             Connection connection = connection();
-            return new Reserved(connection, () -> endTurn(connection));
+            return new Reserved(connection, () -> {
+                afterReturn.run();
+                endTurn(connection);
+            });
         } catch (RuntimeException e) {
             turn.release();
             throw e;
@@ -196,9 +226,9 @@ public final class PostgresPool implements AutoCloseable {
             this.connection = connection;
         }
 
-        /** As {@link PostgresPool#write}: if this connection is dead, the work is repeated on another one. */
+        /** As {@link PostgresPool#writeDirectly}: if this connection is dead, the work is repeated on another one. */
         public <T> T write(Work<T> work) {
-            return run(work, false, () -> work.on(connection));
+            return run(false, () -> slots.send(connection, work), () -> once(work));
         }
 
         @Override
@@ -279,7 +309,7 @@ public final class PostgresPool implements AutoCloseable {
         pool.close();
     }
 
-    private <T> T run(Work<T> work, boolean reads, Attempt<T> firstAttempt) {
+    private <T> T run(boolean reads, Attempt<T> firstAttempt, Attempt<T> secondAttempt) {
         boolean unanswered;
         try {
             return firstAttempt.run();
@@ -291,7 +321,7 @@ public final class PostgresPool implements AutoCloseable {
         }
         evictConnections.run();
         try {
-            return once(work);
+            return secondAttempt.run();
         } catch (SQLException second) {
             StoreException failure = PostgresFailures.answering(options, reads, second);
             throw unanswered ? outcomeOfFirstUnknown(failure) : failure;
@@ -303,11 +333,18 @@ public final class PostgresPool implements AutoCloseable {
     /** Returns whether the server has gone away or is a standby, in which case the idle connections are no better than the one that has failed. */
     private static boolean needsNewConnection(SQLException failure) {
         return (PostgresFailures.isReadOnly(failure) || PostgresFailures.isConnectionFailure(failure))
-                && !isTimeout(failure);
+                && !PostgresFailures.isSocketTimeout(failure);
     }
 
     private <T> T once(Work<T> work) throws SQLException {
         try (Reserved reserved = reserve()) {
+            return slots.send(reserved.connection, work);
+        }
+    }
+
+    private <T> T readOnce(Work<T> work) throws SQLException {
+        requireUp();
+        try (Reserved reserved = lend(() -> {})) {
             return work.on(reserved.connection);
         }
     }
@@ -395,10 +432,6 @@ public final class PostgresPool implements AutoCloseable {
             }
             throw PostgresFailures.connecting(options, e);
         }
-    }
-
-    private static boolean isTimeout(SQLException failure) {
-        return failure.getCause() instanceof java.net.SocketTimeoutException;
     }
 
     /** The server may still be working on the first attempt, or have committed it, whatever became of the second. */

@@ -40,14 +40,15 @@ record PostgresSchema(PartitionId id) {
             String.join("\n", scripts("basics.sql", "mutation.sql", "command.sql", "batch.sql", "plain.sql")));
 
     /** Returns the rule that the store goes by now. */
-    DefaultRule initialize(Connection connection, DefaultRule given) throws SQLException {
-        if (needsNoSql(connection)) {
-            DefaultRule held = checkedRule(connection, given);
-            if (given.epoch() <= held.epoch()) {
-                return held;
-            }
-        }
-        return change(connection, given);
+    DefaultRule initialize(PostgresPool pool, DefaultRule given) {
+        return pool.read(connection -> ruleIfCurrent(connection, given))
+                .orElseGet(() -> pool.write(connection -> change(connection, given)));
+    }
+
+    private Optional<DefaultRule> ruleIfCurrent(Connection connection, DefaultRule given) throws SQLException {
+        return needsNoSql(connection)
+                ? Optional.of(checkedRule(connection, given)).filter(held -> given.epoch() <= held.epoch())
+                : Optional.empty();
     }
 
     private boolean needsNoSql(Connection connection) throws SQLException {

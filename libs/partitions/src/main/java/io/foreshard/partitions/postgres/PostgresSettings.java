@@ -24,13 +24,18 @@ final class PostgresSettings {
     static final String KEEP_ALIVE_SETTINGS = "SET tcp_keepalives_idle = 10; SET tcp_keepalives_interval = 5;"
             + " SET tcp_keepalives_count = 4; SET tcp_user_timeout = '30s'";
 
-    /** A standby answers reads from the past, and the old primary may come back as one under the same address. */
-    static final String REQUIRE_PRIMARY = "DO $$ BEGIN IF pg_is_in_recovery() THEN RAISE cannot_connect_now"
-            + " USING MESSAGE = 'this server is a standby; expected the primary'; END IF; END $$";
+    static final String IS_STANDBY = "this server is a standby; expected the primary";
 
-    /** A database that is not initialized yet has nothing to warm up, and one that cannot do it is used as it is. */
+    /** A standby answers reads from the past, and the old primary may come back as one under the same address. */
+    private static final String REQUIRE_PRIMARY = "DO $$ BEGIN IF pg_is_in_recovery() THEN RAISE cannot_connect_now"
+            + " USING MESSAGE = '" + IS_STANDBY + "'; END IF; END $$";
+
+    /**
+     * A database that is not initialized yet has nothing to warm up, and one that cannot do it is used as it is. The whole transaction is rolled back, because
+     * its commit would wait for a synchronous standby.
+     */
     private static final String WARM_UP =
-            "DO $$ BEGIN PERFORM foreshard.warm_up(); EXCEPTION WHEN OTHERS THEN NULL; END $$";
+            "BEGIN; DO $$ BEGIN PERFORM foreshard.warm_up(); EXCEPTION WHEN OTHERS THEN NULL; END $$; ROLLBACK";
 
     /**
      * Statistics may say that a table is empty while it holds a million new rows: the checks of foreign keys would then read all of it for each row. The server
@@ -95,15 +100,21 @@ final class PostgresSettings {
     private static String sessionSetup(PartitionOptions.Timeouts timeouts) {
         return String.join(
                 "; ",
+                // Without a transaction of their own, the settings would be rolled back with the warm-up.
+                "BEGIN",
                 // The final copy of a freeze is read by a statement after the drain: it needs a snapshot of its own.
                 "SET default_transaction_isolation = 'read committed'",
-                "SET synchronous_commit = on; SET jit = off; SET plan_cache_mode = force_generic_plan",
+                // A role or a database may have turned off the wait for the disk and the standby, or the warning of a
+                // cancelled wait.
+                "SET synchronous_commit = on; SET client_min_messages = warning",
+                "SET jit = off; SET plan_cache_mode = force_generic_plan",
                 "SET statement_timeout = " + timeouts.statement().toMillis(),
                 // A proxy or a pooler answers keep-alives for a client that has vanished.
                 "SET idle_in_transaction_session_timeout = "
                         + timeouts.socket().multipliedBy(2).toMillis(),
                 KEEP_ALIVE_SETTINGS,
                 REQUIRE_PRIMARY,
+                "COMMIT",
                 WARM_UP);
     }
 

@@ -3,6 +3,7 @@ package io.foreshard.partitions.postgres;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.recovery.StoreProof;
 import io.foreshard.core.recovery.StoreStamp;
+import io.foreshard.partitions.Durability;
 import io.foreshard.partitions.PolicySnapshotSlot;
 import io.foreshard.partitions.Stamps;
 import java.sql.Connection;
@@ -18,7 +19,7 @@ import java.util.Optional;
  * its {@code fence_epoch} is the version floor of {@link PostgresForgetting}, and {@code size} and {@code expires_at} are the horizon of {@link PostgresRemoval}.
  * Thread-safe.
  */
-record PostgresStamps(PostgresPool pool) implements Stamps {
+record PostgresStamps(PostgresPool pool, Durability durability) implements Stamps {
 
     /** The data source asks for the same text. */
     static final String INCARNATION = "concat((extract(epoch FROM pg_postmaster_start_time()) * 1000000)::bigint, '/',"
@@ -29,8 +30,8 @@ record PostgresStamps(PostgresPool pool) implements Stamps {
 
     private static final String PROOF = """
             SELECT p.partition_id, %s AS database, %s AS incarnation, s.epoch, s.shadow_as_of, s.fields ->> 'deployment' AS deployment, s.fields ->> 'server' AS server,
-                (SELECT max(version) FROM foreshard.schema_version) AS schema_version
-            FROM foreshard.partition p LEFT JOIN foreshard.item s ON s.customer = '' AND s.item = '' WHERE p.singleton""".formatted(DATABASE, INCARNATION);
+                (SELECT max(version) FROM foreshard.schema_version) AS schema_version, %s
+            FROM foreshard.partition p LEFT JOIN foreshard.item s ON s.customer = '' AND s.item = '' WHERE p.singleton""".formatted(DATABASE, INCARNATION, PostgresDurability.WEAKNESS);
 
     private static final String WRITE = """
             INSERT INTO foreshard.item AS i (customer, item, epoch, shadow_as_of, fields)
@@ -45,7 +46,7 @@ record PostgresStamps(PostgresPool pool) implements Stamps {
 
     @Override
     public StoreProof prove() {
-        return pool.read(PostgresStamps::proofOf);
+        return pool.read(connection -> proofOf(connection, durability));
     }
 
     @Override
@@ -53,9 +54,12 @@ record PostgresStamps(PostgresPool pool) implements Stamps {
         return new PostgresPolicySnapshotSlot(pool);
     }
 
-    static StoreProof proofOf(Connection connection) throws SQLException {
+    static StoreProof proofOf(Connection connection, Durability durability) throws SQLException {
         try {
-            List<StoreProof> found = Statements.list(connection, PROOF, PostgresStamps::proof);
+            List<StoreProof> found = Statements.list(connection, PROOF, row -> {
+                PostgresDurability.note(row, durability);
+                return proof(row);
+            });
             if (!found.isEmpty()) {
                 return found.get(0);
             }
@@ -64,11 +68,10 @@ record PostgresStamps(PostgresPool pool) implements Stamps {
                 throw e;
             }
         }
-        return new StoreProof(
-                Optional.empty(),
-                "",
-                Statements.text(connection, "SELECT " + INCARNATION).orElseThrow(),
-                Optional.empty());
+        return Statements.one(connection, "SELECT " + INCARNATION + ", " + PostgresDurability.WEAKNESS, row -> {
+            PostgresDurability.note(row, durability);
+            return new StoreProof(Optional.empty(), "", row.getString(1), Optional.empty());
+        });
     }
 
     private static StoreProof proof(ResultSet row) throws SQLException {
@@ -90,7 +93,7 @@ record PostgresStamps(PostgresPool pool) implements Stamps {
 
     @Override
     public boolean write(StoreProof seen, StoreStamp stamp) {
-        return pool.write(connection -> Statements.call(
+        return pool.writeDirectly(connection -> Statements.call(
                         connection,
                         WRITE,
                         stamp.epoch(),

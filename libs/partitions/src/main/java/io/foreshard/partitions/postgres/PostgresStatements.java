@@ -152,8 +152,10 @@ final class PostgresStatements {
 
     static final String NOW = "SELECT foreshard.now_millis()";
 
+    /** The count of the reads may be lost, so its commit waits for no standby. */
     static final String READ_SHADOW =
-            "SELECT foreshard.now_millis() AS now, s.*, s.version AS version_or_floor FROM foreshard.read_shadow(?, ?) s";
+            "SELECT set_config('synchronous_commit', 'local', true), foreshard.now_millis() AS now,"
+                    + " s.*, s.version AS version_or_floor FROM foreshard.read_shadow(?, ?) s";
 
     static final String LIST = "SELECT item, role, version, size FROM foreshard.item"
             + " WHERE customer = ? AND item > ? AND kind IS NOT NULL"
@@ -179,7 +181,7 @@ final class PostgresStatements {
             + " AND l.sequence >= f.sequence AND l.sequence < h.horizon ORDER BY l.sequence LIMIT ?) e ON true"
             + " ORDER BY e.sequence";
 
-    /** The oldest transaction of all databases, if changes have waited for its end for 5 s; and settings that lose data. */
+    /** The oldest transaction of all databases, if changes have waited for its end for 5 s. */
     static final String WARNINGS = "WITH h AS MATERIALIZED (SELECT pg_snapshot_xmin(pg_current_snapshot()) AS oldest)"
             + " SELECT 'publishes no changes, so its items are not served from caches: ' || t.holder"
             + " FROM h CROSS JOIN LATERAL (SELECT format('a transaction of process %s holds them back (user %s, database %s,"
@@ -189,9 +191,7 @@ final class PostgresStatements {
             + " ROLLBACK PREPARED ends it', p.gid, p.database)"
             + " FROM pg_prepared_xacts p WHERE p.transaction = h.oldest::xid) t"
             + " WHERE EXISTS (SELECT FROM foreshard.change_log l WHERE l.sequence >= h.oldest::text::bigint << 20"
-            + " AND l.written_at < foreshard.now_millis() - 5000)"
-            + " UNION ALL SELECT format('has %s off and loses acknowledged writes in a crash; set it to on', s.name)"
-            + " FROM pg_settings s WHERE s.name IN ('fsync', 'full_page_writes') AND s.setting = 'off'";
+            + " AND l.written_at < foreshard.now_millis() - 5000)";
 
     static final String END_OF_CHANGE_LOG = "SELECT pg_snapshot_xmin(pg_current_snapshot())::text::bigint << 20";
 

@@ -115,6 +115,6 @@ final class PostgresTrimming implements Trimming {
     }
 
     private long update(String sql, Object... arguments) {
-        return pool.write(connection -> Statements.call(connection, sql, arguments));
+        return pool.writeDirectly(connection -> Statements.call(connection, sql, arguments));
     }
 }

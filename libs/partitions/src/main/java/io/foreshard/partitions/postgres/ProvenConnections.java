@@ -84,11 +84,11 @@ final class ProvenConnections extends PGSimpleDataSource {
 
     /** @param overrides replace settings of the driver */
     Connection open(Map<String, String> overrides) throws SQLException {
-        Connection connection = openWithoutProof(overrides);
+        Connection connection = SynchronousCommits.checked(openWithoutProof(overrides));
         try {
             Optional<StoreGate> gate = options.gate().filter(StoreGate::observesConnections);
             if (gate.isPresent()) {
-                gate.get().observe(PostgresStamps.proofOf(connection));
+                gate.get().observe(PostgresStamps.proofOf(connection, options.durability()));
             }
             return connection;
         } catch (SQLException | RuntimeException e) {

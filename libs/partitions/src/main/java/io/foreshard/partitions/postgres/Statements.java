@@ -34,10 +34,12 @@ public final class Statements {
         }
     }
 
+    /** Returns the rows of the first statement. */
     public static <T> List<T> list(Connection connection, String sql, Reader<T> reader, @Nullable Object... arguments)
             throws SQLException {
-        try (PreparedStatement query = connection.prepareStatement(sql);
-                ResultSet row = bind(query, arguments).executeQuery()) {
+        try (PreparedStatement query = connection.prepareStatement(sql)) {
+            bind(query, arguments).execute();
+            ResultSet row = query.getResultSet();
             List<T> all = new ArrayList<>();
             while (row.next()) {
                 all.add(reader.read(row));

@@ -1,6 +1,8 @@
 package io.foreshard.partitions.redis;
 
 import com.google.common.collect.MapMaker;
+import io.foreshard.partitions.Durability;
+import io.foreshard.partitions.PartitionOptions;
 import io.foreshard.partitions.StoreGate;
 import java.util.Map;
 import java.util.Optional;
@@ -20,6 +22,7 @@ import redis.clients.jedis.providers.PooledConnectionProvider;
 final class GatedConnections extends PooledConnectionProvider {
 
     private final Optional<StoreGate> gate;
+    private final Durability durability;
     private final AtomicLong generation = new AtomicLong();
     private final Map<Connection, Long> generationAtFirstUse =
             new MapMaker().weakKeys().makeMap();
@@ -28,9 +31,10 @@ final class GatedConnections extends PooledConnectionProvider {
             HostAndPort address,
             JedisClientConfig client,
             GenericObjectPoolConfig<Connection> pool,
-            Optional<StoreGate> gate) {
+            PartitionOptions options) {
         super(address, client, pool);
-        this.gate = gate;
+        this.gate = options.gate();
+        this.durability = options.durability();
     }
 
     /** Makes every later call use a new connection, which goes to where the address leads then. */
@@ -71,6 +75,7 @@ final class GatedConnections extends PooledConnectionProvider {
     }
 
     private void prove(Connection connection, StoreGate observer) {
+        RedisDurability.examine(connection, durability);
         Object answer = connection.executeCommand(new CommandArguments(Protocol.Command.EVAL)
                 .add(RedisScripts.STAMP.source())
                 .add(0));

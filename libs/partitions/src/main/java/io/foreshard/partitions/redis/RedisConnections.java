@@ -79,7 +79,7 @@ final class RedisConnections implements AutoCloseable {
                 options::overloaded);
         HostAndPort address = new HostAndPort(options.host(), options.port());
         DefaultJedisClientConfig settings = clientConfig(options);
-        this.pool = new GatedConnections(address, settings, poolConfig(options), options.gate());
+        this.pool = new GatedConnections(address, settings, poolConfig(options), options);
         this.client = RedisClient.builder()
                 .clientConfig(settings)
                 .connectionProvider(pool)
@@ -197,6 +197,16 @@ final class RedisConnections implements AutoCloseable {
                 T answer = commands.apply(connection);
                 var unused = connection.eval(RedisScripts.PING.source());
                 return answer;
+            }
+        });
+    }
+
+    /** Notes whether the server is durable. */
+    void examineDurability() {
+        var unused = withSecondAttempt(true, () -> {
+            try (Connection connection = pool.getConnection()) {
+                RedisDurability.examine(connection, options.durability());
+                return true;
             }
         });
     }

@@ -45,8 +45,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A partition in a Redis (one primary, not a cluster) of its own. One script call for each operation: scripts run one by
- * one, so a freeze has nothing to drain. Acknowledged writes survive a crash only with {@code appendfsync always}.
- * Thread-safe.
+ * one, so a freeze has nothing to drain. Thread-safe.
  */
 public final class RedisPartitionStore implements AsyncPartitionStore {
 
@@ -77,7 +76,7 @@ public final class RedisPartitionStore implements AsyncPartitionStore {
         this.rule = new KnownRule(
                 options, () -> answers.rule(connections.read(RedisScripts.READ, reading("", 0, ANY_SIZE))));
         this.writes = new WriteSender(
-                rule, this::readClock, new RedisWrites(options.id(), connections, answers, clock)::send);
+                options, rule, this::readClock, new RedisWrites(options.id(), connections, answers, clock)::send);
         this.standbys = new Standbys(options, () -> connections.ask(RedisReplicas::progress), InstantSource.system());
     }
 
@@ -134,7 +133,7 @@ public final class RedisPartitionStore implements AsyncPartitionStore {
 
     @Override
     public CompletableFuture<CommandOutcome> executeAsync(ItemId item, StoreCommand command) {
-        Optional<CommandOutcome> refused = refusalOfRows(command);
+        Optional<CommandOutcome> refused = refusalOfRows(command).or(() -> refusalOfCopy(command));
         if (refused.isPresent()) {
             return CompletableFuture.completedFuture(refused.get());
         }
@@ -217,6 +216,11 @@ public final class RedisPartitionStore implements AsyncPartitionStore {
     @Override
     public Standbys standbys() {
         return standbys;
+    }
+
+    @Override
+    public Optional<String> lackOfDurability() {
+        return options.durability().lack();
     }
 
     private CompletableFuture<Held> inspectLarge(ItemId item, long operationsAfter) {

@@ -23,7 +23,7 @@ final class RedisRequirements {
     private RedisRequirements() {}
 
     /**
-     * Warnings of a server that is too old, or may lose acknowledged writes in a crash.
+     * Warnings of a server that is too old, or hides its replicas.
      *
      * @throws StoreException BROKEN if it is a cluster, or evicts keys, which would lose data in good health
      */
@@ -40,25 +40,12 @@ final class RedisRequirements {
         if (settings.isEmpty()) {
             warnings.add("does not allow INFO, so old copies are deleted without waiting for its replicas");
         }
-        boolean configIsAllowed = addConfiguration(client, settings);
-        String policy = settings.getOrDefault("maxmemory_policy", "noeviction");
+        String policy =
+                settings.containsKey("maxmemory_policy") ? settings.get("maxmemory_policy") : evictionPolicy(client);
         if (policy.startsWith("allkeys")) {
             throw refusal(
                     options,
                     "has maxmemory-policy " + policy + " and would evict data; set maxmemory-policy noeviction");
-        }
-        if (!configIsAllowed) {
-            warnings.add(
-                    "does not show whether it keeps what it acknowledges, CONFIG is not allowed; expected appendonly"
-                            + " yes and appendfsync always");
-        } else if (!"yes".equals(settings.get("appendonly")) || !"always".equals(settings.get("appendfsync"))) {
-            warnings.add("has appendonly " + settings.get("appendonly") + " and appendfsync "
-                    + settings.get("appendfsync")
-                    + ": acknowledged writes may be lost in a crash; set appendonly yes and appendfsync always");
-        } else if ("yes".equals(settings.get("no-appendfsync-on-rewrite"))) {
-            warnings.add(
-                    "has no-appendfsync-on-rewrite yes: writes that it acknowledges while it saves may be lost in a"
-                            + " crash; set it to no");
         }
         return warnings;
     }
@@ -85,17 +72,12 @@ final class RedisRequirements {
         }
     }
 
-    /** Redis before 7.0 takes one pattern at a time. */
-    private static boolean addConfiguration(Jedis client, Map<String, String> settings) {
+    private static String evictionPolicy(Jedis client) {
         try {
-            settings.putAll(client.configGet("*append*"));
-            settings.put(
-                    "maxmemory_policy",
-                    client.configGet("maxmemory-policy").getOrDefault("maxmemory-policy", "noeviction"));
-            return true;
+            return client.configGet("maxmemory-policy").getOrDefault("maxmemory-policy", "");
         } catch (JedisDataException notAllowed) {
             LOG.debug("CONFIG is not allowed", notAllowed);
-            return false;
+            return "";
         }
     }
 

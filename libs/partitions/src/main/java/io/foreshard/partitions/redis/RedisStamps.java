@@ -17,6 +17,7 @@ record RedisStamps(RedisConnections connections) implements Stamps {
 
     @Override
     public StoreProof prove() {
+        connections.examineDurability();
         return proof(connections.read(RedisScripts.STAMP, new ScriptArguments()));
     }
 

@@ -11,6 +11,7 @@ import io.foreshard.partitions.TableCustomers;
 import io.foreshard.partitions.postgres.LazyMeasurement;
 import io.foreshard.partitions.postgres.PostgresPool;
 import io.foreshard.partitions.postgres.Statements;
+import io.foreshard.partitions.postgres.SynchronousCommits;
 import io.foreshard.runtime.CurrentTask;
 import io.foreshard.runtime.LimitedLog;
 import io.foreshard.runtime.Ticker;
@@ -93,9 +94,9 @@ final class GroupCustomers implements TableCustomers {
     @Override
     public Optional<PartitionId> signUp(ItemId item, PartitionId wanted) {
         try {
-            return pool.write(connection -> Statements.text(
+            return pool.writeDirectly(connection -> Statements.text(
                             connection,
-                            "SELECT foreshard_tables.sign_up(?, ?, ?)",
+                            "SELECT foreshard_tables.sign_up(?, ?, ?); " + SynchronousCommits.AWAIT_STANDBY,
                             item.itemId(),
                             item.customerId(),
                             wanted.name()))

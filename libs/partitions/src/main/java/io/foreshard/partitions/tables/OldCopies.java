@@ -59,7 +59,7 @@ final class OldCopies {
             return List.of();
         }
         isInstalled = false; // after a failure, the fence may have been removed
-        List<ItemId> due = pool.write(connection -> Statements.list(
+        List<ItemId> due = pool.writeDirectly(connection -> Statements.list(
                 connection,
                 "SELECT * FROM foreshard_tables.claim_old_copies(?)",
                 row -> new ItemId(row.getString("customer"), row.getString("table_group")),
@@ -70,7 +70,7 @@ final class OldCopies {
 
     private void setSmallAside(ItemId item) {
         try {
-            if (!pool.write(work(item, Math.max(1, TableGroupStore.fewRows)))
+            if (!pool.writeDirectly(work(item, Math.max(1, TableGroupStore.fewRows)))
                     && large.size() < MAX_WAITING_LARGE
                     && large.add(item)) {
                 CurrentTask.delegate(forLarge, () -> setLargeAside(item));

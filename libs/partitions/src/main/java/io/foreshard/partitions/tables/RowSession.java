@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.store.OwnerRecord;
 import io.foreshard.core.store.StoreException;
+import io.foreshard.partitions.Durability;
 import io.foreshard.partitions.PartitionOptions;
 import io.foreshard.partitions.postgres.PostgresFailures;
 import io.foreshard.partitions.postgres.PostgresPool;
@@ -16,6 +17,7 @@ import java.io.UncheckedIOException;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -98,8 +100,13 @@ public final class RowSession implements AutoCloseable {
      * @throws StoreException OVERLOADED if the customer is elsewhere or moving; nothing of the file was read then
      */
     public OptionalLong load(ItemId rows, RowFile file, boolean overwrites) {
-        return inTransaction(
-                open -> new RowImport(options, open, rows.itemId(), rows.customerId()).run(file, overwrites));
+        return inTransaction(open -> {
+            Optional<StoreException> refusal = Durability.refusalOf(options);
+            if (refusal.isPresent()) {
+                throw refusal.get();
+            }
+            return new RowImport(options, open, rows.itemId(), rows.customerId()).run(file, overwrites);
+        });
     }
 
     /** A file has been read or written in part after a failure, so none is worth repeating. */

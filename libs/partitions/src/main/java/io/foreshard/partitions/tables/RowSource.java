@@ -23,7 +23,7 @@ record RowSource(PartitionOptions options, PostgresPool pool, Optional<String> f
      * @throws io.foreshard.core.store.StoreException BROKEN if the source cannot show that they may leave
      */
     Optional<String> rows(ItemId item, int maxRows, int maxBytes) {
-        return frozen.or(() -> pool.write(connection ->
+        return frozen.or(() -> pool.writeDirectly(connection ->
                 Statements.text(connection, EXPORT, item.itemId(), item.customerId(), maxRows, maxBytes)));
     }
 }

@@ -167,7 +167,7 @@ public final class TableGroupStore implements RowItems {
     /** Performs a command for which the customer's transactions wait. That includes the activation, since the fence admits nobody to a PREPARED customer. */
     private CompletableFuture<CommandOutcome> cutOver(Call call, Supplier<Optional<String>> rows) {
         Work<CommandOutcome> work = work(call, rows);
-        return cutovers.submit(call.item(), work).orElseGet(() -> queued(true, () -> pool.write(work)));
+        return cutovers.submit(call.item(), work).orElseGet(() -> queued(true, () -> pool.writeDirectly(work)));
     }
 
     /** A freeze may return more rows than a small customer has, because the customer may have grown since the rehearsal. */
@@ -191,7 +191,7 @@ public final class TableGroupStore implements RowItems {
         Optional<String> rows = source.rows(call.item(), fewRows, FEW_BYTES);
         // They travel twice. The copies after this one wait for that.
         rows.ifPresent(all -> value.pace().reserve(2L * all.length()));
-        CommandOutcome outcome = pool.write(work(call, () -> rows));
+        CommandOutcome outcome = pool.writeDirectly(work(call, () -> rows));
         if (!outcome.done() || outcome.record().role() != Role.SHADOW || rows.isPresent()) {
             return CompletableFuture.completedFuture(outcome);
         }
@@ -271,8 +271,8 @@ public final class TableGroupStore implements RowItems {
             return underWay;
         }
         try {
-            return CompletableFuture.completedFuture(
-                    pool.write(connection -> records.execute(connection, call, Optional::empty, Math.max(1, fewRows))));
+            return CompletableFuture.completedFuture(pool.writeDirectly(
+                    connection -> records.execute(connection, call, Optional::empty, Math.max(1, fewRows))));
         } catch (StoreException e) {
             if (e.getCause() instanceof SQLException cause && TOO_MANY_TO_DELETE.equals(cause.getSQLState())) {
                 return deletions.computeIfAbsent(

@@ -187,6 +187,8 @@ BEGIN
     SELECT * INTO v_known FROM foreshard.operation o
     WHERE o.customer = p_customer AND o.item = p_item AND o.operation = p_operation;
     IF FOUND THEN
+        -- The first attempt may be committed without being at the standby. A row's lock is logged, so this commit waits for the standby too.
+        PERFORM FROM foreshard.operation o WHERE o.customer = p_customer AND o.item = p_item AND o.operation = p_operation FOR KEY SHARE;
         repeated := true;
         reply := v_known.reply;
         reply_amount := v_known.reply_amount;
@@ -224,6 +226,10 @@ BEGIN
     reply_amount := v_new.reply_amount;
     reply_text := v_new.reply_text;
     IF NOT v_new.changed THEN
+        -- The same holds for a client that repeats a write under a new id, and finds it done.
+        IF v_exists AND current_setting('synchronous_standby_names') <> '' THEN
+            PERFORM FROM foreshard.item i WHERE i.customer = p_customer AND i.item = p_item FOR KEY SHARE;
+        END IF;
         RETURN;
     END IF;
 

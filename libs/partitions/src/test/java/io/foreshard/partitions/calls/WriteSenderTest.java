@@ -33,10 +33,10 @@ class WriteSenderTest {
     }
 
     private WriteSender sender(WriteSender.Call call) {
-        KnownRule rule =
-                new KnownRule(PartitionOptions.of(HERE, PartitionOptions.Kind.REDIS, "127.0.0.1", 1, "0"), () -> RULE);
+        PartitionOptions options = PartitionOptions.of(HERE, PartitionOptions.Kind.REDIS, "127.0.0.1", 1, "0");
+        KnownRule rule = new KnownRule(options, () -> RULE);
         rule.set(RULE);
-        return new WriteSender(rule, () -> {}, (known, writes) -> {
+        return new WriteSender(options, rule, () -> {}, (known, writes) -> {
             sent.add(writes);
             return call.send(known, writes);
         });

@@ -239,7 +239,7 @@ class StoreFootprintIT {
         open(options, nanos::get).close();
         StoreGate gate = new StoreGate(options, () -> {});
         try (var store = open(options.withGate(gate), nanos::get);
-                PostgresPool pool = store.sharePool(4);
+                PostgresPool pool = store.sharePool(5);
                 StorePing ping = store.openPing(StoreDatabases.TIMEOUTS);
                 Connection admin = databases.admin("grown")) {
             try (Resources burst = new Resources()) {

@@ -14,6 +14,7 @@ import io.foreshard.partitions.AsyncPartitionStore;
 import io.foreshard.partitions.PartitionOptions;
 import io.foreshard.partitions.PartitionStores;
 import io.foreshard.partitions.postgres.VersionedSql.State;
+import io.foreshard.servers.PostgresOptions;
 import io.foreshard.servers.PostgresServer;
 import io.foreshard.servers.TemporaryFolder;
 import java.sql.Connection;
@@ -40,7 +41,7 @@ class VersionedSqlIT {
     private static final String FORGET = "COMMENT ON TABLE foreshard.partition IS NULL;";
 
     private final TemporaryFolder folder = TemporaryFolder.create("versioned-sql");
-    private final PostgresServer server = PostgresServer.start(folder.resolve("server"));
+    private final PostgresServer server = PostgresServer.start(folder.resolve("server"), PostgresOptions.relaxed());
     private final Connection owner;
 
     VersionedSqlIT() throws SQLException {

@@ -21,6 +21,7 @@ import io.foreshard.core.store.StoreFixture;
 import io.foreshard.core.store.WriteOutcome;
 import io.foreshard.partitions.PartitionOptions;
 import io.foreshard.servers.Await;
+import io.foreshard.servers.RedisOptions;
 import io.foreshard.servers.RedisServer;
 import io.foreshard.servers.TemporaryFolder;
 import java.time.Duration;
@@ -42,7 +43,7 @@ class FullRedisIT {
     private static final Await SOON = Await.atMost(Duration.ofMinutes(1));
 
     private final TemporaryFolder folder = TemporaryFolder.create("full-redis");
-    private final RedisServer server = RedisServer.start(folder.resolve("redis"));
+    private final RedisServer server = RedisServer.start(folder.resolve("redis"), RedisOptions.relaxedStore());
     private final Jedis admin = new Jedis("127.0.0.1", server.port(), 60_000);
     private final RedisPartitionStore store = new RedisPartitionStore(
             PartitionOptions.of(HERE, PartitionOptions.Kind.REDIS, "127.0.0.1", server.port(), "0")

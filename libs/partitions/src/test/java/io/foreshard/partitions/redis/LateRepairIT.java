@@ -17,6 +17,7 @@ import io.foreshard.partitions.PartitionOptions;
 import io.foreshard.partitions.PartitionStores;
 import io.foreshard.servers.BreakingRelay;
 import io.foreshard.servers.BreakingRelay.HeldRequest;
+import io.foreshard.servers.RedisOptions;
 import io.foreshard.servers.RedisServer;
 import io.foreshard.servers.TemporaryFolder;
 import java.time.Duration;
@@ -35,7 +36,7 @@ class LateRepairIT {
     @Test
     void aLateDeletionSparesWhatWasWrittenAfterTheCustomerArrived() throws Exception {
         try (TemporaryFolder folder = TemporaryFolder.create("late-repair-it");
-                RedisServer server = RedisServer.start(folder.resolve("redis"));
+                RedisServer server = RedisServer.start(folder.resolve("redis"), RedisOptions.relaxedStore());
                 BreakingRelay relay = BreakingRelay.to(server.port());
                 AsyncPartitionStore store = PartitionStores.open(PartitionOptions.of(
                                 HERE, PartitionOptions.Kind.REDIS, "127.0.0.1", relay.port(), "0")

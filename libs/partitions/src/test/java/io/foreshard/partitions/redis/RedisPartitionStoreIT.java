@@ -1,6 +1,7 @@
 package io.foreshard.partitions.redis;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -28,6 +29,7 @@ import io.foreshard.partitions.PartitionStores;
 import io.foreshard.partitions.PolicySnapshotContract;
 import io.foreshard.partitions.ServerWriteContract;
 import io.foreshard.partitions.Standbys;
+import io.foreshard.partitions.StorePing;
 import io.foreshard.partitions.TrimmingContract;
 import io.foreshard.servers.PortLease;
 import io.foreshard.servers.RedisOptions;
@@ -48,6 +50,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
 import redis.clients.jedis.CommandArguments;
 import redis.clients.jedis.DefaultJedisClientConfig;
 import redis.clients.jedis.Jedis;
@@ -63,8 +66,8 @@ class RedisPartitionStoreIT extends PartitionStoreContractTest
             new PartitionOptions.Timeouts(Duration.ofMinutes(1), Duration.ofMinutes(1), Duration.ofMinutes(2));
 
     private final TemporaryFolder folder = TemporaryFolder.create("foreshard-redis");
-    private final RedisServer hereServer = RedisServer.start(folder.resolve("here"));
-    private final RedisServer thereServer = RedisServer.start(folder.resolve("there"));
+    private final RedisServer hereServer = RedisServer.start(folder.resolve("here"), RedisOptions.relaxedStore());
+    private final RedisServer thereServer = RedisServer.start(folder.resolve("there"), RedisOptions.relaxedStore());
     private final PartitionStore here = openAsUserOfTheManual();
     private final PartitionStore there = open(THERE, thereServer);
 
@@ -342,6 +345,42 @@ class RedisPartitionStoreIT extends PartitionStoreContractTest
             StoreException refused = assertThrows(StoreException.class, () -> open(HERE, server));
             assertEquals(StoreException.Code.BROKEN, refused.code());
             assertTrue(String.valueOf(refused.getMessage()).contains("allkeys-lru"), refused::toString);
+        }
+    }
+
+    @Test
+    void aServerThatStopsSyncingTakesNoDataAndStillLetsItsItemsLeave() {
+        try (RedisServer server = RedisServer.start(folder.resolve("unsynced"));
+                Jedis admin = new Jedis("127.0.0.1", server.port());
+                AsyncPartitionStore store =
+                        PartitionStores.open(options(HERE, server.port()).withDurability(true));
+                StorePing ping = store.openPing(LONG_TIMEOUTS)) {
+            store.initialize(RULE);
+            ItemId item = itemAt(HERE);
+            Executable write = () -> StoreFixture.write(store, item, 1, StoreFixture.put("lost"));
+            Map.of("appendfsync", "everysec", "no-appendfsync-on-rewrite", "yes", "maxmemory-policy", "allkeys-lfu")
+                    .forEach((setting, value) -> {
+                        Map<String, String> before = admin.configGet(setting);
+                        admin.configSet(setting, value);
+                        ping.send();
+                        String refusal =
+                                assertThrows(StoreException.class, write).toString();
+                        assertTrue(refusal.contains("set " + setting + " " + before.get(setting)), refusal);
+                        admin.configSet(before);
+                    });
+            admin.configSet("maxmemory-policy", "volatile-lru");
+            ping.send();
+            StoreFixture.write(store, item, 1, StoreFixture.put("kept"));
+
+            admin.aclSetUser("default", "-config");
+            var unused = store.stamps().prove();
+            assertTrue(assertThrows(StoreException.class, write).toString().contains("allow its user CONFIG GET"));
+            var copy = new StoreCommand.InstallShadow(new Fence(attempt(), 1), StoreFixture.snapshot(store, item), 1);
+            assertFalse(store.execute(itemAt(THERE), copy).done());
+
+            Fence fence = new Fence(attempt(), 1);
+            StoreFixture.move(store, there, item, fence);
+            assertEquals(StoreFixture.answer(StoreFixture.text("kept"), 1), there.read(item, fence.epoch()));
         }
     }
 

@@ -83,7 +83,7 @@ class UpgradeIT {
     @Test
     void nothingMovesOrIsDeletedUntilTheFenceIsInstalledAgain() throws Exception {
         try (TemporaryFolder folder = TemporaryFolder.create("foreshard-upgrade");
-                PostgresServer server = PostgresServer.start(folder.resolve("server"));
+                PostgresServer server = PostgresServer.start(folder.resolve("server"), PostgresOptions.relaxed());
                 Released us = new Released(server, US, "0.2");
                 Released eu = new Released(server, EU, "0.2")) {
             String rows = us.run(ROWS.formatted(41));
@@ -130,7 +130,7 @@ class UpgradeIT {
     void movesAndErasuresWaitForTheInstallationButAFrozenCustomerDoesNot(String release, boolean losesRecord)
             throws Exception {
         try (TemporaryFolder folder = TemporaryFolder.create("foreshard-upgrade");
-                PostgresServer server = PostgresServer.start(folder.resolve("server"));
+                PostgresServer server = PostgresServer.start(folder.resolve("server"), PostgresOptions.relaxed());
                 Released us = new Released(server, US, release);
                 Released eu = new Released(server, EU, release)) {
             if (losesRecord) {
@@ -160,7 +160,7 @@ class UpgradeIT {
     @Test
     void aLenientGroupGetsAllChecksAndRelease06CanStillAskWhatItOverlooks() throws Exception {
         try (TemporaryFolder folder = TemporaryFolder.create("foreshard-upgrade");
-                PostgresServer server = PostgresServer.start(folder.resolve("server"));
+                PostgresServer server = PostgresServer.start(folder.resolve("server"), PostgresOptions.relaxed());
                 Released us = new Released(server, US, "0.6");
                 Released eu = new Released(server, EU, "0.6")) {
             for (Released partition : List.of(us, eu)) {
@@ -187,7 +187,7 @@ class UpgradeIT {
     @Test
     void aGroupIsRemovedWithoutBeingInstalledAgain() throws Exception {
         try (TemporaryFolder folder = TemporaryFolder.create("foreshard-upgrade");
-                PostgresServer server = PostgresServer.start(folder.resolve("server"));
+                PostgresServer server = PostgresServer.start(folder.resolve("server"), PostgresOptions.relaxed());
                 Released us = new Released(server, US, "0.4");
                 var installation = new TableGroupInstallation(us.options, us.group, us.name)) {
             us.run("CREATE VIEW departed AS SELECT customer FROM foreshard_tables.old_row");
@@ -219,7 +219,7 @@ class UpgradeIT {
     @Test
     void rowsThatRelease04HasSetAsideAreExportedBroughtBackAndErased() throws Exception {
         try (TemporaryFolder folder = TemporaryFolder.create("foreshard-upgrade");
-                PostgresServer server = PostgresServer.start(folder.resolve("server"));
+                PostgresServer server = PostgresServer.start(folder.resolve("server"), PostgresOptions.relaxed());
                 Released us = new Released(server, US, "0.4")) {
             List<String> exported = us.export();
             assertTrue(exported.toString().contains("gift for 42"), exported::toString);

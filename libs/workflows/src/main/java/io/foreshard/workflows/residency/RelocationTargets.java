@@ -9,8 +9,8 @@ import io.foreshard.core.capacity.PartitionChooser;
 import io.foreshard.core.capacity.PartitionState;
 import io.foreshard.core.relocation.PolicyMoves;
 import io.foreshard.core.relocation.Relocation;
-import io.foreshard.core.store.PartitionStore;
 import io.foreshard.core.store.StoreException;
+import io.foreshard.partitions.AsyncPartitionStore;
 import java.util.function.Function;
 
 /**
@@ -21,15 +21,21 @@ import java.util.function.Function;
 public record RelocationTargets(
         ForeshardConfiguration configuration, OperatorControls controls, Function<PartitionId, Space> spaceIn) {
 
-    /** @param bytes in use */
-    public record Space(boolean reachable, long bytes) {
+    /**
+     * @param bytes in use
+     * @param lacksDurability makes the partition count as drained
+     */
+    public record Space(boolean reachable, long bytes, boolean lacksDurability) {
+
+        public static final Space UNREACHABLE = new Space(false, 0, false);
 
         /** Asks the store. */
-        public static Space of(PartitionStore store) {
+        public static Space of(AsyncPartitionStore store) {
             try {
-                return new Space(true, store.size().bytes());
+                return new Space(
+                        true, store.size().bytes(), store.lackOfDurability().isPresent());
             } catch (StoreException e) {
-                return new Space(false, 0);
+                return UNREACHABLE;
             }
         }
     }
@@ -51,7 +57,7 @@ public record RelocationTargets(
                 space.bytes(),
                 partition.capacityBytes(),
                 0,
-                controls.isDraining(partition.id()));
+                controls.isDraining(partition.id()) || space.lacksDurability());
     }
 
     /** Returns what the policy wants of an item whose home it forbids. */

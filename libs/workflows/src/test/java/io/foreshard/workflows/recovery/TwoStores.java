@@ -52,9 +52,8 @@ final class TwoStores implements AutoCloseable {
     private final Resources resources = new Resources();
     private final TemporaryFolder folder = resources.add(TemporaryFolder.create("two-stores"));
     private final PostgresServer postgres =
-            resources.add(PostgresServer.start(folder.resolve("postgres"), PostgresOptions.relaxed()));
-    private final RedisServer redis =
-            resources.add(RedisServer.start(folder.resolve("redis"), RedisOptions.relaxedStore()));
+            resources.add(PostgresServer.start(folder.resolve("postgres"), PostgresOptions.durable()));
+    private final RedisServer redis = resources.add(RedisServer.start(folder.resolve("redis"), RedisOptions.store()));
     private final EtcdServer etcdServer = resources.add(EtcdServer.start(folder.resolve("etcd")));
 
     final ForeshardConfiguration configuration = configure();
