@@ -8,9 +8,12 @@ import io.foreshard.core.ItemId;
 import io.foreshard.core.store.Bytes;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.zip.CRC32;
@@ -60,26 +63,53 @@ public record ClientKey(int database, Bytes name, boolean complete) {
     }
 
     /**
-     * Returns whether a policy's pattern for items matches. A key that begins with its customer and a colon also matches by what follows the colon, as it would
-     * if it were its own identity.
+     * Returns whether a policy's pattern for items matches. An encoded key also matches by what follows its customer and a colon, as it would if it were its
+     * own identity. A key rule may have found the customer anywhere in the key.
      *
-     * @param ifInDoubt the answer for a shortened key of which only some continuations would match
+     * @param ifInDoubt the answer if only some continuations of a shortened key would match, or only some of the places where the key has its customer
      */
     public static boolean matchesItem(Glob pattern, String customerId, String itemId, boolean ifInDoubt) {
-        return pattern.matches(itemId)
-                || (itemId.startsWith(MARKER)
-                        && decode(new ItemId(customerId, itemId))
-                                .filter(key -> key.matchesAfter(customerId, pattern, ifInDoubt))
-                                .isPresent());
-    }
-
-    private boolean matchesAfter(String customerId, Glob pattern, boolean ifInDoubt) {
-        byte[] key = name.array();
-        int colon = KeyRules.colonOf(key);
-        if (colon == key.length || !customerId(Arrays.copyOf(key, colon)).equals(customerId)) {
+        if (pattern.matches(itemId)) {
+            return true;
+        }
+        if (!itemId.startsWith(MARKER)) {
             return false;
         }
-        String rest = new String(key, colon + 1, key.length - colon - 1, UTF_8);
+        ItemId item = new ItemId(customerId, itemId);
+        return decode(item)
+                .filter(key -> key.matchesAfter(item, pattern, ifInDoubt))
+                .isPresent();
+    }
+
+    private boolean matchesAfter(ItemId item, Glob pattern, boolean ifInDoubt) {
+        List<String> rests = textsAfter(item.customerId());
+        if (rests.isEmpty()) {
+            // The customer may stand in the part that was not kept.
+            return ifInDoubt && !complete && !isOwnCustomer(item);
+        }
+        Predicate<String> matches = rest -> matchesRest(rest, pattern, ifInDoubt);
+        return ifInDoubt ? rests.stream().anyMatch(matches) : rests.stream().allMatch(matches);
+    }
+
+    /** What follows each colon before which the key has this customer. */
+    private List<String> textsAfter(String customerId) {
+        byte[] key = name.array();
+        byte[] id = customerId.getBytes(UTF_8);
+        List<String> rests = new ArrayList<>();
+        int start = 0;
+        for (int at = 0; at < key.length; at++) {
+            if (key[at] == ':') {
+                if (Arrays.equals(key, Math.max(start, at - id.length), at, id, 0, id.length)
+                        || customerId(Arrays.copyOfRange(key, start, at)).equals(customerId)) {
+                    rests.add(new String(key, at + 1, key.length - at - 1, UTF_8));
+                }
+                start = at + 1;
+            }
+        }
+        return rests;
+    }
+
+    private boolean matchesRest(String rest, Glob pattern, boolean ifInDoubt) {
         if (complete) {
             return pattern.matches(rest);
         }

@@ -9,6 +9,7 @@ import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.Region;
 import io.foreshard.core.Topology;
+import io.foreshard.core.keys.KeyRule;
 import io.foreshard.core.keys.KeyRules;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -96,10 +97,36 @@ class PolicySetTest {
         assertFalse(restricts(3, "bert:cart"));
     }
 
+    @Test
+    void a_pattern_for_items_covers_the_keys_of_key_rules() {
+        policies.replaceAll(List.of(
+                new OperatorPolicy("cards", "*", "card*", Set.of(EU), null, false, null, null),
+                new OperatorPolicy("open", "*", "open", null, null, false, null, null).exempting(Set.of("cards"))));
+        KeyRules rules = new KeyRules(Stream.of("user:{customer}:*", "u{customer}:*", "*:of:{customer}:*")
+                .map(KeyRule::parse)
+                .toList());
+        String filler = "q".repeat(600);
+
+        assertTrue(restricts(rules, 0, "user:42:card"));
+        assertTrue(restricts(rules, 3, "user:42:card:" + filler));
+        assertTrue(restricts(rules, 0, "user:\u00ff:card"));
+        assertTrue(restricts(rules, 3, "user:user:card"));
+        assertTrue(restricts(rules, 0, "u42:card"));
+        assertTrue(restricts(rules, 0, filler + ":of:42:card"));
+        assertTrue(restricts(rules, 0, "user:42:card:42:open"), "an exemption that only may match lifts nothing");
+        assertFalse(restricts(rules, 0, "user:42:cart"));
+        assertFalse(restricts(rules, 0, "user:42:old:card"));
+        assertFalse(restricts(rules, 0, "user:42:cart:" + filler));
+        assertFalse(restricts(rules, 0, filler));
+    }
+
     private boolean restricts(int database, String key) {
-        ItemId item = KeyRules.NONE
-                .map(database, key.getBytes(StandardCharsets.ISO_8859_1))
-                .item();
+        return restricts(KeyRules.NONE, database, key);
+    }
+
+    private boolean restricts(KeyRules rules, int database, String key) {
+        ItemId item =
+                rules.map(database, key.getBytes(StandardCharsets.ISO_8859_1)).item();
         return policies.of(item).filter(OperatorPolicy::restricts).isPresent();
     }
 
