@@ -19,9 +19,13 @@ public record Remnant(Kind kind, String name) {
         VIEW_ROWS("a materialized view keeps its rows until you run REFRESH MATERIALIZED VIEW"),
         /** An erased row referenced the large object whose number is the name, and that could not be unlinked. */
         LARGE_OBJECT("the erased rows referenced them; call lo_unlink for each that no other row needs"),
-        /** A table has the key column, and the owner of the group's tables may not read it. */
+        /** A table lacks the key column, and has the customer's id as a word. That may be chance. */
+        MENTIONED("the id occurs in this table, which lacks the key column; delete the rows that are the customer's"),
+        /** A table lacks the key column and may have rows, so a search for all customers cannot say whose they are. */
+        UNKEYED("no key column says whose its rows are"),
+        /** The owner of the group's tables may not read a table. */
         UNREADABLE("the owner of the group's tables may not read it; grant that role SELECT"),
-        /** A table has the key column, and row-level security may hide rows from that owner. */
+        /** Row-level security may hide rows of a table from that owner. */
         HIDDEN("row-level security may hide rows from the owner of the group's tables; give that role BYPASSRLS"),
         /** A foreign table has the key column, or that column cannot be compared with an id. */
         UNSEARCHABLE("it is a foreign table, or its key column holds no single id"),

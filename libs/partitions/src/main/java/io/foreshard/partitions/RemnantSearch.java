@@ -23,6 +23,6 @@ public interface RemnantSearch {
     /** Passes on each place with each customer that it names, and returns the places that may name others. */
     List<Remnant> forEachCustomer(String group, BiConsumer<Remnant, String> action);
 
-    /** The places that have any data at all, or may have it. These include the group's own tables, and those under {@code stay} without the key column. */
+    /** The places that have any data at all, or may have it. These include the group's own tables, and all tables outside the groups. */
     List<Remnant> remainingRows(String group);
 }

@@ -272,7 +272,8 @@ final class RecordWriter {
             } else if (!group.stay().isEmpty()) {
                 stays.add(new Staying(
                         "tables",
-                        "rows of " + String.join(", ", group.stay()) + " that lack the id in the key column",
+                        "rows of " + String.join(", ", group.stay())
+                                + " that lack the id, or have it only beside their key column",
                         "Foreshard cannot know whose they are"));
             }
             if (!group.shared().isEmpty()) {

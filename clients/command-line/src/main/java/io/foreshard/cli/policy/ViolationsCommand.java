@@ -108,7 +108,7 @@ final class ViolationsCommand extends DeploymentCommand {
                 printLines(found, status, rows.forbidden(), cached);
                 printSummary(content, found, rows.forbidden(), cached, unknown.isEmpty());
             }
-            printNotes(content);
+            printNotes(content, rows);
             unknown.forEach(why -> err().println("UNKNOWN " + VisibleText.of(why)));
             return found.isClean() && rows.forbidden().isEmpty() && cached.isEmpty() && unknown.isEmpty()
                     ? 0
@@ -308,7 +308,11 @@ final class ViolationsCommand extends DeploymentCommand {
         }
     }
 
-    private void printNotes(PolicyRecords.Content content) {
+    private void printNotes(PolicyRecords.Content content, RemnantScan rows) {
+        rows.unkeyed().stream()
+                .filter(one -> !checked.excuses(one.place()))
+                .map(one -> "NOTE " + one.at() + ": " + VisibleText.of(notSearched(one.place())))
+                .forEach((json ? err() : out())::println);
         content.exemptions(name).forEach((json ? err() : out())::println);
         content.known().unreadable().forEach(err()::println);
     }

@@ -53,10 +53,11 @@ final class EraseCommandIT {
         deployment.addCache("us");
         for (String partition : List.of("eu-1", "us-1")) {
             deployment.sql(partition, "CREATE TABLE public.audit_log (account_id text, entry text)");
+            deployment.sql(partition, "CREATE TABLE public.accounts_history (id text)");
         }
         deployment.set("tables.shop.key", "account_id");
         deployment.set("tables.shop.tables", List.of("public.accounts(id)"));
-        deployment.set("tables.shop.stay", List.of("public.audit_log"));
+        deployment.set("tables.shop.stay", List.of("public.audit_log", "public.accounts_history"));
         deployment.run("tables", "install", "shop");
         // A sidecar on a slow machine would give up placing them, and leave them where the rule says.
         try (DirectStores direct = DirectStores.open(deployment.configuration())) {
@@ -220,7 +221,7 @@ final class EraseCommandIT {
     }
 
     @Test
-    void binaryAndLongKeysStayAsTheRecordSaysAndCanBeErasedInTheWayThatItNames() throws Exception {
+    void binaryAndLongKeysAreErasedWithTheirCustomer() throws Exception {
         List<byte[]> keys =
                 List.of("lea:\u00ff\u00fe".getBytes(ISO_8859_1), ("lea:" + "x".repeat(600)).getBytes(UTF_8));
         set("eu", "lea:cart", "lea-secret");
@@ -231,15 +232,6 @@ final class EraseCommandIT {
         String record = deployment.run("erase", "lea", "--yes", "--timeout", "1");
 
         assertFalse(record.contains("binary"), record);
-        List<String> customers = new ArrayList<>();
-        try (Jedis eu = deployment.connect("eu")) {
-            for (byte[] left : eu.keys("lea*".getBytes(UTF_8))) {
-                List<?> fields = (List<?>) eu.sendCommand(() -> "FORESHARD.KEY".getBytes(UTF_8), left);
-                customers.add(new String((byte[]) fields.get(1), UTF_8));
-            }
-        }
-        assertEquals(keys.size(), customers.size(), customers::toString);
-        customers.parallelStream().forEach(customer -> deployment.run("erase", customer, "--yes", "--timeout", "1"));
         assertEquals(List.of(), deployment.search().find("lea-secret"));
     }
 
@@ -301,6 +293,24 @@ final class EraseCommandIT {
                 new ObjectMapper()
                         .readTree(deployment.run("policy", "violations", "europe", "--json"))
                         .toString());
+    }
+
+    @Test
+    void aTableWithoutTheKeyColumnThatMentionsTheIdFailsAnErasureUnlessItWasChecked() throws Exception {
+        set("eu", "eva:cart", "eva-secret");
+        deployment.sql("us-1", "INSERT INTO public.accounts_history VALUES ('eva')");
+        try {
+            deployment.run("policy", "set", "eva", "--customers", "eva-*", "--regions", "eu");
+            String audit = deployment.run("policy", "violations", "eva");
+            assertTrue(audit.contains("NOTE us-1: public.accounts_history was not searched"), audit);
+
+            Outcome erasure = deployment.attempt("erase", "eva", "--yes", "--timeout", "1");
+            assertEquals(4, erasure.code(), erasure.text());
+            assertTrue(erasure.text().contains("eva may still have data in public.accounts_history"), erasure.text());
+            deployment.run("erase", "eva", "--yes", "--timeout", "1", "--checked", "public.accounts_history");
+        } finally {
+            deployment.sql("us-1", "DELETE FROM public.accounts_history");
+        }
     }
 
     /** This comes last, because it changes the default rule. */

@@ -8,6 +8,13 @@ BEGIN
 END
 $$;
 
+-- Whether a tool for schema migrations keeps its history under this name.
+CREATE OR REPLACE FUNCTION foreshard_tables.is_history(p_table name) RETURNS boolean LANGUAGE sql IMMUTABLE AS $$
+    SELECT p_table IN ('__diesel_schema_migrations', '__drizzle_migrations', '__EFMigrationsHistory', '_prisma_migrations', '_sqlx_migrations',
+        'alembic_version', 'data_migrations', 'databasechangelog', 'django_migrations', 'doctrine_migration_versions', 'flyway_schema_history',
+        'goose_db_version', 'knex_migrations', 'migrations', 'pgmigrations', 'schema_migrations', 'schema_version', 'SequelizeMeta')
+$$;
+
 -- Which schema migrations have run, by the tables of the usual tools. Only the columns that name a migration count, since times and row numbers differ.
 -- It runs with the rights of the tables' owner, since the partition's role has none on these tables.
 CREATE OR REPLACE FUNCTION foreshard_tables.history(p_group text) RETURNS text[]
@@ -23,9 +30,7 @@ BEGIN
             WHERE attrelid = c.oid AND (attname = 'id' AND c.relname = 'databasechangelog' OR attname IN ('app', 'author', 'dirty', 'filename', 'finished_at',
                 'hash', 'migration', 'migration_name', 'MigrationId', 'name', 'script', 'success', 'version', 'version_id', 'version_num'))) AS columns
         FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace
-        WHERE c.relname IN ('__diesel_schema_migrations', '__drizzle_migrations', '__EFMigrationsHistory', '_prisma_migrations', '_sqlx_migrations',
-                'alembic_version', 'data_migrations', 'databasechangelog', 'django_migrations', 'doctrine_migration_versions', 'flyway_schema_history',
-                'goose_db_version', 'knex_migrations', 'migrations', 'pgmigrations', 'schema_migrations', 'schema_version', 'SequelizeMeta')
+        WHERE foreshard_tables.is_history(c.relname)
             AND c.relkind = 'r' AND n.nspname !~ '^pg_' AND (n.nspname, c.relname) <> ('foreshard', 'schema_version')
         ORDER BY n.nspname, c.relname
     LOOP

@@ -98,15 +98,62 @@ BEGIN
 END
 $$;
 
--- The tables under stay that have any row, or may have one.
+-- The tables outside all groups, whether they are shared, under stay or in no list. A materialized view or an extension's table counts only under stay.
+CREATE OR REPLACE FUNCTION foreshard_tables.outside_tables(p_group text) RETURNS TABLE (id regclass, name name)
+LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp AS $$
+    SELECT t.id, c.relname FROM foreshard_tables.settings(p_group) s, foreshard_tables.application_tables() t JOIN pg_class c ON c.oid = t.id
+    JOIN pg_namespace n ON n.oid = c.relnamespace
+    WHERE NOT t.is_member AND c.relkind <> 'f' AND (
+        c.relkind <> 'm' AND NOT EXISTS (SELECT FROM pg_depend WHERE classid = 'pg_class'::regclass AND objid = c.oid AND deptype = 'e')
+        OR s -> 'shared' ? t.id::text OR s -> 'stay' ?| ARRAY[t.id::text, c.relname::text]
+        OR EXISTS (SELECT FROM jsonb_array_elements_text(s -> 'patterns') p WHERE c.relname LIKE p OR n.nspname || '.' || c.relname LIKE p))
+$$;
+
+-- Those that have any row, or may have one.
 CREATE OR REPLACE FUNCTION foreshard_tables.staying_rows(p_group text) RETURNS TABLE (kind text, name text)
 LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET row_security = on AS $$
-    WITH staying AS MATERIALIZED (
-        SELECT t.id FROM foreshard_tables.settings(p_group) s, foreshard_tables.application_tables() t JOIN pg_class c ON c.oid = t.id
-        JOIN pg_namespace n ON n.oid = c.relnamespace
-        WHERE NOT t.is_member AND c.relkind <> 'f' AND (s -> 'stay' ?| ARRAY[t.id::text, c.relname::text]
-            OR EXISTS (SELECT FROM jsonb_array_elements_text(s -> 'patterns') p WHERE c.relname LIKE p OR n.nspname || '.' || c.relname LIKE p)))
-    SELECT found, id::text FROM staying, foreshard_tables.search_column(id, NULL, NULL) found WHERE found IS NOT NULL
+    SELECT found, id::text FROM foreshard_tables.outside_tables(p_group), foreshard_tables.search_column(id, NULL, NULL) found WHERE found IS NOT NULL
+$$;
+
+-- Looks for a customer's id as a whole word in all columns but those of times and truth values. The result is as that of search_column().
+CREATE OR REPLACE FUNCTION foreshard_tables.search_text(p_group text, p_table regclass, p_customer text) RETURNS text LANGUAGE plpgsql STABLE AS $$
+DECLARE
+    v_any_row text := foreshard_tables.search_column(p_table, NULL, NULL);
+    v_is_filtered boolean := row_security_active(p_table);
+    v_operator text := (SELECT CASE WHEN key_type IN ('uuid', 'citext') THEN '~*' ELSE '~' END FROM foreshard_tables.table_group WHERE name = p_group);
+    -- A word may also begin after an escape of JSON or of encode().
+    v_word text := E'(?:^|[^[:alnum:]]|\\\\[nrt]|\\\\[0-7]{3})'
+        || regexp_replace(coalesce(foreshard_tables.spelling(p_group, p_customer), p_customer), '[^[:alnum:]]', E'\\\\\\&', 'g') || '(?![[:alnum:]])';
+    v_is_found boolean;
+BEGIN
+    IF v_any_row IS NULL OR v_any_row NOT IN ('ROWS', 'VIEW_ROWS') THEN
+        RETURN v_any_row;
+    END IF;
+    -- Unlike a cast, concat() runs no function of the table's owner.
+    EXECUTE format('SELECT EXISTS (SELECT FROM %s WHERE %s)', p_table, (
+        SELECT coalesce(string_agg(format(CASE WHEN foreshard_tables.base_type(p_table, a.attname) = 'bytea'::regtype THEN 'encode(%I, ''escape'')'
+            ELSE 'concat(%I)' END || ' COLLATE "default" %s $1', a.attname, v_operator), ' OR '), 'false')
+        FROM pg_attribute a JOIN pg_type t ON t.oid = a.atttypid
+        WHERE a.attrelid = p_table AND a.attnum > 0 AND t.typcategory NOT IN ('B', 'D', 'T'))) INTO v_is_found USING v_word;
+    RETURN CASE WHEN v_is_found THEN 'MENTIONED' WHEN v_is_filtered THEN 'HIDDEN' END;
+EXCEPTION WHEN syntax_error_or_access_rule_violation OR data_exception OR plpgsql_error THEN
+    RETURN CASE WHEN v_is_filtered THEN 'HIDDEN' ELSE 'UNREADABLE' END;
+END
+$$;
+
+-- The tables outside all groups that lack the key column and may name a customer. Shared rows belong to no customer, and a history of schema migrations
+-- and its lock have numbers that would pass for ids. Without a customer there is no word to look for, so all that may have rows are listed.
+CREATE OR REPLACE FUNCTION foreshard_tables.unkeyed_rows(p_group text, p_customer text) RETURNS TABLE (kind text, name text)
+LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET row_security = on AS $$
+    WITH unkeyed AS MATERIALIZED (
+        SELECT t.id FROM foreshard_tables.outside_tables(p_group) t WHERE NOT foreshard_tables.is_history(regexp_replace(t.name, '_?lock$', '')::name)
+        EXCEPT SELECT id FROM foreshard_tables.keyed_tables(p_group)
+    ), searched AS MATERIALIZED (
+        SELECT id, CASE WHEN p_customer IS NULL THEN CASE WHEN foreshard_tables.search_column(id, NULL, NULL) IS NOT NULL THEN 'UNKEYED' END
+            WHEN NOT EXISTS (SELECT FROM foreshard_tables.table_group g WHERE id::text = ANY (g.shared))
+                THEN foreshard_tables.search_text(p_group, id, p_customer) END AS found
+        FROM unkeyed)
+    SELECT found, id::text FROM searched WHERE found IS NOT NULL
 $$;
 
 -- The whole search. The group's own tables are searched elsewhere, which must not take hidden rows for none.
@@ -115,6 +162,7 @@ BEGIN
     PERFORM foreshard_tables.require_visible(p_group);
     RETURN QUERY SELECT t.kind, t.name FROM foreshard_tables.remnant_tables(p_group, p_customer) t
         WHERE CASE t.kind WHEN 'DERIVED_VIEW' THEN NOT foreshard_tables.is_refreshed(t.name) ELSE true END;
+    RETURN QUERY SELECT * FROM foreshard_tables.unkeyed_rows(p_group, p_customer);
     RETURN QUERY SELECT 'UNASSIGNED_OBJECTS', 'pg_largeobject'
         WHERE foreshard_tables.unnamed_objects(p_group, ARRAY(SELECT oid FROM pg_largeobject_metadata)) <> '{}';
 END
@@ -122,7 +170,7 @@ $$;
 
 -- All that is lost with a partition whose customers have left.
 CREATE OR REPLACE FUNCTION foreshard_tables.remaining_rows(p_group text) RETURNS TABLE (kind text, name text) LANGUAGE sql AS $$
-    SELECT * FROM foreshard_tables.remnants(p_group, NULL)
+    SELECT * FROM foreshard_tables.remnants(p_group, NULL) r WHERE r.kind <> 'UNKEYED'
     UNION SELECT * FROM foreshard_tables.staying_rows(p_group)
     UNION SELECT 'ROWS', name FROM jsonb_object_keys(foreshard_tables.occupied(
         (SELECT jsonb_object_agg(m.name, 'true'::text) FROM foreshard_tables.member m WHERE m.table_group = p_group))) name

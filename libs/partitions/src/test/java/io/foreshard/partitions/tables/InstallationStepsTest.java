@@ -10,7 +10,7 @@ class InstallationStepsTest {
     @Test
     void changedFunctionsHaveANewRevision() {
         assertEquals(
-                "6 1e84736f366cf5d8",
+                "7 778098260790fcf1",
                 InstallationSteps.SQL.revision() + " " + InstallationSteps.SQL.checksum(),
                 "raise InstallationSteps.REVISION, and then record both here");
     }

@@ -62,8 +62,18 @@ public final class RemnantScan {
         return List.copyOf(forbidden);
     }
 
+    /** The places that should have named their customers, and could not. */
     public List<Unsearched> unsearched() {
-        return unsearched.stream().distinct().toList();
+        return unsearched.stream().filter(one -> !isUnkeyed(one)).distinct().toList();
+    }
+
+    /** The tables that no scan can judge, because they lack the key column. */
+    public List<Unsearched> unkeyed() {
+        return unsearched.stream().filter(RemnantScan::isUnkeyed).distinct().toList();
+    }
+
+    private static boolean isUnkeyed(Unsearched one) {
+        return one.place().kind() == Remnant.Kind.UNKEYED;
     }
 
     /** Why a database was not searched, for each of them. */

@@ -200,7 +200,7 @@ SELECT string_agg(oid::text, ' ' ORDER BY oid) FROM pg_largeobject_metadata;
 --! a
 ALTER TABLE logos ENABLE ROW LEVEL SECURITY, FORCE ROW LEVEL SECURITY;
 --! customer 2
---! erase a: leaves LARGE_OBJECT 7003, LARGE_OBJECT 7005, UNASSIGNED_OBJECTS pg_largeobject.
+--! erase a: leaves HIDDEN public.logos, LARGE_OBJECT 7003, LARGE_OBJECT 7005, UNASSIGNED_OBJECTS pg_largeobject.
 --! a
 ALTER TABLE logos DISABLE ROW LEVEL SECURITY; SELECT lo_unlink(7003), lo_unlink(7005);
 --! erase a
@@ -225,13 +225,67 @@ INSERT INTO notes VALUES (9, NULL);
 --! remaining a
 --! b
 INSERT INTO audit VALUES ('1'), ('1'), ('02'), (NULL); INSERT INTO jobs VALUES ('mail'); INSERT INTO lists VALUES ('{3}');
---! named b: leaves ROWS 1 in public.audit, ROWS 2 in public.audit, UNSEARCHABLE public.lists.
+--! named b: leaves ROWS 1 in public.audit, ROWS 2 in public.audit, UNKEYED public.jobs, UNSEARCHABLE public.lists.
 --! remaining b: leaves ROWS public.audit, ROWS public.jobs, ROWS public.lists, ROWS public.notes.
 --! b
 DELETE FROM lists; ALTER TABLE audit ENABLE ROW LEVEL SECURITY, FORCE ROW LEVEL SECURITY; CREATE POLICY one ON audit USING (owner_id = '1');
 ALTER TABLE jobs ENABLE ROW LEVEL SECURITY, FORCE ROW LEVEL SECURITY;
---! named b: leaves HIDDEN public.audit, ROWS 1 in public.audit.
+--! named b: leaves HIDDEN public.audit, ROWS 1 in public.audit, UNKEYED public.jobs.
 --! remaining b: leaves HIDDEN public.jobs, ROWS public.audit, ROWS public.notes.
+
+--! case an evacuation counts the rows of shared tables and of tables in no list
+--! group owner_id notes +products
+--! both
+CREATE TABLE notes (owner_id int PRIMARY KEY); CREATE TABLE products (id int PRIMARY KEY); CREATE TABLE recorded (body text);
+--! install
+--! remaining b
+--! b
+INSERT INTO products VALUES (1); INSERT INTO recorded VALUES ('only here'); CREATE TABLE later AS SELECT 1 AS id;
+--! remaining b: leaves ROWS public.later, ROWS public.products, ROWS public.recorded.
+
+--! case an erasure finds the id as a word in tables without the key column
+--! group owner_id notes -audit +products
+--! both
+CREATE TABLE notes (owner_id int PRIMARY KEY); CREATE TABLE products (id int PRIMARY KEY);
+CREATE TABLE audit (user_id int, gone int, entry jsonb, raw bytea, at timestamp); ALTER TABLE audit DROP gone; CREATE TABLE notes_history (id int);
+CREATE TABLE flyway_schema_history (installed_rank int, version text); CREATE TABLE databasechangeloglock (id int);
+--! a
+INSERT INTO notes VALUES (42); INSERT INTO products VALUES (42); INSERT INTO flyway_schema_history VALUES (42, '42'); INSERT INTO databasechangeloglock VALUES (42);
+INSERT INTO audit VALUES (142, '{"a42": 420}', NULL, '2026-01-01 10:42:42');
+--! install
+--! customer 42
+--! erase a
+--! named a: leaves UNKEYED public.audit, UNKEYED public.products.
+--! a
+INSERT INTO audit (user_id) VALUES (42); INSERT INTO notes_history VALUES (42);
+--! erase a: leaves MENTIONED public.audit, MENTIONED public.notes_history.
+--! a
+TRUNCATE audit, notes_history; INSERT INTO audit (entry) VALUES ('{"text": "seen by\n42"}');
+--! erase a: leaves MENTIONED public.audit.
+--! a
+UPDATE audit SET entry = NULL, raw = '\x00343200';
+--! erase a: leaves MENTIONED public.audit.
+--! a
+UPDATE audit SET raw = NULL;
+--! a postgres
+ALTER TABLE public.audit OWNER TO CURRENT_USER;
+--! erase a: leaves UNREADABLE public.audit.
+--! a postgres
+GRANT SELECT (user_id) ON public.audit TO app;
+--! erase a: leaves UNREADABLE public.audit.
+
+--! case an erasure takes no character of an id for a pattern
+--! group owner_id notes -audit
+--! both
+CREATE TABLE notes (owner_id text PRIMARY KEY); CREATE TABLE audit (entry text);
+--! a
+INSERT INTO audit VALUES ('axb+(c'), ('a.bb(c');
+--! install
+--! customer a.b+(c
+--! erase a
+--! a
+INSERT INTO audit VALUES ('mail to user_a.b+(c.');
+--! erase a: leaves MENTIONED public.audit.
 
 --! case a group whose key is id is searched by the key columns of its tables
 --! group id owners notes(owner_id) -audit
