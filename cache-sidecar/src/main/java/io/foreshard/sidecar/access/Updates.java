@@ -52,7 +52,7 @@ public final class Updates implements AutoCloseable {
     private final Semaphore places = new Semaphore(MAX_PENDING);
     private final ByteBudget drafts = new ByteBudget(HeapShare.DRAFTS.bytes());
 
-    /** Its queue holds at most one task for each pending update and each connection. */
+    /** Its queue holds at most one task for each of the places. */
     private final ExecutorService threads = Executors.newFixedThreadPool(THREADS, DaemonThreads.named("update"));
 
     /** The items with a round under way, and the updates that wait for the next one. */
@@ -73,7 +73,8 @@ public final class Updates implements AutoCloseable {
      */
     public record Work(Function<Draft, Reply> function, Deadline deadline) {}
 
-    private record Pending(Work work, CompletableFuture<Done> result) {}
+    /** @param before the result of the update that it follows, and without which it is not done */
+    private record Pending(Work work, CompletableFuture<Done> result, Optional<CompletableFuture<Done>> before) {}
 
     /** What an update has answered in a round that is not committed yet. */
     private record Tentative(Pending update, Reply reply, boolean changed) {}
@@ -87,7 +88,7 @@ public final class Updates implements AutoCloseable {
         return updateAll(key, List.of(work)).get(0);
     }
 
-    /** Runs several updates in their order and in the same round, so that none takes effect after one whose outcome is unknown. */
+    /** Runs several updates in their order and in the same round, so that none takes effect after one that has failed or whose outcome is unknown. */
     public List<CompletableFuture<Done>> updateAll(Key key, List<Work> works) {
         if (!places.tryAcquire(works.size())) {
             return Collections.nCopies(
@@ -145,14 +146,28 @@ public final class Updates implements AutoCloseable {
     }
 
     private static List<Pending> pending(List<Work> works) {
-        return works.stream()
-                .map(work -> new Pending(work, new CompletableFuture<>()))
-                .toList();
+        List<Pending> group = new ArrayList<>(works.size());
+        Optional<CompletableFuture<Done>> before = Optional.empty();
+        for (Work work : works) {
+            CompletableFuture<Done> result = new CompletableFuture<>();
+            group.add(new Pending(work, result, before));
+            before = Optional.of(result);
+        }
+        return group;
     }
 
-    /** Runs a script without a key on the same threads. A connection has only one of these at a time. */
-    public CompletableFuture<Reply> compute(Supplier<Reply> work) {
-        return CompletableFuture.supplyAsync(work, threads);
+    /** Runs a script without a key on the same threads, unless its time is over when one of them is free. */
+    public CompletableFuture<Reply> compute(Supplier<Reply> work, Deadline deadline) {
+        if (!places.tryAcquire()) {
+            return CompletableFuture.failedFuture(HomeException.noRoom());
+        }
+        Supplier<Reply> inTime = () -> {
+            if (deadline.isOver()) {
+                throw HomeException.notStarted();
+            }
+            return work.get();
+        };
+        return CompletableFuture.supplyAsync(inTime, threads).whenComplete((reply, failure) -> places.release());
     }
 
     /** The members of a round are chosen before its read, so that none is answered from a state older than its request. */
@@ -253,6 +268,13 @@ public final class Updates implements AutoCloseable {
 
     /** Empty if the update has failed, which leaves the draft as it was. */
     private Optional<Tentative> run(Pending update, Draft draft, RoundMemory memory) {
+        Optional<CompletableFuture<Done>> failed = update.before().filter(CompletableFuture::isCompletedExceptionally);
+        if (failed.isPresent()) {
+            update.result()
+                    .completeExceptionally(
+                            failed.get().handle((done, failure) -> failure).join());
+            return Optional.empty();
+        }
         if (update.work().deadline().isOver()) {
             update.result()
                     .completeExceptionally(new HomeException(

@@ -129,7 +129,7 @@ public final class CommandRunner {
                     pending,
                     receiver);
         } else if (pending.plan instanceof Plan.Computation computation) {
-            answer(updates.compute(computation.work()), pending, receiver);
+            answer(updates.compute(computation.work(), pending.deadline), pending, receiver);
         } else if (pending.plan instanceof Plan.Inquiry inquiry) {
             answer(inquiry.answer().get(), pending, receiver);
         }
