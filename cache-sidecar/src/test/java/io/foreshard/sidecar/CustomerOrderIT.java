@@ -2,6 +2,7 @@ package io.foreshard.sidecar;
 
 import static io.foreshard.sidecar.ModelSidecar.EU_1;
 import static io.foreshard.sidecar.ModelSidecar.US_1;
+import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -13,6 +14,7 @@ import io.foreshard.core.store.PartitionStore;
 import io.foreshard.core.store.StoreException;
 import io.foreshard.servers.Await;
 import io.foreshard.sidecar.routing.StoreWrites;
+import io.foreshard.sidecar.server.FullBudgets;
 import io.foreshard.simulation.ModelPartitionStore;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -175,6 +177,65 @@ class CustomerOrderIT {
         assertTrue(replies.get(replies.size() - 1).startsWith("-TRYAGAIN "), replies.toString());
         assertEquals(HELD, other.call("GET", "c:lock"));
         assertEquals(":1\r\n", client.call("DEL", "c:lock"));
+    }
+
+    private void assertRefusedUntilRepeated(String code, List<String> replies) throws Exception {
+        String last = replies.get(replies.size() - 1);
+        assertTrue(last.matches("(?s)-(" + code + ") .*"), last);
+        assertEquals(HELD, other.call("GET", "c:lock"));
+        SOON.until("the repetition is done", () -> client.call("DEL", "c:lock").equals(":1\r\n"));
+    }
+
+    /** The lock's release is unparsed or in the socket when the first write fails. */
+    @ParameterizedTest
+    @ValueSource(strings = {"LARGE", "LARGE;SET d:x VALUE", "SET c:near 1;MANY", "SET c:near 1;KEYS d:*"})
+    void a_refusal_reaches_the_writes_that_have_not_been_read(String commands) throws Exception {
+        start(Map.of("sidecar.requestTimeout", "30s", "sidecar.freezeWaitBound", "100ms"));
+        sidecar.freeze(new ItemId("c", "near"));
+        String all = commands.replace("LARGE", "SET c:near VALUE")
+                .replace("MANY", "INCR d:x;".repeat(600) + "PING")
+                .replace("VALUE", "v".repeat(1 << 20));
+
+        assertRefusedUntilRepeated("TRYAGAIN|UNAVAILABLE", replies(send(all + ";DEL c:lock")));
+    }
+
+    @Test
+    void a_refusal_ends_on_a_connection_that_always_has_more_input() throws Exception {
+        start(Map.of("sidecar.requestTimeout", "1s", "sidecar.freezeWaitBound", "100ms"));
+        sidecar.freeze(new ItemId("c", "near"));
+        client.send("INCR c:near\r\nDEL c:lo".getBytes(US_ASCII));
+        assertTrue(client.reply().startsWith("-"));
+        Callable<String> next = () -> {
+            client.send("ck\r\nDEL c:lo".getBytes(US_ASCII));
+            return client.reply();
+        };
+
+        assertTrue(next.call().startsWith("-"));
+        SOON.until("the repetition is done", () -> next.call().startsWith(":"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"SET c:near VALUE", "MULTI;SET c:near VALUE;EXEC"})
+    void a_write_that_finds_no_room_stops_the_writes_behind_it(String commands) throws Exception {
+        start(PATIENT);
+        FullBudgets.ofArrivingRequests(sidecar.listeners.server());
+
+        assertRefusedUntilRepeated(
+                "OVERLOADED", replies(send(commands.replace("VALUE", "v".repeat(1 << 20)) + ";DEL c:lock")));
+    }
+
+    @Test
+    void a_pipeline_that_gets_no_turn_is_refused() throws Exception {
+        start(Map.of("sidecar.requestTimeout", "1s", "sidecar.freezeWaitBound", "100ms"));
+        Runnable giveBack = FullBudgets.ofCommands(sidecar.listeners.server());
+
+        List<String> replies = replies(send("INCR c:near;GET c:near;".repeat(20) + "DEL c:lock"));
+
+        assertTrue(replies.stream().allMatch(reply -> reply.startsWith("-OVERLOADED ")), replies.toString());
+        assertEquals(0, sidecar.listeners.server().waitingConnections());
+        giveBack.run();
+        assertEquals(ZERO, other.call("GET", "c:near"));
+        assertRefusedUntilRepeated("OVERLOADED", replies);
     }
 
     @Test

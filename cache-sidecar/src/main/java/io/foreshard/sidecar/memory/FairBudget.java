@@ -54,10 +54,11 @@ public final class FairBudget {
         callNext();
     }
 
-    /** Leaves the queue. A turn that has been called already still has to be ended. */
-    public synchronized void cancel(Runnable turn) {
-        queue.remove(turn);
+    /** Leaves the queue. Returns false if the turn has been called already, which then still has to be ended. */
+    public synchronized boolean cancel(Runnable turn) {
+        boolean wasQueued = queue.remove(turn);
         isContended = isTurnUnderWay || !queue.isEmpty();
+        return wasQueued;
     }
 
     public void endTurn() {

@@ -99,9 +99,10 @@ final class CommandAdmission {
         return queuedFor != null;
     }
 
-    void close() {
-        if (queuedFor != null) {
-            queuedFor.cancel(call);
+    /** Gives up the connection's place in a queue, unless its turn is on its way. */
+    void cancel() {
+        if (queuedFor != null && queuedFor.cancel(call)) {
+            queuedFor = null;
         }
     }
 }

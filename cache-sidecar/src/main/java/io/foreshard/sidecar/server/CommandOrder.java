@@ -219,18 +219,24 @@ final class CommandOrder {
     /** An error of Redis' own, such as a wrong type, holds nothing back, and neither does a failure that concerns only the command's other customers. */
     private void holdBackLaterWrites(PendingCommand failed) {
         if (failed.isNotDone()) {
-            failed.turns.forEach(turns -> turns.refuseBehind(failed, added));
+            failed.turns.forEach(turns -> refuseBehind(failed, turns));
         }
         for (Delivery delivery : failed.deadline.deliveries()) {
             CustomerTurns turns = customers.get(delivery.key().item().customerId());
             if (turns != null && !delivery.isJudged()) {
-                turns.refuseBehind(failed, added);
+                refuseBehind(failed, turns);
                 if (delivery.mayStillArrive()) {
                     turns.doubt(delivery);
                     forgetEndedDoubts();
                 }
             }
         }
+    }
+
+    /** {@link Refusals} stops the writes that have not been added yet. */
+    private void refuseBehind(PendingCommand failed, CustomerTurns turns) {
+        turns.refuseBehind(failed, added);
+        failed.stoppedCustomers = with(failed.stoppedCustomers, turns.customer);
     }
 
     private void forgetEndedDoubts() {

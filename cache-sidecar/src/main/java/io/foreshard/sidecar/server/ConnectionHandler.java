@@ -1,6 +1,5 @@
 package io.foreshard.sidecar.server;
 
-import io.foreshard.runtime.LimitedLog;
 import io.foreshard.sidecar.command.ClientSession;
 import io.foreshard.sidecar.command.CommandPlanner;
 import io.foreshard.sidecar.command.Plan;
@@ -20,14 +19,10 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.handler.ssl.SslCloseCompletionEvent;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * One connection: parses what has arrived, has it planned by {@link CommandPlanner} and carried out by {@link CommandRunner}, and answers in
@@ -35,10 +30,6 @@ import org.slf4j.LoggerFactory;
  * replies. Belongs to its event loop.
  */
 final class ConnectionHandler extends ChannelInboundHandlerAdapter {
-
-    private static final Logger LOG = LoggerFactory.getLogger(ConnectionHandler.class);
-    private static final LimitedLog HTTP_WARNINGS = LimitedLog.oncePer(Duration.ofMinutes(1), LOG);
-    private static final LimitedLog TLS_WARNINGS = LimitedLog.oncePer(Duration.ofMinutes(1), LOG);
 
     /** A buffer of decrypted bytes is never quite full, so its size has to show that more may wait in the socket. */
     private static final int LARGE_READ_BYTES = 8 << 10;
@@ -57,6 +48,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
     private final Pipeline pipeline;
     private final PipelineClock clock;
     private final DeadlineWatch deadlines;
+    private final Refusals refusals;
     private @Nullable PendingCommand waiting; // for its turn; nothing after it is started before
     private boolean paused; // after a login; the pending command is its answer
     private boolean starting;
@@ -85,6 +77,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
                 services.runner(),
                 clock.graceNanos(),
                 (pending, reply) -> complete(pending, reply, null));
+        this.refusals = new Refusals(channel.eventLoop(), services.timeout(), this::settle);
     }
 
     @Override
@@ -99,8 +92,14 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
         boolean mayHaveMore = !arrived.isWritable() || arrived.readableBytes() >= LARGE_READ_BYTES;
         requests.add(arrived, bufferBytes);
         replyBuffer.limit(bufferBytes);
+        if (mayHaveMore) {
+            refusals.noteBacklog();
+        }
         work();
         clock.received(mayHaveMore);
+        if (!mayHaveMore) {
+            refusals.socketEmptied();
+        }
     }
 
     @Override
@@ -218,21 +217,43 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
     }
 
     private void start(PendingCommand pending) {
-        if (!pipeline.mayAdd(pending.plan) || !isAdmitted(pending)) {
+        Reply refusal = refusals.of(pending);
+        if (refusal != null) {
+            PendingCommand refused = pending.replacedBy(new Plan.Answer(refusal), session);
+            refused.reply = refusal;
+            answer(refused, requests.isEmpty()); // Holding the last of several refusals is enough.
+        } else if (!pipeline.mayAdd(pending.plan)) {
             waiting = pending;
+        } else if (!isAdmitted(pending)) {
+            awaitAdmission(pending);
         } else if (pending.plan instanceof Plan.Disconnect) {
-            disconnect();
+            ending = true;
+            Disconnects.afterHttp(channel);
         } else if (pending.plan instanceof Plan.Answer answer) {
             ending |= answer.last();
             pending.reply = answer.reply();
-            holdIfRetried(pending);
-            if (pipeline.isEmpty() && !pending.isHeld) {
-                replyBuffer.write(pending, System.nanoTime());
-            } else {
-                pipeline.add(pending);
-            }
+            answer(pending, !ending && pending.foundNoRoom() && refusals.addForAll(pending));
         } else {
             pipeline.add(pending);
+        }
+    }
+
+    private void answer(PendingCommand pending, boolean stopsWrites) {
+        holdIfNeeded(pending, stopsWrites);
+        if (pipeline.isEmpty() && !pending.isHeld) {
+            replyBuffer.write(pending, System.nanoTime());
+        } else {
+            pipeline.add(pending);
+        }
+    }
+
+    private void awaitAdmission(PendingCommand pending) {
+        if (pending.deadline.isOver()) {
+            admission.cancel();
+            start(PipelineMemory.lightened(pending, session));
+        } else {
+            waiting = pending;
+            deadlines.watchWaiting(pending, this::proceed);
         }
     }
 
@@ -319,14 +340,14 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
         pending.hit = hit;
         pending.lookups = List.of();
         pipeline.completed(pending);
-        holdIfRetried(pending);
+        holdIfNeeded(pending, refusals.add(pending));
         startReady();
         settle();
     }
 
-    /** Gives the rest of a pipeline time to arrive, because {@link PipelineRetryRule} has to see it. */
-    private void holdIfRetried(PendingCommand pending) {
-        if (PipelineRetryRule.invitesRetry(pending)) {
+    /** Gives the rest of a pipeline time to arrive, because {@link PipelineRetryRule} has to see it, and {@link Refusals} has to tell it from a repetition. */
+    private void holdIfNeeded(PendingCommand pending, boolean stopsWrites) {
+        if (PipelineRetryRule.invitesRetry(pending) || (stopsWrites && refusals.mayHaveBacklog())) {
             pending.isHeld = true;
             Runnable release = () -> {
                 pending.isHeld = false;
@@ -359,15 +380,6 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
         work();
     }
 
-    /** Closes a connection that has sent HTTP. A web page could otherwise make a browser send commands in the body of a request. */
-    private void disconnect() {
-        HTTP_WARNINGS.warn(
-                "connection of {} closed: it sent HTTP. A web page may be trying to write here through a browser",
-                channel.remoteAddress());
-        ending = true;
-        var unused = channel.close();
-    }
-
     /** Sends a last reply after those that are still due, and then closes the connection. */
     private void end(Reply reply) {
         waiting = null; // The client takes the reply for that command's, so the command must not run.
@@ -396,6 +408,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
         } else if (requests.unparsedBytes() > 0 || pipeline.size() > 1) {
             clock.paused(System.nanoTime(), waiting == null || admission.isQueued());
         }
+        refusals.worked(ready && requests.isEmpty());
         if (finishing && ready && pipeline.isEmpty()) {
             ending = true;
             replyBuffer.end();
@@ -416,6 +429,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
     /** Charges what has arrived and not started. Without room for that, commands are refused, and the connection ends only if nothing else helps. */
     private void account() {
         if (!ending && !hasRoom()) {
+            refusals.widen();
             requests.dropLargeRequest();
             session.abortTransaction(Replies.NO_ROOM);
             if (!hasRoom() && waiting != null) {
@@ -438,7 +452,8 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
     }
 
     private boolean hasRoom() {
-        return requests.charge(session.queuedBytes() + (waiting == null ? 0 : PipelineMemory.weight(waiting)));
+        long waitingBytes = waiting == null ? 0 : PipelineMemory.weight(waiting);
+        return requests.charge(session.queuedBytes() + waitingBytes + refusals.bytes());
     }
 
     /** Whether anything has arrived since the last call. */
@@ -464,18 +479,13 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
         waiting = null;
         session.abortTransaction(Replies.NO_ROOM);
         requests.release();
-        admission.close();
+        admission.cancel();
         pipeline.close();
         replyBuffer.release();
     }
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-        if (cause.getCause() instanceof SSLException failure) {
-            TLS_WARNINGS.warn("TLS handshake with {} failed: {}", channel.remoteAddress(), failure.getMessage());
-        } else if (!(cause instanceof IOException)) {
-            LOG.error("connection of {} failed", channel.remoteAddress(), cause);
-        }
-        var unused = channel.close();
+        Disconnects.afterFailure(channel, cause);
     }
 }

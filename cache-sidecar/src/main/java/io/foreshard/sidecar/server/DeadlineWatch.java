@@ -26,6 +26,7 @@ final class DeadlineWatch {
     private final long graceNanos;
     private final BiConsumer<PendingCommand, Reply> complete;
     private boolean isScheduled;
+    private boolean isWakeUpScheduled;
 
     DeadlineWatch(
             EventLoop loop,
@@ -53,6 +54,18 @@ final class DeadlineWatch {
                 long delay = Math.max(oldest.deadline.leftNanos(System.nanoTime()), graceNanos / CHECKS);
                 EventLoops.schedule(loop, this::check, delay, TimeUnit.NANOSECONDS);
             });
+        }
+    }
+
+    /** Makes sure that a command which waits outside the pipeline is offered again by its deadline. */
+    void watchWaiting(PendingCommand waiting, Runnable offer) {
+        if (!isWakeUpScheduled) {
+            isWakeUpScheduled = true;
+            Runnable wakeUp = () -> {
+                isWakeUpScheduled = false;
+                offer.run();
+            };
+            EventLoops.schedule(loop, wakeUp, waiting.deadline.leftNanos(System.nanoTime()), TimeUnit.NANOSECONDS);
         }
     }
 

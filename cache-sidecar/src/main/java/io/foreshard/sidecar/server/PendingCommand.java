@@ -77,6 +77,12 @@ final class PendingCommand {
     @Nullable
     Reply inheritedRefusal;
 
+    /** The customers whose later writes must not be done, because it has failed. */
+    List<String> stoppedCustomers = List.of();
+
+    /** What stops the writes behind it, and has to learn when its reply is written. */
+    Refusals.@Nullable Refusal refusal;
+
     /** Whether a bounded read has met that refusal too, so that no copy can answer. */
     boolean inheritedMiss;
 
@@ -158,15 +164,26 @@ final class PendingCommand {
     /** Returns the reply for a later write of its customer, which is not done because this one has failed. Only the same key is known to be moving. */
     Reply refusalOfLater(PendingCommand later) {
         Reply.Failure failure = Objects.requireNonNull(failure());
-        if (failure.isInDoubt()) {
-            return Replies.failed(HomeException.behindUnknown(later.keys.get(0)));
-        }
-        if (!failure.isNotDone()) {
-            return Replies.failed(HomeException.behindFailure(later.keys.get(0)));
-        }
-        return later.keys.equals(keys)
+        return failure.isNotDone() && !failure.isInDoubt() && later.keys.equals(keys)
                 ? failure
-                : new Reply.Failure(failure.text(), false, Reply.Failure.Kind.NOT_DONE);
+                : later.refusalBehind(failure);
+    }
+
+    /** Returns its reply if it is not done because of this failure of an earlier write. */
+    Reply refusalBehind(Reply.Failure failure) {
+        if (failure.isInDoubt()) {
+            return Replies.failed(HomeException.behindUnknown(keys.get(0)));
+        }
+        return failure.isNotDone()
+                ? new Reply.Failure(failure.text(), false, Reply.Failure.Kind.NOT_DONE)
+                : Replies.failed(HomeException.behindFailure(keys.get(0)));
+    }
+
+    /** Returns a command without arguments, to stand in for this one, which has not started. */
+    PendingCommand replacedBy(Plan other, ClientSession session) {
+        PendingCommand substitute = new PendingCommand(command, new byte[0][], other, session, startedNanos, deadline);
+        substitute.opensPipeline = opensPipeline;
+        return substitute;
     }
 
     /** Returns whether its plan can change an item. */

@@ -159,10 +159,13 @@ final class Pipeline {
             repeatIfAlone(head);
             return null;
         }
+        if (head.isHeld) {
+            return null;
+        }
         if (PipelineRetryRule.invitesRetry(head)) {
             // A full pipeline reads nothing, so more may wait in the socket.
             boolean hasUnseen = hasUnadded || (commands.size() > 1 && isFull());
-            if (head.isHeld || !PipelineRetryRule.decide(head, commands, hasUnseen)) {
+            if (!PipelineRetryRule.decide(head, commands, hasUnseen)) {
                 return null;
             }
         }

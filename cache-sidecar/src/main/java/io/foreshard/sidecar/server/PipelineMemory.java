@@ -92,9 +92,7 @@ final class PipelineMemory {
     static PendingCommand lightened(PendingCommand pending, ClientSession session) {
         boolean keepsPlan = pending.plan instanceof Plan.Disconnect
                 || (pending.plan instanceof Plan.Answer answer && isCertain(pending, ReplySize.onHeap(answer.reply())));
-        Plan plan = keepsPlan ? pending.plan : new Plan.Answer(Replies.NO_ROOM);
-        return new PendingCommand(
-                pending.command, new byte[0][], plan, session, pending.startedNanos, pending.deadline);
+        return pending.replacedBy(keepsPlan ? pending.plan : new Plan.Answer(Replies.NO_ROOM), session);
     }
 
     /** Returns whether the reply must be sent as it is. */

@@ -165,6 +165,9 @@ final class ReplyBuffer {
                     : PipelineMemory.substituteFor(pending);
             collect(pending.reply, pending.protocol, 0);
         }
+        if (pending.refusal != null) {
+            pending.refusal.answered(nowNanos);
+        }
         long nanos = nowNanos - pending.startedNanos;
         if (slowLog.isSlow(nanos)) {
             slowLog.note(pending.command, pending.request, nanos, session);

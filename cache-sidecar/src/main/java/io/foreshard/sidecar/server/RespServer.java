@@ -159,7 +159,11 @@ public final class RespServer implements AutoCloseable {
 
     /** Returns how many connections wait, because all together have too many commands in work. */
     public int waitingConnections() {
-        return shared.memory().waiting();
+        return memory().waiting();
+    }
+
+    ServerMemory memory() {
+        return shared.memory();
     }
 
     /** Connections since the start. */
