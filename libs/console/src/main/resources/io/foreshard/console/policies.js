@@ -19,8 +19,8 @@ export function policiesPage() {
   };
 }
 
-function residency(session, {pinnedPartition, regions, partlyRestrictedBy}) {
-  const places = pinnedPartition && regions?.length !== 0 ? [pinnedPartition] : regions;
+function residency(session, {effectivePin, effectiveRegions, partlyRestrictedBy}) {
+  const places = effectivePin && effectiveRegions?.length !== 0 ? [effectivePin] : effectiveRegions;
   return h('div', {},
     places?.length > 0 ? places.map(name => [place(session, name), ' ']) : h('span', {class: 'soft'}, places ? 'no region' : 'any region'),
     partlyRestrictedBy.length > 0 && h('div', {class: 'soft small'}, `less where ${visible(partlyRestrictedBy.join(' or '))} applies`));

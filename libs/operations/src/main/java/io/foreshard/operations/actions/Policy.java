@@ -19,10 +19,12 @@ import org.jspecify.annotations.Nullable;
  *
  * @param customers a pattern
  * @param items a pattern
- * @param regions where the data may be, by this policy and the others that hold for all of its items; absent for anywhere
- * @param pinnedPartition the only home that these policies allow
+ * @param regions those that it allows itself; absent if it names none
+ * @param pinnedPartition the only home that it allows itself
  * @param excluded whether the items are neither moved nor prefetched
  * @param demands what it demands itself, in words
+ * @param effectiveRegions where the data may be, by this policy and the others that hold for all of its items; absent for anywhere
+ * @param effectivePin the only home that these policies allow
  * @param partlyRestrictedBy the wider policies that allow less for some of its items
  */
 public record Policy(
@@ -34,6 +36,8 @@ public record Policy(
         boolean excluded,
         @Nullable Instant updated,
         String demands,
+        @Nullable List<String> effectiveRegions,
+        @Nullable String effectivePin,
         List<String> partlyRestrictedBy) {
 
     /** Describes one of these policies for all of its items. */
@@ -54,18 +58,22 @@ public record Policy(
     }
 
     private static Policy of(PlacementPolicy policy, OperatorPolicy combined, List<String> partlyRestrictedBy) {
+        boolean inherits = policy.getInheritsResidency();
+        List<String> regions = inherits ? null : policy.getAllowedRegions();
         return new Policy(
                 policy.getId(),
                 policy.getCustomerPattern(),
                 policy.getItemPattern(),
-                combined.allowedRegions()
-                        .map(regions ->
-                                regions.stream().map(Region::name).sorted().toList())
-                        .orElse(null),
-                combined.pinnedPartition().map(PartitionId::name).orElse(null),
+                regions == null ? null : List.copyOf(regions),
+                inherits ? null : policy.getPinnedPartition(),
                 policy.getExcluded(),
                 policy.getUpdatedAt() == 0 ? null : Instant.ofEpochMilli(policy.getUpdatedAt()),
                 demandsOf(policy),
+                combined.allowedRegions()
+                        .map(allowed ->
+                                allowed.stream().map(Region::name).sorted().toList())
+                        .orElse(null),
+                combined.pinnedPartition().map(PartitionId::name).orElse(null),
                 partlyRestrictedBy);
     }
 

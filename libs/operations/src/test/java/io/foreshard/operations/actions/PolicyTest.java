@@ -32,11 +32,11 @@ class PolicyTest {
         PolicySet all = new PolicySet();
         Stream.of(germany, calm, carts, vip).map(PoliciesInForce::toPolicy).forEach(all::put);
 
-        assertEquals(List.of("eu"), Policy.among(calm, all).regions());
+        assertEquals(List.of("eu"), Policy.among(calm, all).effectiveRegions());
         assertEquals(List.of(), Policy.among(calm, all).partlyRestrictedBy());
-        assertEquals(List.of("eu", "us"), Policy.among(carts, all).regions());
+        assertEquals(List.of("eu", "us"), Policy.among(carts, all).effectiveRegions());
         assertEquals(List.of("germany"), Policy.among(carts, all).partlyRestrictedBy());
-        assertEquals(List.of("eu", "us"), Policy.among(vip, all).regions());
+        assertEquals(List.of("eu", "us"), Policy.among(vip, all).effectiveRegions());
         assertEquals("exempt from germany", Policy.among(vip, all).demands());
     }
 }
