@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.configuration.PartitionConfiguration;
+import io.foreshard.configuration.ServerTlsConfiguration;
 import io.foreshard.configuration.ShardMapConfiguration;
 import io.foreshard.configuration.SidecarConfiguration;
 import io.foreshard.configuration.SidecarSettings;
@@ -329,9 +330,10 @@ final class SidecarProcess implements Service {
 
     /** The answer of FORESHARD.HOME; that command knows users, and HTTP does not. */
     private String home(String key) {
-        if (!configuration.sidecar().users().isEmpty()) {
+        if (!configuration.sidecar().users().isEmpty()
+                || own.tls().flatMap(ServerTlsConfiguration::clientCaFile).isPresent()) {
             throw new IllegalArgumentException(
-                    "sidecar.users is set: log in at sidecars.*.forwardingPort, or use FORESHARD.HOME");
+                    "sidecar.users or client certificates are set: log in at sidecars.*.forwardingPort, or use FORESHARD.HOME");
         }
         if (own.metricsAddressOrNull() != null) {
             throw new IllegalArgumentException(

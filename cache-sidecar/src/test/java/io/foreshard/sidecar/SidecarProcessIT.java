@@ -240,7 +240,7 @@ class SidecarProcessIT {
                 RawConnection connection = connect(second)) {
             assertEquals(
                     "{\"partition\":\"eu-1\",\"epoch\":1,\"region\":\"eu-west\",\"host\":\"127.0.0.1\",\"port\":" + eu1
-                            + ",\"database\":\"foreshard\",\"sslmode\":\"disable\"}",
+                            + ",\"database\":\"foreshard\",\"sslmode\":\"prefer\"}",
                     get(http, "/v1/home/app:sh%C3%B6p").replaceFirst("\"epoch\":\\d+", "\"epoch\":1"));
             assertTrue(get(http, "/v1/home/app").contains("customerId:itemId"));
             String home = connection.call("FORESHARD.HOME", "app:shop", "7");

@@ -27,6 +27,7 @@ class FlinkApiTest {
     /** Without an annotation or marked internal, but in the signature of a method that users have to implement or call. */
     private static final Set<String> IN_PUBLIC_SIGNATURES = Set.of(
             "org.apache.flink.connector.kafka.sink.KafkaRecordSerializationSchema$KafkaSinkContext",
+            "org.apache.flink.connector.kafka.source.split.KafkaPartitionSplit",
             "org.apache.flink.runtime.state.KeyedStateFunction");
 
     private static final JavaClasses CLASSES =

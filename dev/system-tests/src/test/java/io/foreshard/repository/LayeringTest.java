@@ -242,7 +242,7 @@ class LayeringTest {
     @CsvSource({
         "jetcd, io.etcd.., controlplane..",
         "JDBC, java.sql.. org.postgresql.. com.zaxxer.., partitions.postgres.. partitions.tables.. partitions.tls.. jdbc.. spring.. examples.. stack.shop.. stack.chaos..",
-        "Jedis, redis.clients.., partitions.redis.. sidecar.regional.. examples.. stack.demo.. stack.chaos.. stack.soak.. benchmarks..",
+        "Jedis, redis.clients.., partitions.redis.. sidecar.regional.. examples.. stack.demo.. stack.chaos.. stack.soak.. stack.upgrade.. benchmarks..",
         "Spring, org.springframework.. org.hibernate.., spring.. examples..",
         "Flink, org.apache.flink.., flink.. stack..",
     })

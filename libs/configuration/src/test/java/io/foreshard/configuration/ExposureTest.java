@@ -61,6 +61,18 @@ class ExposureTest {
     }
 
     @Test
+    void aCertificateIsALoginOnlyIfClientsHaveToShowIt() {
+        document.set("sidecars.eu-west.bindAddress", "0.0.0.0")
+                .set("sidecars.eu-west.tls.certificateFile", "sidecar.pem")
+                .set("sidecars.eu-west.tls.keyFile", "sidecar.key")
+                .set("sidecars.eu-west.tls.clientCaFile", "ca.pem")
+                .toConfiguration(Map.of());
+
+        document.set("sidecars.eu-west.tls.clientCertificates", "optional");
+        assertEquals(List.of("sidecars.eu-west.bindAddress"), refused());
+    }
+
+    @Test
     void anEmptyPasswordHasToBeAskedFor() {
         document.set("sidecar.users.alice.password", "");
         assertEquals(List.of("sidecar.users.alice.password"), refused());

@@ -2,6 +2,7 @@ package io.foreshard.whatif;
 
 import io.foreshard.whatif.report.DraftFile;
 import java.io.IOException;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -48,6 +49,9 @@ public final class OutputFiles {
 
     void requireWritable() throws IOException {
         for (Output output : outputs) {
+            if (Files.exists(output.file()) && !Files.isWritable(output.file())) {
+                throw new AccessDeniedException(output.file().toString());
+            }
             new DraftFile(output.file()).close();
         }
     }

@@ -143,6 +143,7 @@ class CustomerMoveTest {
                 .forEach((partition, region) -> document.set("partitions." + partition + ".region", region)
                         .set("partitions." + partition + ".kind", "redis")
                         .set("partitions." + partition + ".host", region)
+                        .set("partitions." + partition + ".tls.enabled", true)
                         .set("partitions." + partition + ".port", 6379));
         return document.toConfiguration(Map.of());
     }

@@ -1,6 +1,7 @@
 package io.foreshard.configuration.document;
 
 import io.foreshard.configuration.Endpoint;
+import io.foreshard.configuration.ServerTlsConfiguration;
 import io.foreshard.configuration.Violation;
 import java.util.List;
 import java.util.Optional;
@@ -83,10 +84,8 @@ final class ExposureChecks {
         return value instanceof Endpoint endpoint ? Stream.of(endpoint.host()) : Stream.empty();
     }
 
-    /** A certificate that clients have to show is a login too. */
     private void checkLogin(String region) {
-        if (values.names("sidecar", "users").isEmpty()
-                && values.find("sidecars", region, "tls", "clientCaFile").isEmpty()) {
+        if (values.names("sidecar", "users").isEmpty() && !demandsCertificates(region)) {
             values.<String>find("sidecars", region, "bindAddress")
                     .filter(address -> !Endpoint.isLoopback(address))
                     .ifPresent(address -> violations.add(new Violation(
@@ -95,6 +94,14 @@ final class ExposureChecks {
                             "a loopback address, since everybody who can connect may read and write all data",
                             "Add sidecar.users.NAME.passwordFile, or set " + ALLOW_ANONYMOUS + ".")));
         }
+    }
+
+    /** A certificate that clients have to show is a login too. */
+    private boolean demandsCertificates(String region) {
+        return values.find("sidecars", region, "tls", "clientCaFile").isPresent()
+                && values.find("sidecars", region, "tls", "clientCertificates")
+                        .filter(ServerTlsConfiguration.Clients.OPTIONAL::equals)
+                        .isEmpty();
     }
 
     private void checkPassword(String user) {

@@ -1,6 +1,7 @@
 package io.foreshard.partitions.redis;
 
 import io.foreshard.partitions.Durability;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -47,8 +48,8 @@ final class RedisDurability {
 
     /** Other errors, such as BUSY, say nothing about the settings. */
     private static boolean isHidden(JedisDataException refusal) {
-        String message = String.valueOf(refusal.getMessage());
-        return message.startsWith("NOPERM") || message.startsWith("ERR");
+        return EnumSet.of(RedisError.NOPERM, RedisError.UNKNOWN_COMMAND, RedisError.OTHER)
+                .contains(RedisError.of(refusal));
     }
 
     static Optional<String> weakness(Map<String, String> settings) {

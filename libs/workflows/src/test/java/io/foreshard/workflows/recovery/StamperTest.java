@@ -109,6 +109,7 @@ class StamperTest {
                 .forEach((partition, region) -> document.set("partitions." + partition + ".region", region)
                         .set("partitions." + partition + ".kind", "redis")
                         .set("partitions." + partition + ".host", region)
+                        .set("partitions." + partition + ".tls.enabled", true)
                         .set("partitions." + partition + ".port", 6379));
         return document.toConfiguration(Map.of());
     }
