@@ -84,7 +84,7 @@ public final class PostgresPool implements AutoCloseable {
 
     /** Reads, on a second connection if the first is dead. */
     public <T> T read(Work<T> work) {
-        return run(true, () -> readOnce(work), () -> readOnce(work));
+        return run(true, () -> withoutSlot(work), () -> withoutSlot(work));
     }
 
     /**
@@ -226,9 +226,9 @@ public final class PostgresPool implements AutoCloseable {
             this.connection = connection;
         }
 
-        /** As {@link PostgresPool#writeDirectly}: if this connection is dead, the work is repeated on another one. */
+        /** As {@link PostgresPool#writeDirectly}: if this connection is dead, the work is repeated on another one, under the same slot. */
         public <T> T write(Work<T> work) {
-            return run(false, () -> slots.send(connection, work), () -> once(work));
+            return run(false, () -> slots.send(connection, work), () -> withoutSlot(other -> slots.send(other, work)));
         }
 
         @Override
@@ -342,7 +342,7 @@ public final class PostgresPool implements AutoCloseable {
         }
     }
 
-    private <T> T readOnce(Work<T> work) throws SQLException {
+    private <T> T withoutSlot(Work<T> work) throws SQLException {
         requireUp();
         try (Reserved reserved = lend(() -> {})) {
             return work.on(reserved.connection);

@@ -72,17 +72,15 @@ class CutoverIT {
     }
 
     @Test
-    @SuppressWarnings("try") // the connections are only held
     void aReservedCutoverNeedsNoOtherConnection() throws SQLException {
         ItemId customer = customer();
         Move move = new Move(eu, us, customer);
         assertEquals(Optional.empty(), move.copy());
         try (CutoverReservation reservation = new CutoverReservation(customer, eu, us)) {
             reservation.ready().join();
-            try (var lastInEu = pools.get(0).reserve();
-                    var lastInUs = pools.get(1).reserve()) {
-                assertEquals(Optional.empty(), move.cutOver());
-            }
+            // These reads hold the last connection of each pool.
+            assertEquals(
+                    Optional.empty(), pools.get(0).read(lastInEu -> pools.get(1).read(lastInUs -> move.cutOver())));
         }
         shops.execute(US, visit(customer));
     }
