@@ -18,7 +18,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -30,9 +29,8 @@ class RequestRulesTest {
     private static final PartitionId US_1 = new PartitionId("us-1");
     private static final Instant NOW = Instant.parse("2026-05-01T12:00:00Z");
     private static final ItemId ITEM = new ItemId("anna", "cart");
-    private static final Function<PartitionId, Optional<String>> DURABLE = partition -> Optional.empty();
-    private static final RequestRules.Facts WELL =
-            new RequestRules.Facts(Optional.empty(), partition -> false, partition -> true, DURABLE);
+    private static final RequestRules.Facts WELL = new RequestRules.Facts(
+            Optional.empty(), partition -> false, partition -> true, partition -> Optional.empty());
 
     /** An event hour is a clock minute, and both clocks agree at {@link #NOW}. */
     private static final TimeScale FAST = new TimeScale(NOW, NOW, 60);
@@ -71,7 +69,8 @@ class RequestRulesTest {
     private static RequestRules.Facts under(
             @Nullable Set<Region> allowed, @Nullable PartitionId pin, boolean excluded) {
         OperatorPolicy policy = new OperatorPolicy("p", "*", "*", allowed, pin, excluded, null, null);
-        return new RequestRules.Facts(Optional.of(policy), partition -> false, partition -> true, DURABLE);
+        return new RequestRules.Facts(
+                Optional.of(policy), partition -> false, partition -> true, partition -> Optional.empty());
     }
 
     @Test
@@ -140,10 +139,10 @@ class RequestRulesTest {
 
     @Test
     void nothing_moves_to_where_it_cannot_be() {
-        RequestRules.Facts draining =
-                new RequestRules.Facts(Optional.empty(), US_1::equals, partition -> true, DURABLE);
-        RequestRules.Facts unreachable =
-                new RequestRules.Facts(Optional.empty(), partition -> false, EU_1::equals, DURABLE);
+        RequestRules.Facts draining = new RequestRules.Facts(
+                Optional.empty(), US_1::equals, partition -> true, partition -> Optional.empty());
+        RequestRules.Facts unreachable = new RequestRules.Facts(
+                Optional.empty(), partition -> false, EU_1::equals, partition -> Optional.empty());
         assertEquals(Optional.of(RequestRefusal.Cause.TARGET_DRAINING), refusal(request(), draining, NOW));
         assertEquals(Optional.of(RequestRefusal.Cause.TARGET_UNREACHABLE), refusal(request(), unreachable, NOW));
         RequestRules.Facts unsynced = new RequestRules.Facts(
