@@ -6,12 +6,17 @@ local is_late = compare(now, deadline) > 0
 local answers, stopped, terms_by_text, at = {}, {}, {}, 5
 local is_accepted, fullness = true, nil
 local FREES = {DELETE = true, EXPIRE = true, HASH_REMOVE = true}
+-- A full Redis refuses nothing more once a script has deleted something. So if one write follows another, a command that changes nothing asks first.
 while at <= #ARGV do
     local terms = terms_by_text[ARGV[at]] or parse_terms(ARGV[at])
     terms_by_text[ARGV[at]] = terms
+    if terms.follows and not fullness then fullness = redis.pcall('ZADD', 'fs:never', 'XX', '0', '') end
+    at = at + 5 + terms.fields
+end
+at = 5
+while at <= #ARGV do
+    local terms = terms_by_text[ARGV[at]]
     local name = ARGV[at + 1] .. ':' .. ARGV[at + 2]
-    -- A full Redis refuses nothing more once a script has deleted something. So a call of several writes asks first, with a command that changes nothing.
-    if at == 5 and at + 5 + terms.fields <= #ARGV then fullness = redis.pcall('ZADD', 'fs:never', 'XX', '0', '') end
     local done, answer = true, is_late and {'LATE'} or stopped[name]
     local is_skipped = terms.follows and not is_accepted
     if is_skipped then

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.zaxxer.hikari.HikariConfig;
 import com.zaxxer.hikari.HikariDataSource;
 import io.foreshard.configuration.TlsConfiguration;
 import io.foreshard.core.ItemId;
@@ -270,8 +271,9 @@ class PostgresPartitionStoreIT extends PartitionStoreContractTest
     }
 
     private void assertEncryptsWithoutBeingAsked() throws SQLException {
-        try (HikariDataSource pool =
-                        new HikariDataSource(PostgresSettings.configuration(options(HERE, hereServer, "foreshard")));
+        HikariConfig settings = PostgresSettings.configuration(options(HERE, hereServer, "foreshard"));
+        settings.setUsername("foreshard");
+        try (HikariDataSource pool = new HikariDataSource(settings);
                 Connection connection = pool.getConnection();
                 ResultSet row = connection
                         .createStatement()
