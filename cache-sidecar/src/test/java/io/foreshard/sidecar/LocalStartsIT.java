@@ -141,7 +141,7 @@ class LocalStartsIT {
     @Test
     void it_needs_a_key_and_creates_none() throws IOException {
         assertTrue(client.call("FORESHARD.NEAR").startsWith("-ERR wrong number of arguments"));
-        String key = near(keys("sess:c", "", 32)).orElseThrow();
+        String key = near(keys("sess:d", "", 32)).orElseThrow();
 
         assertEquals(":0\r\n", client.call("EXISTS", key));
     }

@@ -28,13 +28,10 @@ import java.time.InstantSource;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The Redis-protocol server. Thread-safe. */
 public final class RespServer implements AutoCloseable {
 
-    private static final Logger LOG = LoggerFactory.getLogger(RespServer.class);
     private static final int LINE_BYTES = 64 << 10;
     private static final int BULKS_PER_REQUEST = 4;
 
