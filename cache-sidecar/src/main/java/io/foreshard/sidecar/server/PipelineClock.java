@@ -23,7 +23,7 @@ final class PipelineClock {
     private final long timeoutNanos;
     private final long workNanos;
     private volatile long progressNanos = System.nanoTime();
-    private final LongSupplier progress = () -> progressNanos;
+    private final LongSupplier progress = this::progressNanos;
     private boolean isStream;
     private boolean isPaused;
     private boolean hasBacklog;
@@ -50,6 +50,10 @@ final class PipelineClock {
         hasBacklog &= (isPaused || nowNanos - resumedNanos < PROMPT_NANOS) && standstill < timeoutNanos * 5 / 4;
         isStream |= hasBacklog && ++backlog > MAX_BACKLOG;
         return new Deadline(hasBacklog ? backlogSinceNanos : nowNanos, workNanos, progress);
+    }
+
+    private long progressNanos() {
+        return progressNanos;
     }
 
     /**
