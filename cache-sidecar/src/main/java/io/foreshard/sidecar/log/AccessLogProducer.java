@@ -129,7 +129,7 @@ public final class AccessLogProducer implements AutoCloseable {
     }
 
     private static long weightOf(Access access) {
-        return ENTRY_BYTES + access.key().weight();
+        return (long) ENTRY_BYTES + access.key().weight();
     }
 
     public long dropped() {

@@ -8,17 +8,17 @@ import org.jspecify.annotations.Nullable;
 public final class ReplySize {
 
     /** An element, the wrapper of its bytes, the header of their array, and its place in a list. */
-    private static final int ELEMENT_BYTES = 56;
+    private static final long ELEMENT_BYTES = 56;
 
     private ReplySize() {}
 
     /** Returns the bytes that a reply takes on the wire, roughly. */
     public static long onWire(Reply reply) {
         if (reply instanceof Reply.Bulk bulk) {
-            return Reply.BULK_FRAME + bulk.value().length();
+            return (long) Reply.BULK_FRAME + bulk.value().length();
         }
         List<Reply> elements = elementsOf(reply);
-        long bytes = Reply.BULK_FRAME + lengthOfText(reply);
+        long bytes = (long) Reply.BULK_FRAME + lengthOfText(reply);
         if (elements instanceof FieldReplies listed) {
             // Names or values alone count as both. Six bytes frame a short string, and a longer one needs a digit for
             // each power of ten.

@@ -44,9 +44,12 @@ class ItemCopyTest {
             cache.put(key, copy);
             weight += copy.weight();
         }
-        long taken = usedHeap() - before;
-        Reference.reachabilityFence(cache);
-        assertEquals(1, (double) weight / taken, 0.25, weight + " bytes of weight took " + taken);
+        try {
+            long taken = usedHeap() - before;
+            assertEquals(1, (double) weight / taken, 0.25, weight + " bytes of weight took " + taken);
+        } finally {
+            Reference.reachabilityFence(cache);
+        }
     }
 
     /** The serial collector leaves some garbage in place except at every fourth full collection. */
