@@ -52,6 +52,7 @@ import org.springframework.mock.web.MockHttpServletResponse;
 @Tag("release")
 @ParameterizedClass(name = "with key rules: {0}")
 @ValueSource(booleans = {false, true})
+@SuppressWarnings("NullAway.Init") // It does not know the set-up methods of parameterized classes.
 class FrameworksIT {
 
     private static final Region US = new Region("us-east");
