@@ -83,10 +83,7 @@ final class DemoRun {
                 out.println("Opening the customers' accounts");
                 shop.get().openAccounts(plan.workload());
             }
-            out.println("Loading " + plan.workload().items().size() + " items");
-            replayer.load(plan.workload());
-            out.println("Warming up");
-            replayer.warmUp(plan.workload());
+            load(replayer);
             TimeUnit.MILLISECONDS.sleep(Duration.between(Instant.now(), start).toMillis());
             List<Observation> observations = replay(replayer, collector, start);
             long end = timeScale.toEventTime(Instant.now()).toEpochMilli();
@@ -101,6 +98,16 @@ final class DemoRun {
                     new DemoEvidence(options.seed, from, end, served, observations, moves, prefetches.samples());
             return result(evidence, collector.activity(evidence), checks, compared);
         }
+    }
+
+    /** Cold sidecars create all customers at once while the analyzer learns. With distant regions on top, two cores would not answer in time. */
+    private void load(Replayer replayer) throws InterruptedException {
+        stack.proxy().removeDelays();
+        out.println("Loading " + plan.workload().items().size() + " items");
+        replayer.load(plan.workload());
+        out.println("Warming up");
+        replayer.warmUp(plan.workload());
+        stack.proxy().restoreDelays();
     }
 
     /** Nothing is timed here, so the checks need not wait for distant regions. */
