@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import java.util.zip.CRC32;
 
 /**
@@ -63,17 +64,22 @@ public record ClientKey(int database, Bytes name, boolean complete) {
     }
 
     /**
-     * Returns whether a policy's pattern for items matches. An encoded key also matches by what follows its customer and a colon, as it would if it were its
-     * own identity. A key rule may have found the customer anywhere in the key.
+     * Returns whether a policy's pattern for items matches. A key also matches by what follows its customer and a separator, as it would if it began with them.
+     * A key rule may have found the customer anywhere in the key.
      *
-     * @param ifInDoubt the answer if only some continuations of a shortened key would match, or only some of the places where the key has its customer
+     * @param ifInDoubt the answer if only some continuations of a shortened key would match, or only some of the places where the key has its customer. Only a
+     *     colon is certainly a separator
      */
     public static boolean matchesItem(Glob pattern, String customerId, String itemId, boolean ifInDoubt) {
         if (pattern.matches(itemId)) {
             return true;
         }
         if (!itemId.startsWith(MARKER)) {
-            return false;
+            // The rule user:{customer}:* finds the customer of user:user:cart in its second word.
+            return ifInDoubt
+                    && itemId.startsWith(customerId)
+                    && itemId.startsWith(":", customerId.length())
+                    && pattern.matches(itemId.substring(customerId.length() + 1));
         }
         ItemId item = new ItemId(customerId, itemId);
         return decode(item)
@@ -82,7 +88,10 @@ public record ClientKey(int database, Bytes name, boolean complete) {
     }
 
     private boolean matchesAfter(ItemId item, Glob pattern, boolean ifInDoubt) {
-        List<String> rests = textsAfter(item.customerId());
+        List<String> rests = (ifInDoubt ? separators() : IntStream.of(':'))
+                .mapToObj(separator -> textsAfter(item.customerId(), separator))
+                .flatMap(List::stream)
+                .toList();
         if (rests.isEmpty()) {
             // The customer may stand in the part that was not kept.
             return ifInDoubt && !complete && !isOwnCustomer(item);
@@ -91,14 +100,23 @@ public record ClientKey(int database, Bytes name, boolean complete) {
         return ifInDoubt ? rests.stream().anyMatch(matches) : rests.stream().allMatch(matches);
     }
 
-    /** What follows each colon before which the key has this customer. */
-    private List<String> textsAfter(String customerId) {
+    /** The key's ASCII characters that are neither letters nor digits. */
+    private IntStream separators() {
+        byte[] key = name.array();
+        return IntStream.range(0, key.length)
+                .map(at -> key[at])
+                .filter(c -> c >= 0 && !Character.isLetterOrDigit(c))
+                .distinct();
+    }
+
+    /** What follows each such separator before which the key has this customer. */
+    private List<String> textsAfter(String customerId, int separator) {
         byte[] key = name.array();
         byte[] id = customerId.getBytes(UTF_8);
         List<String> rests = new ArrayList<>();
         int start = 0;
         for (int at = 0; at < key.length; at++) {
-            if (key[at] == ':') {
+            if (key[at] == separator) {
                 if (Arrays.equals(key, Math.max(start, at - id.length), at, id, 0, id.length)
                         || customerId(Arrays.copyOfRange(key, start, at)).equals(customerId)) {
                     rests.add(new String(key, at + 1, key.length - at - 1, UTF_8));

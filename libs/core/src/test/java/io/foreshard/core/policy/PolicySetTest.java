@@ -120,6 +120,26 @@ class PolicySetTest {
         assertFalse(restricts(rules, 0, filler));
     }
 
+    @Test
+    void a_pattern_for_items_covers_keys_whose_customer_ends_at_another_separator() {
+        policies.replaceAll(List.of(
+                new OperatorPolicy("cards", "*", "card*", Set.of(EU), null, false, null, null),
+                new OperatorPolicy("open", "*", "card-open", null, null, false, null, null)
+                        .exempting(Set.of("cards"))));
+        KeyRules rules = new KeyRules(Stream.of("user/{customer}/*", "u.{customer}.*", "user:{customer}:*")
+                .map(KeyRule::parse)
+                .toList());
+
+        assertTrue(restricts(rules, 0, "user/42/card"));
+        assertTrue(restricts(rules, 3, "u.42.card." + "q".repeat(600)));
+        assertTrue(restricts(rules, 0, "user/\u00ff/card"));
+        assertTrue(restricts(rules, 0, "user:user:card"), "this key is its own identity");
+        assertTrue(restricts(rules, 0, "user/42/card-open"), "a stored exemption does not grow");
+        assertFalse(restricts(rules, 0, "user/42/cart"));
+        assertFalse(restricts(rules, 0, "user/42/old/card"));
+        assertFalse(restricts(rules, 0, "user:user:cart"));
+    }
+
     private boolean restricts(int database, String key) {
         return restricts(KeyRules.NONE, database, key);
     }
