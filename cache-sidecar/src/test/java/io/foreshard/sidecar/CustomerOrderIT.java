@@ -238,6 +238,22 @@ class CustomerOrderIT {
         assertRefusedUntilRepeated("OVERLOADED", replies);
     }
 
+    /** Its client would otherwise give up, and send all of it again. */
+    @Test
+    void a_short_pipeline_gets_no_further_time_for_taking_turns() throws Exception {
+        start(Map.of("sidecar.requestTimeout", "1s", "sidecar.freezeWaitBound", "100ms"));
+        FullBudgets.almostOfCommands(sidecar.listeners.server());
+        link = call -> {
+            Thread.sleep(100);
+            return call.call();
+        };
+
+        List<String> replies = replies(send("INCR c:far;INCR c:near;".repeat(20) + "DEL c:lock"));
+
+        assertTrue(replies.get(40).matches("(?s)-(UNAVAILABLE|OVERLOADED) .*"), replies.toString());
+        assertEquals(HELD, other.call("GET", "c:lock"));
+    }
+
     @Test
     void a_key_that_has_moved_unnoticed_keeps_its_place_in_a_batch() throws Exception {
         start(PATIENT);

@@ -35,6 +35,31 @@ class MemoryIT {
     }
 
     @Test
+    void a_pipeline_of_getdel_gets_all_its_large_values(@TempDir Path folder) throws Exception {
+        takeMoreThanTheHeap(/* onPostgres= */ false, folder);
+    }
+
+    @Test
+    @Tag("release")
+    void a_pipeline_of_getdel_gets_all_its_large_values_from_postgres(@TempDir Path folder) throws Exception {
+        takeMoreThanTheHeap(/* onPostgres= */ true, folder);
+    }
+
+    /** How long that takes is not the subject. */
+    private static void takeMoreThanTheHeap(boolean onPostgres, Path folder) throws Exception {
+        try (SidecarWorld world = new SidecarWorld(List.of(onPostgres ? SidecarWorld.EU_1 : SidecarWorld.US_1));
+                SidecarChild sidecar = SidecarChild.start(
+                        world.document().set("sidecar.requestTimeout", "30s"),
+                        onPostgres ? SidecarWorld.EU : SidecarWorld.US,
+                        folder,
+                        "small",
+                        "-Xmx128m")) {
+            sidecar.awaitReady();
+            new Overloads(sidecar).pipelinedGetdels(140, 1 << 20);
+        }
+    }
+
+    @Test
     @Tag("release")
     void floods_of_large_values_are_refused_and_leave_the_budgets_whole(@TempDir Path folder) throws Exception {
         try (SidecarWorld world = new SidecarWorld(List.of(SidecarWorld.EU_1, SidecarWorld.US_1));

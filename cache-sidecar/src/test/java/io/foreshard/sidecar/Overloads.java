@@ -81,6 +81,22 @@ final class Overloads {
         assertRecovers();
     }
 
+    /** One pipeline of small commands takes large values away, which no store could give back. */
+    void pipelinedGetdels(int values, int valueBytes) throws Exception {
+        String value = "v".repeat(valueBytes);
+        try (RawConnection client = connectBystander()) {
+            for (int n = 0; n < values; n++) {
+                assertEquals("+OK\r\n", client.call("SET", "crowd:taken" + n, value));
+            }
+            client.send(encode(values, n -> List.of("GETDEL", "crowd:taken" + n)));
+            for (int n = 0; n < values; n++) {
+                String reply = client.reply();
+                assertEquals("$" + valueBytes, reply.substring(0, reply.indexOf('\r')));
+            }
+        }
+        assertRecovers();
+    }
+
     private RawConnection connectBystander() throws Exception {
         RawConnection client = sidecar.connect();
         EVENTUALLY.until(

@@ -216,8 +216,19 @@ final class HomeConnection implements AutoCloseable {
         }
     }
 
-    /** Sends one call for each epoch of an item, because a store would perform a call with mixed epochs one write at a time. */
+    /**
+     * Sends one call for each epoch of an item, because a store would perform a call with mixed epochs one write at a time. Large {@link ReturnedStrings} take
+     * further calls too.
+     */
     private void write(List<HomeRequest.Write> candidates) {
+        List<HomeRequest.Write> others = candidates;
+        while (!others.isEmpty()) {
+            others = writeSome(others);
+        }
+    }
+
+    /** Returns the writes that need another call. */
+    private List<HomeRequest.Write> writeSome(List<HomeRequest.Write> candidates) {
         long decidedAtNanos = System.nanoTime();
         Map<Key, Long> epochs = new HashMap<>();
         List<HomeRequest.Write> together = new ArrayList<>();
@@ -227,9 +238,37 @@ final class HomeConnection implements AutoCloseable {
                 (hasSameEpochs(write, epochs) ? together : others).add(write);
             }
         }
-        writeTogether(together, decidedAtNanos);
-        if (!others.isEmpty()) {
-            write(others);
+        ReturnedStrings strings = ReturnedStrings.of(together, this::countFitting);
+        Map<HomeRequest.Write, List<Attempt>> batch = new LinkedHashMap<>();
+        for (HomeRequest.Write write : together) {
+            List<WriteStep> admitted = strings.admit(write.sendable());
+            List<Attempt> attempts = write.begin(admitted);
+            if (admitted.isEmpty()) {
+                others.add(write);
+            } else if (attempts.isEmpty()) {
+                homes.giveUp(write, Routing.Reason.OVERLOADED, "");
+            } else {
+                batch.put(write, attempts);
+            }
+        }
+        if (!batch.isEmpty()) {
+            writeTogether(batch, decidedAtNanos);
+        }
+        return others;
+    }
+
+    /** If the store fails, the first write goes alone and meets that failure itself. */
+    private int countFitting(List<PartitionStore.Located> items) {
+        List<PartitionStore.Located> first = items.subList(0, Math.min(items.size(), READS_PER_CALL));
+        try {
+            return Math.max(
+                    1,
+                    reachability
+                            .request(() -> store.readUpTo(first, HeapShare.ONE_READ.bytes()))
+                            .size());
+        } catch (StoreException e) {
+            warnings.warn("partition '{}' failed: {}", store.id(), e.getMessage());
+            return 1;
         }
     }
 
@@ -243,19 +282,7 @@ final class HomeConnection implements AutoCloseable {
         return true;
     }
 
-    private void writeTogether(List<HomeRequest.Write> candidates, long decidedAtNanos) {
-        Map<HomeRequest.Write, List<Attempt>> batch = new LinkedHashMap<>();
-        for (HomeRequest.Write write : candidates) {
-            List<Attempt> attempts = write.begin();
-            if (attempts.isEmpty()) {
-                homes.giveUp(write, Routing.Reason.OVERLOADED, "");
-            } else {
-                batch.put(write, attempts);
-            }
-        }
-        if (batch.isEmpty()) {
-            return;
-        }
+    private void writeTogether(Map<HomeRequest.Write, List<Attempt>> batch, long decidedAtNanos) {
         try {
             Iterator<WriteOutcome> outcomes = apply(batch, decidedAtNanos).iterator();
             batch.forEach((write, attempts) -> homes.onWrite(write, end(attempts, outcomes::next)));

@@ -198,9 +198,8 @@ abstract class HomeRequest<R> {
             return step.key().equals(key()) ? home() : Objects.requireNonNull(located.get(step.key()));
         }
 
-        /** Begins an attempt of the sendable writes, as far as each may still be sent. */
-        List<Attempt> begin() {
-            List<WriteStep> sendable = sendable();
+        /** Begins an attempt of the first {@link #sendable} writes, as far as each may still be sent. */
+        List<Attempt> begin(List<WriteStep> sendable) {
             boolean[] needsMemory = BatchRetryRule.needMemory(sendable);
             List<Attempt> attempts = new ArrayList<>(sendable.size());
             for (WriteStep step : sendable) {

@@ -406,7 +406,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
         if (ready) {
             clock.reading(pipeline.isEmpty());
         } else if (requests.unparsedBytes() > 0 || pipeline.size() > 1) {
-            clock.paused(System.nanoTime(), waiting == null || admission.isQueued());
+            clock.paused(System.nanoTime(), waiting == null);
         }
         refusals.worked(ready && requests.isEmpty());
         if (finishing && ready && pipeline.isEmpty()) {

@@ -59,7 +59,7 @@ final class PipelineClock {
     /**
      * Takes note that the connection is not read for now, while its client may have sent more.
      *
-     * @param isFull whether the cause is a limit, and not a command that runs alone
+     * @param isFull whether the cause is a limit of this connection, and not a command that runs alone or waits for a turn
      */
     void paused(long nowNanos, boolean isFull) {
         if (!hasBacklog) {
