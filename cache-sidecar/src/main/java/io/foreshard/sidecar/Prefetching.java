@@ -16,8 +16,8 @@ import io.foreshard.runtime.Task;
 import io.foreshard.schemas.AccessRun;
 import io.foreshard.schemas.PrefetchHint;
 import io.foreshard.schemas.codec.Topic;
+import io.foreshard.sidecar.access.CopyUsage;
 import io.foreshard.sidecar.access.LocalShadows;
-import io.foreshard.sidecar.access.ReadPath;
 import io.foreshard.sidecar.changes.CacheInvalidator;
 import io.foreshard.sidecar.items.ChangeLogWatermarks;
 import io.foreshard.sidecar.items.Key;
@@ -89,7 +89,7 @@ final class Prefetching {
         Topology topology = configuration.toTopology();
         this.homes = new PrefetchHomes(topology, map, plane.homes(), shadows, this::allows);
         // A prefetched copy is held for as long as the shortest of those that came with it.
-        long hold = Math.round(settings.cacheTimeToLive().toMillis() * (1 - ReadPath.TIME_TO_LIVE_JITTER));
+        long hold = Math.round(settings.cacheTimeToLive().toMillis() * (1 - CopyUsage.TIME_TO_LIVE_JITTER));
         var learning =
                 RequestPrefetch.Settings.of(hold, settings.prefetchPerSecond()).within(HeapShare.HABITS.bytes());
         this.onRequest = new SharedRequestPrefetch(new RequestPrefetch(region, topology, learning), clock);

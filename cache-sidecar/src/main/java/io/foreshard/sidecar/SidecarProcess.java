@@ -6,7 +6,6 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.configuration.PartitionConfiguration;
 import io.foreshard.configuration.ServerTlsConfiguration;
-import io.foreshard.configuration.ShardMapConfiguration;
 import io.foreshard.configuration.SidecarConfiguration;
 import io.foreshard.configuration.SidecarSettings;
 import io.foreshard.configuration.StartOptions;
@@ -27,11 +26,8 @@ import io.foreshard.core.PartitionId;
 import io.foreshard.core.Region;
 import io.foreshard.core.Topology;
 import io.foreshard.core.access.Staleness;
-import io.foreshard.core.capacity.PartitionChooser;
-import io.foreshard.core.capacity.PartitionState;
 import io.foreshard.core.keys.FormerItems;
 import io.foreshard.core.keys.KeyRules;
-import io.foreshard.core.policy.AllowedHomes;
 import io.foreshard.core.store.StoreException;
 import io.foreshard.partitions.AsyncPartitionStore;
 import io.foreshard.partitions.ClockWatch;
@@ -58,13 +54,9 @@ import io.foreshard.sidecar.items.ChangeLogWatermarks;
 import io.foreshard.sidecar.items.ChangePartitioner;
 import io.foreshard.sidecar.items.RegionalCache;
 import io.foreshard.sidecar.memory.HeapShare;
-import io.foreshard.sidecar.policy.FirstHomes;
-import io.foreshard.sidecar.policy.LocalCustomers;
 import io.foreshard.sidecar.policy.LocalStarts;
-import io.foreshard.sidecar.policy.NearestHome;
 import io.foreshard.sidecar.policy.PartitionStates;
 import io.foreshard.sidecar.policy.RegionPolicies;
-import io.foreshard.sidecar.policy.TableSignUps;
 import io.foreshard.sidecar.regional.RedisRegionalCache;
 import io.foreshard.sidecar.routing.HomeAssigner;
 import io.foreshard.sidecar.routing.HomeMap;
@@ -72,9 +64,6 @@ import io.foreshard.sidecar.routing.HomeRouter;
 import io.foreshard.sidecar.routing.RouterSettings;
 import io.foreshard.sidecar.server.RespServer;
 import io.foreshard.sidecar.transport.EventLoops;
-import io.foreshard.workflows.homes.AbandonedAssignments;
-import io.foreshard.workflows.homes.CustomerAssignments;
-import io.foreshard.workflows.homes.SignUps;
 import io.foreshard.workflows.policies.PolicyFollower;
 import io.foreshard.workflows.policies.PolicySnapshotWriter;
 import io.foreshard.workflows.policies.PolicyTopic;
@@ -108,9 +97,6 @@ final class SidecarProcess implements Service {
     private static final Duration LEASE = Duration.ofSeconds(5);
     private static final Duration LEASE_MARGIN = Duration.ofSeconds(1);
 
-    /** Between two looks for customers whose assignment another process has not completed. */
-    private static final Duration RECOVER_EVERY = Duration.ofSeconds(2);
-
     private static final Duration WATCH_EVERY = Duration.ofSeconds(1);
     private static final Duration SECRETS_EVERY = Duration.ofSeconds(10);
 
@@ -134,7 +120,7 @@ final class SidecarProcess implements Service {
     private final SidecarStores partitions;
     private final Map<PartitionId, AsyncPartitionStore> stores;
     private final Messaging messaging;
-    private final PartitionStates states;
+    private final NewHomes newHomes;
     private final EtcdClient etcd;
     private final ShardMapReader map;
     private final SidecarMetrics metrics;
@@ -190,8 +176,9 @@ final class SidecarProcess implements Service {
                 Math.min(mapSettings.localEntries(), HeapShare.SHARD_MAP.bytes() / ShardMapReader.BYTES_PER_ENTRY);
         map = resources.add(new ShardMapReader(etcd, mapEntries, mapSettings.keptAfterEnd()));
         messaging = new Messaging(configuration, region, clock, resources, supervisor);
-        states = new PartitionStates(clock);
+        PartitionStates states = new PartitionStates(clock);
         messaging.follow(Topic.PARTITION_STATUS, PartitionStatus.class, PartitionStates.MAX_AGE, states);
+        newHomes = new NewHomes(configuration, region, etcd, partitions, states, messaging, resources);
         metrics = new SidecarMetrics(messaging.openAccessLog(), clock);
         serveHealth();
         Duration timeout = FirstContact.timeout(topology, region);
@@ -223,7 +210,8 @@ final class SidecarProcess implements Service {
         RegionalCache regional = regional(watermarks);
         LocalShadows shadows =
                 resources.add(new LocalShadows(partitions.local(), homes, policies::allows, metrics.registry()));
-        LocalStarts starts = localStarts(policies);
+        LocalStarts starts = newHomes.localStarts(
+                policies, map, partition -> ready && plane().homes().isDown(partition), metrics.registry());
         plane = dataPlane(watermarks, homes, regional, shadows, policies, starts.newCustomers());
         directory = directory(homes, policies, starts);
         Prefetching prefetching =
@@ -374,7 +362,7 @@ final class SidecarProcess implements Service {
                         settings,
                         partitions.local().keySet(),
                         connectionsPerHome(),
-                        publishers.after(firstHomes().restrictedBy(policies)),
+                        publishers.after(newHomes.firstHomes(supervisor).restrictedBy(policies)),
                         newCustomers)
                 .withReachability(partitions::reachability);
         HomeRouter all = new HomeRouter(stores, homes, asking, watermarks, timer, clock);
@@ -391,62 +379,12 @@ final class SidecarProcess implements Service {
                 starts::startsHere);
         HomeCommands.Report report = (key, write, home, micros) ->
                 metrics.reported(key, write, plane.homes().tierOf(home.partition()), micros);
-        return new HomeCommands(keys, homes, partitions, partitions.spellings()::of, signUps(policies, homes), report);
+        return new HomeCommands(
+                keys, homes, partitions, partitions.spellings()::of, newHomes.signUps(policies, homes), report);
     }
 
     private String info(List<String> sections, SessionLease lease) {
         return new InfoText(region, metrics, plane.local(), server(), lease).of(sections);
-    }
-
-    private TableSignUps signUps(RegionPolicies policies, HomeMap homes) {
-        return resources.add(new TableSignUps(
-                region,
-                new AllowedHomes(topology),
-                policies,
-                new SignUps(configuration, etcd, stores),
-                new TableSignUps.Moves(messaging::requestMigration, homes)));
-    }
-
-    private FirstHomes firstHomes() {
-        CustomerAssignments assignments = new CustomerAssignments(etcd, stores);
-        AbandonedAssignments abandoned = resources.add(new AbandonedAssignments(etcd, assignments));
-        FirstHomes firstHomes = resources.add(new FirstHomes(
-                region, new AllowedHomes(topology), assignments, stores, messaging::requestMigration, chooser()));
-        supervisor.start(Task.every("abandoned-assignments", RECOVER_EVERY, abandoned::complete)
-                .failureMeans("first homes that others have begun to assign cannot be completed"));
-        return firstHomes;
-    }
-
-    private LocalStarts localStarts(RegionPolicies policies) {
-        var nearest = new NearestHome(
-                region,
-                chooser(),
-                policies,
-                partition -> ready && plane().homes().isDown(partition));
-        return new LocalStarts(map, nearest, newCustomers(nearest));
-    }
-
-    private HomeAssigner newCustomers(NearestHome nearest) {
-        if (configuration.shardMap().firstHome() == ShardMapConfiguration.FirstHome.HASH) {
-            return HomeAssigner.BY_RULE;
-        }
-        return resources.add(new LocalCustomers(
-                nearest,
-                map,
-                new CustomerAssignments(etcd, stores),
-                configuration.sidecar().requestTimeout().dividedBy(2), // the write itself needs the other half
-                metrics.registry()));
-    }
-
-    private PartitionChooser chooser() {
-        return new PartitionChooser(topology, configuration.planner().capacityHeadroom(), this::stateOf);
-    }
-
-    /** A store that is not durable counts as drained, also while no executor publishes that. */
-    private Optional<PartitionState> stateOf(PartitionId partition) {
-        return partitions.lacksDurability(partition)
-                ? Optional.of(new PartitionState(partition, true, 0, 0, 0, 0, /* draining= */ true))
-                : states.of(partition);
     }
 
     private int connectionsPerHome() {

@@ -5,7 +5,6 @@ import io.foreshard.configuration.StaleBounds;
 import io.foreshard.core.Home;
 import io.foreshard.core.access.Routing;
 import io.foreshard.core.access.Staleness;
-import io.foreshard.core.prefetch.StandingRule;
 import io.foreshard.partitions.redis.ReadCounts;
 import io.foreshard.runtime.Callbacks;
 import io.foreshard.schemas.codec.CopyHeader;
@@ -15,7 +14,6 @@ import io.foreshard.sidecar.items.ReadResult;
 import io.foreshard.sidecar.items.RegionalCache;
 import io.foreshard.sidecar.items.RegionalCache.Found;
 import io.foreshard.sidecar.items.Tier;
-import io.foreshard.sidecar.items.WriteResult;
 import io.foreshard.sidecar.memory.ByteBudget;
 import io.foreshard.sidecar.routing.HomeException;
 import io.foreshard.sidecar.routing.HomeRouter;
@@ -25,7 +23,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
@@ -46,11 +43,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ReadPath {
 
-    /** Share by which a time to live is shortened at random, so that copies that came together do not expire together. */
-    public static final double TIME_TO_LIVE_JITTER = 0.2;
-
     private final Staleness staleness;
-    private final Duration timeToLive;
+    private final CopyUsage usage;
     private final LocalCache local;
     private final RegionalCache regional;
     private final LocalShadows shadows;
@@ -97,7 +91,7 @@ public final class ReadPath {
             HomeRouter homes,
             InstantSource clock) {
         this.staleness = staleness;
-        this.timeToLive = timeToLive;
+        this.usage = new CopyUsage(timeToLive, caches, homes, clock);
         this.local = caches.local();
         this.regional = caches.regional();
         this.shadows = shadows;
@@ -288,7 +282,7 @@ public final class ReadPath {
             then.accept(found);
         } else {
             lookup.isStanding = copy.keptUntilMillis() <= now;
-            regional.confirm(found, lookup.isDemand ? retainedUntilMillis(now) : 0, then);
+            regional.confirm(found, lookup.isDemand ? usage.retainedUntilMillis(now) : 0, then);
         }
     }
 
@@ -382,7 +376,7 @@ public final class ReadPath {
                 return;
             }
             if (running.isPrefetch() && lookup.isDemand && served.tier() == Tier.REMOTE_HOME) {
-                boolean unusedToo = markRequested(lookup.key);
+                boolean unusedToo = usage.markRequested(lookup.key);
                 listener.joined(lookup.key);
             }
             answer(lookup, served.copy(), served.tier());
@@ -438,7 +432,7 @@ public final class ReadPath {
 
     private ItemCopy keep(Lookup lookup, ItemCopy read) {
         long now = clock.millis();
-        ItemCopy copy = read.keptUntil(Math.max(retainedUntilMillis(now), lookup.keepUntilMillis));
+        ItemCopy copy = read.keptUntil(Math.max(usage.retainedUntilMillis(now), lookup.keepUntilMillis));
         if (!lookup.isPrefetch()) {
             local.markSuperseded(lookup.key);
         }
@@ -463,7 +457,7 @@ public final class ReadPath {
             local.keep(lookup.key, lookup.keepUntilMillis);
         }
         if (lookup.isDemand && !lookup.isStrict && !tier.isCache() && tier != Tier.SHADOW) {
-            noteUse(lookup.key, copy.home(), copy.endMillis(), /* isRead= */ true);
+            usage.noteUse(lookup.key, copy.home(), copy.endMillis(), /* isRead= */ true);
         }
         if (!lookup.isDemand) {
             lookup.complete(new ReadResult(copy, tier, CopyHeader.NONE));
@@ -474,48 +468,11 @@ public final class ReadPath {
             regional.countRead(ReadCounts.Kind.DISTANT_STRICT);
         }
         Tier logged = tier == Tier.LOCAL_CACHE && local.markReadAfterWrite(copy) ? Tier.LOCAL_HOME : tier;
-        lookup.complete(new ReadResult(copy, tier, headerOf(lookup, copy, logged), logged));
+        lookup.complete(new ReadResult(copy, tier, usage.headerOf(lookup, copy, logged), logged));
     }
 
-    /**
-     * Returns what the access log should say about the copy. Only the first read of a copy is spared a wait, since a plain cache would have answered the
-     * later ones.
-     */
-    private CopyHeader headerOf(Lookup lookup, ItemCopy copy, Tier tier) {
-        if (!tier.isCache()) {
-            return !lookup.isStrict && regional.wouldKeep(copy) ? CopyHeader.KEPT : CopyHeader.NONE;
-        }
-        boolean isFirst =
-                tier == Tier.REGIONAL_CACHE ? lookup.isStanding : copy.isAwaited() && markRequested(lookup.key);
-        return isFirst ? CopyHeader.SPARED : CopyHeader.NONE;
-    }
-
-    private boolean markRequested(Key key) {
-        return local.markRequested(key, retainedUntilMillis(clock.millis()));
-    }
-
-    /** Notes that a client that reads from caches has written an item, and will probably read it too. */
-    public void wrote(WriteResult written) {
-        noteUse(written.key(), written.home(), written.endMillis(), /* isRead= */ false);
-    }
-
-    private void noteUse(Key key, Home home, long endMillis, boolean isRead) {
-        if (StandingRule.livesLongEnough(endMillis, clock.millis())) {
-            regional.used(new RegionalCache.Use(key, homes.isFar(home), isRead));
-        }
-    }
-
-    /** Notes the first request for a prefetched copy, which begins a standing copy. */
-    public void requested(Key key) {
-        ItemCopy copy = local.get(key);
-        if (copy != null) {
-            noteUse(key, copy.home(), copy.endMillis(), /* isRead= */ true);
-        }
-    }
-
-    /** Returns until when a copy would be kept that was requested now. */
-    public long retainedUntilMillis(long nowMillis) {
-        double kept = 1 - TIME_TO_LIVE_JITTER * ThreadLocalRandom.current().nextDouble();
-        return nowMillis + Math.round(timeToLive.toMillis() * kept);
+    /** Returns where the use of copies is noted. */
+    public CopyUsage usage() {
+        return usage;
     }
 }

@@ -277,7 +277,7 @@ public final class Prefetcher implements ReadPath.MissListener, AutoCloseable {
                 CompletableFuture.allOf(located.values().toArray(new CompletableFuture<?>[0])),
                 (done, failure) -> onOwnThread(() -> located.forEach((candidate, home) -> {
                     if (!home.isCompletedExceptionally()) {
-                        weigh(candidate, home.join(), reads.retainedUntilMillis(clock.millis()));
+                        weigh(candidate, home.join(), reads.usage().retainedUntilMillis(clock.millis()));
                     }
                 })));
     }
@@ -340,7 +340,7 @@ public final class Prefetcher implements ReadPath.MissListener, AutoCloseable {
     }
 
     private void requested(Key key) {
-        reads.requested(key);
+        reads.usage().requested(key);
         ledger.fetch(key); // the request may have come before the rest of the batch
         if (ledger.access(key)) {
             lookAhead(List.of(key));

@@ -313,7 +313,7 @@ public final class CommandRunner {
         log.written(written, tier, bytes, nanos);
         reads.demanded(written.key());
         if (!pending.readMode.isStrict(written.key())) {
-            reads.wrote(written);
+            reads.usage().wrote(written);
         }
     }
 

@@ -8,7 +8,7 @@ import io.foreshard.configuration.SidecarSettings;
 import io.foreshard.configuration.document.SettingRecords;
 import io.foreshard.core.Topology;
 import io.foreshard.core.prefetch.PrefetchLedger;
-import io.foreshard.sidecar.access.ReadPath;
+import io.foreshard.sidecar.access.CopyUsage;
 import io.foreshard.stack.report.ProgressLog;
 import io.foreshard.whatif.Access;
 import io.foreshard.whatif.AccessLog;
@@ -148,7 +148,7 @@ public final class PrefetchBenchmark extends BenchmarkCommand {
     private ReplaySettings settings() {
         SidecarSettings sidecar = SettingRecords.defaults(SidecarSettings.class);
         Duration kept = timeToLive == null ? sidecar.cacheTimeToLive() : duration(timeToLive);
-        return new ReplaySettings(kept, ReadPath.TIME_TO_LIVE_JITTER, sidecar.prefetchPerSecond(), itemBytes);
+        return new ReplaySettings(kept, CopyUsage.TIME_TO_LIVE_JITTER, sidecar.prefetchPerSecond(), itemBytes);
     }
 
     private static Duration duration(String text) {

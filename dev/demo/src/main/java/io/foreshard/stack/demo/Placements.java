@@ -8,7 +8,7 @@ import io.foreshard.core.ItemId;
 import io.foreshard.core.Region;
 import io.foreshard.core.Topology;
 import io.foreshard.core.placement.prices.RegionPrices;
-import io.foreshard.sidecar.access.ReadPath;
+import io.foreshard.sidecar.access.CopyUsage;
 import io.foreshard.stack.demo.DemoResult.Load;
 import io.foreshard.stack.demo.DemoResult.Placement;
 import io.foreshard.whatif.Access;
@@ -70,7 +70,7 @@ final class Placements {
         static Rules of(ForeshardConfiguration configuration, boolean cached) {
             Duration timeToLive = cached ? configuration.sidecar().cacheTimeToLive() : Duration.ZERO;
             Duration kept = configuration.timeScale().toEventDuration(timeToLive);
-            long heldMillis = Math.round(kept.toMillis() * (1 - ReadPath.TIME_TO_LIVE_JITTER / 2));
+            long heldMillis = Math.round(kept.toMillis() * (1 - CopyUsage.TIME_TO_LIVE_JITTER / 2));
             return new Rules(
                     configuration.toTopology(),
                     configuration.costs(),
