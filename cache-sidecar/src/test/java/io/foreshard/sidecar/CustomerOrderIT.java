@@ -12,6 +12,8 @@ import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.store.PartitionStore;
 import io.foreshard.core.store.StoreException;
+import io.foreshard.partitions.Durability;
+import io.foreshard.partitions.PartitionOptions;
 import io.foreshard.servers.Await;
 import io.foreshard.sidecar.routing.StoreWrites;
 import io.foreshard.sidecar.server.FullBudgets;
@@ -24,12 +26,14 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -136,6 +140,7 @@ class CustomerOrderIT {
                 "MSET e:x 1 c:far 1;DEL c:lock",
                 "INCR c:far;EXPIRE c:far 100;DEL c:lock",
                 "SET c:lock held;SET c:far 1;GET c:lock;DEL c:lock",
+                "INCR c:near;GET c:near;INCR c:near;GET c:near;INCR c:near;GET c:far;DEL c:lock",
                 "MULTI;INCR c:far;EXEC;DEL c:lock",
                 "RENAME c:far c:new;DEL c:lock",
                 "SET c:far 1;MULTI;DEL c:lock;EXEC",
@@ -151,6 +156,61 @@ class CustomerOrderIT {
         opened.countDown();
         assertEquals(List.of(), errors(replies(count)));
         assertEquals(":0\r\n", other.call("EXISTS", "c:lock"));
+    }
+
+    @Test
+    void gets_between_writes_keep_their_places_and_share_the_round_trips() throws Exception {
+        start(PATIENT);
+        assertEquals(":1\r\n", client.call("HSET", "c:hash", "f", "1"));
+        sidecar.move(new ItemId("c", "hash"), 2);
+        sidecar.move(new ItemId("c", "near"), 2);
+        AtomicInteger calls = new AtomicInteger();
+        link = call -> {
+            calls.incrementAndGet();
+            return call.call();
+        };
+
+        List<String> replies = replies(
+                send("INCR c:far;GET c:near;INCR c:near;GET c:far;".repeat(30) + "DEL c:near;GET c:near;GET c:hash"));
+
+        for (int n = 1; n <= 30; n++) {
+            assertEquals(
+                    List.of(":" + n + "\r\n", bulk(n - 1), ":" + n + "\r\n", bulk(n)),
+                    replies.subList(4 * n - 4, 4 * n));
+        }
+        assertEquals("$-1\r\n", replies.get(121));
+        assertTrue(replies.get(122).startsWith("-WRONGTYPE"), replies.get(122));
+        assertTrue(calls.get() <= 20, calls + " round trips");
+    }
+
+    @Test
+    void a_get_between_writes_is_never_in_doubt() throws Exception {
+        start(Map.of("sidecar.requestTimeout", "1s", "sidecar.freezeWaitBound", "100ms"));
+        link = this::hold;
+
+        List<String> replies = replies(send("INCR c:near;GET c:near;".repeat(2) + "INCR c:far;GET c:far"));
+
+        assertTrue(replies.get(4).startsWith("-UNKNOWN "), replies.toString());
+        assertTrue(replies.get(5).matches("(?s)-(UNAVAILABLE|OVERLOADED) .*"), replies.toString());
+    }
+
+    private static String bulk(int number) {
+        return "$" + Integer.toString(number).length() + "\r\n" + number + "\r\n";
+    }
+
+    @Test
+    void a_store_that_does_not_sync_refuses_writes_with_a_code_that_promises_no_effect() throws Exception {
+        start(PATIENT);
+        PartitionOptions options = PartitionOptions.of(US_1, PartitionOptions.Kind.REDIS, "127.0.0.1", 1, "0")
+                .withDurability(true);
+        options.durability().note(Optional.of("set appendfsync always"));
+        link = call -> {
+            throw Durability.refusalOf(options).orElseThrow();
+        };
+
+        String reply = client.call("SET", "c:far", "1");
+
+        assertTrue(reply.matches("(?s)-UNAVAILABLE .*set appendfsync always.*"), reply);
     }
 
     @Test

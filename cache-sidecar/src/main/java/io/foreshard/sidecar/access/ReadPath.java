@@ -398,6 +398,11 @@ public final class ReadPath {
         }
     }
 
+    /** Returns whether an older copy may answer for this key while its home is unreachable. */
+    public boolean hasStaleIfError(Key key) {
+        return guard.covers(key);
+    }
+
     /** Stops waiting for the home of a read whose time is up, if an older copy may answer instead. */
     public void stopWaiting(Lookup lookup) {
         if (!lookup.isDone() && !lookup.isStrict && guard.covers(lookup.key)) {
@@ -423,6 +428,14 @@ public final class ReadPath {
     /** Returns how many reads a copy has answered in place of its unreachable home. */
     public long staleReads() {
         return stale.served();
+    }
+
+    /** Takes note of a client's read that no cache was allowed to answer. */
+    public void countStrictRead(Tier tier) {
+        if (tier == Tier.REMOTE_HOME) {
+            distantStrictReads.increment();
+            regional.countRead(ReadCounts.Kind.DISTANT_STRICT);
+        }
     }
 
     /** Returns how many reads have gone to another region because no cache was allowed to answer. */
@@ -463,9 +476,8 @@ public final class ReadPath {
             lookup.complete(new ReadResult(copy, tier, CopyHeader.NONE));
             return;
         }
-        if (lookup.isStrict && tier == Tier.REMOTE_HOME) {
-            distantStrictReads.increment();
-            regional.countRead(ReadCounts.Kind.DISTANT_STRICT);
+        if (lookup.isStrict) {
+            countStrictRead(tier);
         }
         Tier logged = tier == Tier.LOCAL_CACHE && local.markReadAfterWrite(copy) ? Tier.LOCAL_HOME : tier;
         lookup.complete(new ReadResult(copy, tier, usage.headerOf(lookup, copy, logged), logged));

@@ -2,6 +2,7 @@ package io.foreshard.sidecar.command;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.foreshard.sidecar.items.Key;
 import io.foreshard.sidecar.resp.Reply;
 import io.foreshard.sidecar.resp.RequestParser;
 import io.foreshard.sidecar.routing.Listings;
@@ -60,6 +61,11 @@ public final class CommandPlanner {
         }
         String name = lowerCaseName(request);
         return MissingCommands.contains(name) ? name : UNKNOWN;
+    }
+
+    /** Returns whether the key names a customer's rows in a table group. */
+    public boolean isTableGroup(Key key) {
+        return keys.tableGroups().contains(key.item().itemId());
     }
 
     private static String lowerCaseName(byte[][] request) {

@@ -97,7 +97,7 @@ public final class HomeException extends RuntimeException {
     public static HomeException notStarted() {
         return new HomeException(
                 Routing.Reason.OVERLOADED,
-                "OVERLOADED this command has waited behind others for all of sidecar.requestTimeout");
+                "OVERLOADED this command has waited behind others for all of sidecar.requestTimeout; send fewer at once");
     }
 
     /** Returns whether its write, or one before it, may still take effect. */
@@ -125,7 +125,7 @@ public final class HomeException extends RuntimeException {
         return new HomeException(Routing.Reason.BROKEN, "ERR " + why);
     }
 
-    /** For an item whose store answers, and is the wrong one or has lost the item. */
+    /** For an item whose store answers, and is the wrong one, has lost the item or may lose it. */
     static HomeException inDoubt(Key key, String why) {
         return new HomeException(
                 Routing.Reason.UNREACHABLE,

@@ -440,10 +440,7 @@ public final class HomeRouter implements AutoCloseable {
             if (failure.getCause() instanceof StoreGate.Closed closed && closed.needsOperator()) {
                 refuse(request, String.valueOf(closed.getMessage()));
             } else if (failure.getCause() instanceof Durability.Lacking lacking) {
-                giveUp(
-                        request,
-                        Routing.Reason.BROKEN,
-                        "partition " + request.home().partition() + " " + lacking.getMessage());
+                refuse(request, String.valueOf(lacking.getMessage()));
             } else {
                 take(request, step);
             }

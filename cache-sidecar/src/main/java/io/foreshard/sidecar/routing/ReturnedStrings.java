@@ -2,8 +2,12 @@ package io.foreshard.sidecar.routing;
 
 import io.foreshard.core.store.PartitionStore.Located;
 import io.foreshard.core.store.RememberedReplies;
+import io.foreshard.sidecar.items.Key;
+import io.foreshard.sidecar.memory.HeapShare;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.ToIntFunction;
 
 /**
@@ -20,12 +24,23 @@ final class ReturnedStrings {
 
     /** @param fitting returns how many of the first items fit into one call, and at least 1 */
     static ReturnedStrings of(List<HomeRequest.Write> writes, ToIntFunction<List<Located>> fitting) {
-        List<Located> items = new ArrayList<>(0);
+        if (writes.stream().noneMatch(write -> write.remaining().stream().anyMatch(ReturnedStrings::returnsString))) {
+            return new ReturnedStrings(1);
+        }
+        List<Located> items = new ArrayList<>();
+        // The read cannot see what earlier writes of the same call bring.
+        Map<Key, Long> brought = new HashMap<>();
+        long unseenBytes = 0;
         for (HomeRequest.Write write : writes) {
             for (WriteStep step : write.sendable()) {
                 if (returnsString(step)) {
-                    items.add(new Located(step.key().item(), write.homeOf(step).epoch()));
+                    unseenBytes += brought.getOrDefault(step.key(), 0L);
+                    if (unseenBytes <= HeapShare.ONE_READ.bytes()) {
+                        items.add(new Located(
+                                step.key().item(), write.homeOf(step).epoch()));
+                    }
                 }
+                brought.merge(step.key(), step.valueBytes(), Long::sum);
             }
         }
         return new ReturnedStrings(items.size() <= 1 ? 1 : fitting.applyAsInt(items));

@@ -25,6 +25,10 @@ record WriteStep(Delivery delivery, Mutation mutation, long size, CompletableFut
         return delivery.key();
     }
 
+    long valueBytes() {
+        return size - STEP_BYTES;
+    }
+
     /** Fails it because an earlier write of its customer has failed, which it must not overtake. */
     void failBehind(Key failedKey, HomeException failure) {
         delivery.withdraw();

@@ -103,6 +103,12 @@ final class CommandOrder {
         customers = new HashMap<>(customers);
     }
 
+    /** See {@link CustomerTurns#prefersWrite}. */
+    boolean prefersWrite(Key key) {
+        CustomerTurns turns = customers.get(key.item().customerId());
+        return turns != null && turns.prefersWrite();
+    }
+
     boolean hasReady() {
         return !ready.isEmpty();
     }

@@ -3,11 +3,13 @@ package io.foreshard.sidecar.server;
 import io.foreshard.core.access.Routing;
 import io.foreshard.core.store.Mutation;
 import io.foreshard.runtime.Callbacks;
+import io.foreshard.schemas.codec.CopyHeader;
 import io.foreshard.sidecar.access.Draft;
 import io.foreshard.sidecar.access.Lookup;
 import io.foreshard.sidecar.access.ReadPath;
 import io.foreshard.sidecar.access.Updates;
 import io.foreshard.sidecar.access.WritePath;
+import io.foreshard.sidecar.command.GetAmongWrites;
 import io.foreshard.sidecar.command.Plan;
 import io.foreshard.sidecar.command.Replies;
 import io.foreshard.sidecar.command.WriteReply;
@@ -279,7 +281,11 @@ public final class CommandRunner {
             for (int i = 0; i < results.size(); i++) {
                 long bytes = sizeOf(plan.changes().get(i).mutation());
                 answers.add(results.get(i).thenApply(written -> {
-                    log(bytes, written, pending);
+                    if (GetAmongWrites.isOne(plan)) {
+                        logGet(written, pending);
+                    } else {
+                        log(bytes, written, pending);
+                    }
                     return written.reply();
                 }));
             }
@@ -315,6 +321,15 @@ public final class CommandRunner {
         if (!pending.readMode.isStrict(written.key())) {
             reads.usage().wrote(written);
         }
+    }
+
+    private void logGet(WriteResult read, PendingCommand pending) {
+        Tier tier = writes.homes().tierOf(read.home().partition());
+        if (pending.isDemand) {
+            reads.demanded(read.key());
+            reads.countStrictRead(tier);
+        }
+        logRead(new ReadResult(GetAmongWrites.copyOf(read, clock.millis()), tier, CopyHeader.NONE), pending);
     }
 
     private List<Lookup> lookUp(List<Key> keys, boolean strict, PendingCommand pending) {

@@ -2,9 +2,11 @@ package io.foreshard.sidecar.server;
 
 import io.foreshard.sidecar.command.ClientSession;
 import io.foreshard.sidecar.command.CommandPlanner;
+import io.foreshard.sidecar.command.GetAmongWrites;
 import io.foreshard.sidecar.command.Plan;
 import io.foreshard.sidecar.command.Replies;
 import io.foreshard.sidecar.items.ItemCopy;
+import io.foreshard.sidecar.items.Key;
 import io.foreshard.sidecar.items.ReadResult;
 import io.foreshard.sidecar.items.Tier;
 import io.foreshard.sidecar.resp.ProtocolException;
@@ -166,12 +168,26 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
             startAfter(
                     pause, new PendingCommand(command, request, plan, session, startNanos, clock.deadline(nowNanos)));
         } else if (!answerFromCache(command, plan, hits, nowMillis, nowNanos)) {
+            Plan fitted = command.equals("get") ? amongWrites(plan) : plan;
             PendingCommand pending =
-                    new PendingCommand(command, request, plan, session, nowNanos, clock.deadline(nowNanos));
+                    new PendingCommand(command, request, fitted, session, nowNanos, clock.deadline(nowNanos));
             pending.opensPipeline = session.mayRepeatPipelines() && pipeline.isEmpty() && replyBuffer.isFlushed();
             start(pending);
         }
         return true;
+    }
+
+    /** A write with an unknown outcome would drop the copy that answers during an outage, and a store refuses writes to a table group. */
+    private Plan amongWrites(Plan get) {
+        if (!(get instanceof Plan.Read read)) {
+            return get;
+        }
+        Key key = read.keys().get(0);
+        boolean joins = pipeline.prefersWrite(key)
+                && session.readMode().isStrict(key)
+                && !services.reads().hasStaleIfError(key)
+                && !services.commands().isTableGroup(key);
+        return joins ? GetAmongWrites.plan(key) : get;
     }
 
     /** Delays a command. The connection is not read meanwhile, so a client cannot guess passwords faster by pipelining them. */
@@ -336,7 +352,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
                 && (pipeline.isOldest(pending) || !channel.isWritable())) {
             clock.progressed();
         }
-        pending.reply = reply;
+        pending.reply = GetAmongWrites.isOne(pending.plan) ? GetAmongWrites.withoutDoubt(reply) : reply;
         pending.hit = hit;
         pending.lookups = List.of();
         pipeline.completed(pending);

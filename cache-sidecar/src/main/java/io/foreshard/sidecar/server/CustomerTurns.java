@@ -1,5 +1,7 @@
 package io.foreshard.sidecar.server;
 
+import io.foreshard.sidecar.command.GetAmongWrites;
+import io.foreshard.sidecar.command.Plan;
 import io.foreshard.sidecar.items.Key;
 import io.foreshard.sidecar.resp.Reply;
 import io.foreshard.sidecar.routing.Delivery;
@@ -16,8 +18,20 @@ final class CustomerTurns {
 
     private static final long CLOSED = -1;
 
+    /** A few turns cost little, and a read that goes alone needs no lock and survives a move. */
+    private static final int MAX_CHEAP_CHANGES = 2;
+
+    /** Further reads in a row are better off with a turn of their own, in which they go to all homes at once and can wait for memory. */
+    private static final int MAX_JOINED_READS = 3;
+
     final String customer;
     private final Deque<PendingCommand> waiting = new ArrayDeque<>(1);
+
+    /** How often reads and writes change places among those that wait. Each change takes a round trip. */
+    private int changes;
+
+    /** The commands at the end of the queue that are {@link GetAmongWrites}. */
+    private int joinedReads;
 
     /** The commands that have their turn and are not done. */
     private int running;
@@ -43,7 +57,24 @@ final class CustomerTurns {
             writesSeveralKeys |= writtenKey != null && !writtenKey.equals(key);
             writtenKey = key;
         }
-        return waiting.peekLast() != pending && waiting.add(pending);
+        PendingCommand last = waiting.peekLast();
+        if (last == pending) {
+            return false;
+        }
+        changes += isChange(pending, last) ? 1 : 0;
+        joinedReads = GetAmongWrites.isOne(pending.plan) ? joinedReads + 1 : 0;
+        return waiting.add(pending);
+    }
+
+    private static boolean isChange(PendingCommand one, @Nullable PendingCommand other) {
+        return other != null && other.isWrite() != one.isWrite();
+    }
+
+    /** Returns whether a further read would make a long queue of turns longer, and could join the plain write before it instead. */
+    boolean prefersWrite() {
+        return changes >= MAX_CHEAP_CHANGES
+                && joinedReads < MAX_JOINED_READS
+                && waiting.getLast().plan instanceof Plan.Write;
     }
 
     boolean writesSeveralKeys() {
@@ -82,6 +113,7 @@ final class CustomerTurns {
     /** Gives the next command its turn. */
     PendingCommand admit() {
         PendingCommand next = waiting.remove();
+        changes -= isChange(next, waiting.peek()) ? 1 : 0;
         admitted = next;
         running++;
         return next;

@@ -1,6 +1,7 @@
 package io.foreshard.sidecar.server;
 
 import io.foreshard.sidecar.command.Plan;
+import io.foreshard.sidecar.items.Key;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -57,6 +58,11 @@ final class Pipeline {
             exclusive = true;
         }
         order.add(pending);
+    }
+
+    /** See {@link CustomerTurns#prefersWrite}. */
+    boolean prefersWrite(Key key) {
+        return order.writes() > 0 && order.prefersWrite(key);
     }
 
     boolean hasReady() {

@@ -1,6 +1,7 @@
 package io.foreshard.sidecar.server;
 
 import io.foreshard.sidecar.command.ClientSession;
+import io.foreshard.sidecar.command.GetAmongWrites;
 import io.foreshard.sidecar.command.Plan;
 import io.foreshard.sidecar.command.Replies;
 import io.foreshard.sidecar.items.Key;
@@ -85,7 +86,8 @@ final class PipelineMemory {
 
     /** Returns what is sent in place of a reply for which there is no room. */
     static Reply substituteFor(PendingCommand pending) {
-        return pending.isWrite() && !pending.isNotDone() ? DROPPED_RESULT : Replies.NO_ROOM;
+        boolean mayHaveChanged = pending.isWrite() && !pending.isNotDone() && !GetAmongWrites.isOne(pending.plan);
+        return mayHaveChanged ? DROPPED_RESULT : Replies.NO_ROOM;
     }
 
     /** Returns a command that takes almost no memory, to stand in for one that has not started. It is refused unless its short answer is known. */
