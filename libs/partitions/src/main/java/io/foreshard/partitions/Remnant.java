@@ -25,7 +25,9 @@ public record Remnant(Kind kind, String name) {
         UNKEYED("no key column says whose its rows are"),
         /** The owner of the group's tables may not read a table. */
         UNREADABLE("the owner of the group's tables may not read it; grant that role SELECT"),
-        /** Row-level security may hide rows of a table from that owner. */
+        /** In a database without a group, rights or row-level security hide rows of a table from the partition's role. */
+        CLOSED("Foreshard's role may not read all of this table; look into it yourself"),
+        /** Row-level security may hide rows of a table from the owner of the group's tables. */
         HIDDEN("row-level security may hide rows from the owner of the group's tables; give that role BYPASSRLS"),
         /** A foreign table has the key column, or that column cannot be compared with an id. */
         UNSEARCHABLE("it is a foreign table, or its key column holds no single id"),

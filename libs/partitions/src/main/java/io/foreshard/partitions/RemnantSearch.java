@@ -25,4 +25,7 @@ public interface RemnantSearch {
 
     /** The places that have any data at all, or may have it. These include the group's own tables, and all tables outside the groups. */
     List<Remnant> remainingRows(String group);
+
+    /** The application's tables that have any row, or may have one. This is the search for a database without a group, and needs no installation. */
+    List<Remnant> tablesWithRows();
 }

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** Calls the functions of {@code remnants.sql} in one partition. Thread-safe. */
+/** Searches one partition, with the functions of {@code remnants.sql} if it has a group. Thread-safe. */
 record GroupRemnants(PostgresPool pool) implements RemnantSearch {
 
     private static final int CUSTOMERS_PER_FETCH = 10_000;
@@ -27,6 +27,17 @@ record GroupRemnants(PostgresPool pool) implements RemnantSearch {
     private static final String REMNANTS = "SELECT kind, name FROM foreshard_tables.remnants(?, ?) ORDER BY 2, 1";
     private static final String REMAINING = "SELECT kind, name FROM foreshard_tables.remaining_rows(?) ORDER BY 2, 1";
     private static final String CUSTOMERS = "SELECT kind, customer FROM foreshard_tables.remnant_customers(?, ?)";
+
+    private static final String APPLICATION_TABLES = """
+            SELECT format('%s.%I', c.relnamespace::regnamespace, c.relname),
+                has_schema_privilege(c.relnamespace, 'USAGE') AND has_any_column_privilege(c.oid, 'SELECT') AND NOT row_security_active(c.oid)
+            FROM pg_class c
+            WHERE c.relkind IN ('r', 'p') AND NOT c.relispartition
+                AND c.relnamespace::regnamespace::text !~ '^(pg_|information_schema$|foreshard_tables$)'
+                AND c.relnamespace::regnamespace::text || '.' || c.relname
+                    !~ '^foreshard[.](schema_version|partition|item|operation|change_log|change_log_floor|customer_owner)$'
+                AND NOT EXISTS (SELECT FROM pg_depend WHERE classid = 'pg_class'::regclass AND objid = c.oid AND deptype = 'e')
+            ORDER BY 1""";
 
     @Override
     public List<String> groups() {
@@ -84,6 +95,28 @@ record GroupRemnants(PostgresPool pool) implements RemnantSearch {
             Statements.call(connection, REQUIRE_CURRENT, group);
             return Statements.list(connection, REMAINING, GroupRemnants::remnant, group);
         });
+    }
+
+    @Override
+    public List<Remnant> tablesWithRows() {
+        return pool.inLongTransaction(connection -> {
+            List<Remnant> found = new ArrayList<>();
+            for (Remnant table : Statements.list(connection, APPLICATION_TABLES, GroupRemnants::candidate)) {
+                if (table.kind() == Remnant.Kind.CLOSED || hasRows(connection, table.name())) {
+                    found.add(table);
+                }
+            }
+            return found;
+        });
+    }
+
+    private static Remnant candidate(ResultSet row) throws SQLException {
+        return new Remnant(row.getBoolean(2) ? Remnant.Kind.ROWS : Remnant.Kind.CLOSED, row.getString(1));
+    }
+
+    /** @param table as PostgreSQL has quoted it */
+    private static boolean hasRows(Connection connection, String table) throws SQLException {
+        return Statements.one(connection, "SELECT EXISTS (SELECT FROM " + table + ")", row -> row.getBoolean(1));
     }
 
     private static List<Remnant> search(Connection connection, String group, @Nullable String customer)

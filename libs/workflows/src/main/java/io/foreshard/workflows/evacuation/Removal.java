@@ -58,6 +58,9 @@ public final class Removal {
         List<Remnant> remaining = new ArrayList<>();
         store.tables().map(TableCustomers::remnants).ifPresent(search -> {
             List<String> installed = search.groups();
+            if (installed.isEmpty()) {
+                remaining.addAll(search.tablesWithRows());
+            }
             installed.forEach(group -> remaining.addAll(search.remainingRows(group)));
             configuredGroups.stream()
                     .filter(group ->
