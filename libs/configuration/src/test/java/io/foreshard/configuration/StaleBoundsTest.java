@@ -78,6 +78,8 @@ class StaleBoundsTest {
     @CsvSource(delimiter = '|', textBlock = """
             [{rule: "sess:{customer} strict", staleIfError: 1h}]               | mappings such as
             [], boundedKeys: ["{customer}:profile"]                            | Write * for the customer
+            [], boundedKeys: ["*:menu[12]"]                                    | no character classes
+            [], boundedKeys: ["*:a, *:b"]                                      | no list
             ["sess:{customer}", {keys: "sess:*", staleIfError: 1h}]            | These keys are strict
             [{keys: "{customer}:cart", staleIfError: 1h}]                      | Write * for the customer
             [{keys: "*", staleIfError: 5s}]                                    | above the 5s of sidecar.stalenessBound

@@ -1,5 +1,6 @@
 package io.foreshard.core;
 
+import java.util.Optional;
 import java.util.stream.IntStream;
 
 /**
@@ -71,6 +72,21 @@ public record Glob(String pattern) {
             p++;
         }
         return p == pattern.length();
+    }
+
+    /** Returns what is most likely meant in another syntax, and would silently match nothing. A backslash makes each of these an ordinary character. */
+    public Optional<String> mistake() {
+        for (int p = 0; p < pattern.length(); p += isEscape(p) ? 2 : 1) {
+            char c = pattern.charAt(p);
+            if (c == '[') {
+                return Optional.of("there are no character classes; write \\[ for the character [");
+            } else if (c == ',') {
+                return Optional.of("it is one pattern, and no list; write \\, for a comma");
+            } else if (Character.isWhitespace(c) && (p == 0 || p == pattern.length() - 1)) {
+                return Optional.of("it begins or ends with a space; write a backslash before one that is meant");
+            }
+        }
+        return Optional.empty();
     }
 
     /** Whether some text matches both patterns. */

@@ -44,24 +44,10 @@ final class PolicyChecks {
             return Optional.of(option + " '" + pattern
                     + "' matches nothing: ids of customers have no colon; ids of items" + " go to --items");
         }
-        if (hasCharacterClass(pattern)) {
-            return Optional.of(
-                    option + " '" + pattern + "': there are no character classes; write \\[ for the character [");
-        }
-        return new Glob(pattern).literals() >= ItemId.MAX_BYTES - 1
+        Glob glob = new Glob(pattern);
+        return glob.literals() >= ItemId.MAX_BYTES - 1
                 ? Optional.of(option + " is longer than any id: an item has at most " + ItemId.MAX_BYTES + " bytes")
-                : Optional.empty();
-    }
-
-    private static boolean hasCharacterClass(String pattern) {
-        for (int i = 0; i < pattern.length(); i++) {
-            if (pattern.charAt(i) == '\\') {
-                i++;
-            } else if (pattern.charAt(i) == '[') {
-                return true;
-            }
-        }
-        return false;
+                : glob.mistake().map(why -> option + " '" + pattern + "': " + why);
     }
 
     private static Optional<String> demand(PlacementPolicy policy) {

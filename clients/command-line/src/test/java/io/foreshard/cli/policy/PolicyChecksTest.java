@@ -78,6 +78,9 @@ class PolicyChecksTest {
         assertRefused(policy().setCustomerPattern(""), "--customers", "empty");
         assertRefused(policy().setItemPattern(""), "--items", "empty");
         assertRefused(policy().setItemPattern("[ab]*"), "--items", "character classes");
+        assertRefused(policy().setCustomerPattern("at-*,li-*"), "--customers", "no list");
+        assertRefused(policy().setCustomerPattern(" ch-*"), "--customers", "space");
+        assertRefused(policy().setItemPattern("cart\\,old "), "--items", "space");
         assertRefused(policy().setItemPattern("x".repeat(600)), "--items", "longer");
         assertRefused(policy().setScoreThreshold(1.5), "--threshold", "0 to 1");
     }

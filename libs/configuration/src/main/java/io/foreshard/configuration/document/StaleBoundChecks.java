@@ -40,6 +40,14 @@ record StaleBoundChecks(Values values, List<Violation> violations) {
                     pattern,
                     "patterns without {customer}, of at most " + Glob.MAX_LENGTH + " characters",
                     "Write * for the customer, as in *:profile."));
+        } else {
+            new Glob(pattern)
+                    .mistake()
+                    .ifPresent(why -> violations.add(new Violation(
+                            "sidecar.boundedKeys",
+                            pattern,
+                            "patterns with * and ?",
+                            "This one would match nothing: " + why + ".")));
         }
         return isValid;
     }

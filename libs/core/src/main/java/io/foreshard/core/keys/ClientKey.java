@@ -13,7 +13,6 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
@@ -88,16 +87,17 @@ public record ClientKey(int database, Bytes name, boolean complete) {
     }
 
     private boolean matchesAfter(ItemId item, Glob pattern, boolean ifInDoubt) {
-        List<String> rests = (ifInDoubt ? separators() : IntStream.of(':'))
-                .mapToObj(separator -> textsAfter(item.customerId(), separator))
-                .flatMap(List::stream)
-                .toList();
-        if (rests.isEmpty()) {
-            // The customer may stand in the part that was not kept.
-            return ifInDoubt && !complete && !isOwnCustomer(item);
+        List<String> afterColons = textsAfter(item.customerId(), ':');
+        if (!ifInDoubt) {
+            return !afterColons.isEmpty() && afterColons.stream().allMatch(rest -> matchesRest(rest, pattern, false));
         }
-        Predicate<String> matches = rest -> matchesRest(rest, pattern, ifInDoubt);
-        return ifInDoubt ? rests.stream().anyMatch(matches) : rests.stream().allMatch(matches);
+        // The customer may stand in the part that was not kept.
+        boolean mayBeHidden = afterColons.isEmpty() && !complete && !isOwnCustomer(item);
+        return mayBeHidden
+                || separators()
+                        .mapToObj(separator -> textsAfter(item.customerId(), separator))
+                        .flatMap(List::stream)
+                        .anyMatch(rest -> matchesRest(rest, pattern, true));
     }
 
     /** The key's ASCII characters that are neither letters nor digits. */

@@ -113,6 +113,7 @@ class PolicySetTest {
         assertTrue(restricts(rules, 3, "user:user:card"));
         assertTrue(restricts(rules, 0, "u42:card"));
         assertTrue(restricts(rules, 0, filler + ":of:42:card"));
+        assertTrue(restricts(rules, 0, "v1." + filler + ":of:1:card"));
         assertTrue(restricts(rules, 0, "user:42:card:42:open"), "an exemption that only may match lifts nothing");
         assertFalse(restricts(rules, 0, "user:42:cart"));
         assertFalse(restricts(rules, 0, "user:42:old:card"));
