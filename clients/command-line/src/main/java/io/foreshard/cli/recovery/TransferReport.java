@@ -4,7 +4,9 @@ import io.foreshard.operations.Words;
 import io.foreshard.runtime.VisibleText;
 import io.foreshard.workflows.transfer.TransferListener;
 import java.io.PrintWriter;
+import java.util.HashSet;
 import java.util.Optional;
+import java.util.Set;
 
 /** Counts what an export or an import does, and prints what it leaves out. Thread-safe. */
 final class TransferReport implements TransferListener {
@@ -13,6 +15,7 @@ final class TransferReport implements TransferListener {
 
     private final PrintWriter out;
     private final ProgressLine progress;
+    private final Set<String> printed = new HashSet<>();
     private long keys;
     private long skipped;
     private long failed;
@@ -35,7 +38,8 @@ final class TransferReport implements TransferListener {
 
     @Override
     public synchronized void skipped(String subject, String why) {
-        if (++skipped <= MAX_SKIPPED_LINES) {
+        skipped++;
+        if (printed.size() < MAX_SKIPPED_LINES && printed.add(subject + ": " + why)) {
             out.println(VisibleText.of("skipped " + subject + ": " + why));
         }
     }

@@ -114,7 +114,10 @@ public final class Import {
                         .map(entry.database(), entry.key().array())
                         .item()
                         .customerId()));
-        byCustomer.keySet().removeIf(customer -> !isWanted(customer, Optional.empty()));
+        byCustomer
+                .entrySet()
+                .removeIf(keys -> !isWanted(
+                        keys.getKey(), Optional.empty(), keys.getValue().size()));
         try (SidecarClient sidecar = new SidecarClient(settings.sidecar())) {
             for (KeyFile.Entry entry : Iterables.concat(byCustomer.values())) {
                 if (entry.expiresAtMillis().orElse(Long.MAX_VALUE) <= System.currentTimeMillis()) {
@@ -136,7 +139,7 @@ public final class Import {
                     customer.isPresent();
                     customer = file.nextCustomer()) {
                 ItemId item = new ItemId(customer.get(), group);
-                var unused = isWanted(customer.get(), Optional.of(group))
+                var unused = isWanted(customer.get(), Optional.of(group), 1)
                         && attempt(item.key(), () -> {
                             RowSession home = sessions.computeIfAbsent(
                                     sidecar.signUp(item), id -> resources.add(new RowSession(partitions.apply(id))));
@@ -148,14 +151,18 @@ public final class Import {
         }
     }
 
-    /** The epochs of another deployment say nothing, so any erasure here may be the later one. */
-    private boolean isWanted(String customer, Optional<String> group) {
+    /**
+     * The epochs of another deployment say nothing, so any erasure here may be the later one.
+     *
+     * @param items how many are skipped otherwise
+     */
+    private boolean isWanted(String customer, Optional<String> group, int items) {
         if (settings.customer().filter(only -> !only.equals(customer)).isPresent()) {
             return false;
         }
         long erasedAt = erasures.erasedAt(customer, group);
         boolean isErased = erasedAt > 0 && (!sharesEpochs || erasedAt >= manifest.epoch());
-        if (isErased) {
+        for (int i = 0; isErased && i < items; i++) {
             listener.skipped(
                     customer + ":" + group.orElse(ItemId.WHOLE_CUSTOMER),
                     "the customer has been erased, and the export may be from before that");

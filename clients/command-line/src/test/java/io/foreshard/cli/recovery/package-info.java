@@ -1,0 +1,4 @@
+@NullMarked
+package io.foreshard.cli.recovery;
+
+import org.jspecify.annotations.NullMarked;
