@@ -1,15 +1,23 @@
 package io.foreshard.whatif;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.foreshard.whatif.report.DraftFile;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 
 /** The files that a command is to write. They are checked before the long work begins. For one thread. */
 public final class OutputFiles {
+
+    /** How the files begin that a user names freely. The others have fixed names in a folder. */
+    private static final Map<String, String> BEGINNINGS =
+            Map.of("--html", "<!doctype html>", "--json", "{" + System.lineSeparator());
 
     private record Output(String option, Path file) {
 
@@ -49,10 +57,24 @@ public final class OutputFiles {
 
     void requireWritable() throws IOException {
         for (Output output : outputs) {
+            if (holdsOtherContent(output)) {
+                throw output.refusal("which holds no earlier result; name another file, or delete it");
+            }
             if (Files.exists(output.file()) && !Files.isWritable(output.file())) {
                 throw new AccessDeniedException(output.file().toString());
             }
             new DraftFile(output.file()).close();
+        }
+    }
+
+    /** After {@code --html *.csv}, the shell has made the first log the output. */
+    private static boolean holdsOtherContent(Output output) throws IOException {
+        String beginning = BEGINNINGS.get(output.option());
+        if (beginning == null || !Files.isRegularFile(output.file())) {
+            return false;
+        }
+        try (InputStream content = Files.newInputStream(output.file())) {
+            return !beginning.startsWith(new String(content.readNBytes(beginning.length()), UTF_8));
         }
     }
 

@@ -241,6 +241,16 @@ class AnalyzeTest {
     }
 
     @Test
+    void thePageReplacesOnlyAPage() throws IOException {
+        Path other = Files.copy(EXAMPLE, folder.resolve("other.csv"));
+
+        assertEquals(1, execute(Stream.of("--html", other.toString(), EXAMPLE.toString())));
+
+        assertPrinted("other.csv, which holds no earlier result");
+        assertEquals(-1, Files.mismatch(EXAMPLE, other));
+    }
+
+    @Test
     void theFormerResultsStayUntilTheNewOnesAreComplete() throws IOException {
         Path scores = Files.writeString(folder.resolve("scores.csv"), "former");
         Files.setPosixFilePermissions(scores, PosixFilePermissions.fromString("rw-------"));
