@@ -20,7 +20,8 @@ launch_with_class_archive() {
     fi
     list=$cache/$name.list
     if grep -qs io/foreshard/controlplane/client/Json "$list"; then
-        write_class_archive </dev/null >/dev/null 2>&1 &
+        # A shell that only redirects a function keeps copies of the caller's pipes, whose reader would wait for the archive.
+        (exec </dev/null >/dev/null 2>&1 && write_class_archive) &
     elif { rm -f "$list" && touch "$list"; } 2>/dev/null; then
         launch "$own_flags" "-XX:DumpLoadedClassList=$list" "$@"
     fi

@@ -33,6 +33,13 @@ class ClassArchiveIT {
         """;
     private static final String FROM_ARCHIVE = "io.foreshard.cli.Foreshard source: shared objects file";
 
+    /** The archive is written only when the test allows it, so a command that waited for that would never end. */
+    private static final String JAVA = """
+        #!/bin/sh
+        while [ "$1" = -Xshare:dump ] && [ ! -e "$JAVA_HOME/go" ] && [ -d "$JAVA_HOME" ]; do sleep 1; done
+        exec '%s/bin/java' "$@"
+        """;
+
     @TempDir
     Path folder;
 
@@ -45,8 +52,12 @@ class ClassArchiveIT {
                     folder.resolve("foreshard.yaml"),
                     CONFIGURATION.formatted(URI.create(etcd.endpoint()).getAuthority()));
             Path caches = Files.createDirectory(folder.resolve("my cache")).resolve("foreshard-classes");
+            Path java = Files.createDirectories(folder.resolve("jdk/bin")).resolve("java");
+            Tool.run("chmod", "+x", Files.writeString(java, JAVA.formatted(System.getProperty("java.home"))));
+
             assertFalse(mapGetUsesArchive());
             assertFalse(mapGetUsesArchive());
+            Files.createFile(folder.resolve("jdk/go"));
             Path archive = onlyEntryOf(caches).resolve("classes.jsa");
             Await.atMost(Duration.ofMinutes(10)).until("the archive", () -> Files.exists(archive));
 
@@ -68,6 +79,10 @@ class ClassArchiveIT {
                 "env",
                 "XDG_CACHE_HOME=" + folder.resolve("my cache"),
                 "JAVA_OPTS=-Xlog:class+load:file=" + loaded,
+                "JAVA_HOME=" + folder.resolve("jdk"),
+                "sh",
+                "-c",
+                "\"$0\" \"$@\" | cat",
                 Tool.ARCHIVE.resolve("bin/foreshard"),
                 "--config",
                 folder.resolve("foreshard.yaml"),
