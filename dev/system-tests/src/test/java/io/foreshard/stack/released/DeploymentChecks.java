@@ -18,9 +18,9 @@ import redis.clients.jedis.Jedis;
 /** What {@link ReleasedStoresIT} requires of a running deployment, and the operator's steps that it takes there. */
 final class DeploymentChecks {
 
-    /** By the beginning of the item under which the releases have stored a long or binary key. */
+    /** By the beginning of the item under which the releases have stored a key that is long or binary, or that ends with its colon. */
     private static final Map<String, String> OWNERS_OF_CONVERTED_KEYS =
-            Map.of("edge%3A", "edge", "long%3A", "long", "bin%FF%00%3A", "bin%FF%00");
+            Map.of("edge%3A", "edge", "long%3A", "long", "trailing%3A", "trailing", "bin%FF%00%3A", "bin%FF%00");
 
     private DeploymentChecks() {}
 
