@@ -39,7 +39,6 @@ class TableCommandsIT {
     private TestServers servers;
     private ForeshardConfiguration configuration;
     private Path file;
-    private Path strictFile;
 
     @BeforeAll
     void start() throws Exception {
@@ -50,8 +49,6 @@ class TableCommandsIT {
         configuration = document.toConfiguration(Map.of());
         file = servers.folder.resolve("foreshard.yaml");
         document.write(file);
-        strictFile = servers.folder.resolve("strict.yaml");
-        document.set("tables.shop.strict", true).write(strictFile);
         Outcome init = run("init");
         assertEquals(0, init.code(), init.out() + init.err());
     }
@@ -228,16 +225,14 @@ class TableCommandsIT {
         sql(servers.eu, "CREATE SEQUENCE public.ids INCREMENT 20; SELECT setval('ids', 1000)");
         sql(servers.us, "CREATE SEQUENCE public.ids INCREMENT 20; SELECT setval('ids', 21)");
         Outcome warned = run("tables", "check", "shop");
-        assertEquals(0, warned.code(), warned.out());
+        assertEquals(1, warned.code(), warned.out());
         assertTrue(warned.out().contains("with --ranges"), warned.out());
-        assertEquals(0, Outcome.of(strictFile, "tables", "install", "shop").code());
-        assertEquals(1, Outcome.of(strictFile, "tables", "check", "shop").code());
+        assertEquals(0, run("tables", "install", "shop").code());
         assertEquals(
                 2, run("tables", "sequences", "shop", "--ranges", "--step", "4").code());
         String parted = run("tables", "sequences", "shop", "--ranges").out();
         assertTrue(parted.contains("us-1: sequence ids keeps its step of 20"), parted);
-        assertEquals(0, Outcome.of(strictFile, "tables", "check", "shop").code());
-        assertEquals(0, run("tables", "install", "shop").code());
+        assertEquals(0, run("tables", "check", "shop").code());
     }
 
     private void assertThatAnInstallationOutlastsATransaction() throws Exception {

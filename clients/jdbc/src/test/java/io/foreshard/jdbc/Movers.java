@@ -38,7 +38,9 @@ final class Movers implements AutoCloseable {
             List.of(
                     new GroupedTable("customers", "id", null),
                     new GroupedTable("orders", null, null),
-                    new GroupedTable("notes", null, null)));
+                    new GroupedTable("notes", null, null)),
+            List.of("tenancy.secrets"),
+            List.of());
 
     private static final int MAX_ATTEMPTS = 60;
 

@@ -20,7 +20,7 @@ public record TableGroupConfiguration(
         @Setting(
                 value = "",
                 text =
-                        "Tables whose rows are not to move with a customer, and sequences that the group does not use. A `*` matches any text, but no table that has the key column or references the group")
+                        "All other tables, whose rows do not move with a customer, and sequences that the group does not use. A `*` matches any text, but no table that has the key column or references the group, and no sequence in a schema of the group")
         List<String> stay,
 
         @Setting(
@@ -32,7 +32,7 @@ public record TableGroupConfiguration(
         @Setting(
                 value = "",
                 text =
-                        "What may differ between partitions: `TABLE.COLUMN` of a referenced table, or the history table of a migration tool")
+                        "What may differ between partitions: `TABLE.NAME` of a column, constraint, index, policy or trigger, the history table of a migration tool, `database.collation` or `database.timezone`")
         List<String> ignore,
 
         @Setting(
@@ -45,13 +45,7 @@ public record TableGroupConfiguration(
                 value = "true",
                 text =
                         "Whether an old copy leaves the application's tables right after the move, and waits for its deletion in Foreshard's schema")
-        boolean setAside,
-
-        @Setting(
-                value = "false",
-                text =
-                        "Whether some warnings become refusals: for sequences that may give an id twice, and for an application's table in the schema foreshard")
-        boolean strict)
+        boolean setAside)
         implements Serializable {
 
     public TableGroupConfiguration {
@@ -65,7 +59,7 @@ public record TableGroupConfiguration(
     /** A group with the defaults of all other options. */
     public TableGroupConfiguration(
             String name, String key, List<GroupedTable> tables, List<String> stay, List<String> shared) {
-        this(name, key, tables, stay, shared, List.of(), List.of(), true, false);
+        this(name, key, tables, stay, shared, List.of(), List.of(), true);
     }
 
     /** A group beside which no table stays on purpose or is shared. */

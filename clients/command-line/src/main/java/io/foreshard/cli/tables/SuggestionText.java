@@ -31,13 +31,9 @@ final class SuggestionText {
                 "A move copies the rows of these tables that the customer references. Take out those that you replicate.",
                 suggestion.shared(),
                 SuggestionText::plain);
-        text.list("stay", "", suggestion.stay(), SuggestionText::plain);
-        if (!suggestion.unrelated().isEmpty()) {
-            text.comment(
-                    "    ",
-                    "No foreign key ties these tables to a customer, so their rows do not move: "
-                            + String.join(", ", suggestion.unrelated()));
-        }
+        List<Entry<String>> stay = new ArrayList<>(suggestion.stay());
+        suggestion.unrelated().forEach(table -> stay.add(new Entry<>(table, List.of())));
+        text.list("stay", "The rows of these tables do not move with a customer.", stay, SuggestionText::plain);
         return text.lines.stream().map(VisibleText::of).toList();
     }
 

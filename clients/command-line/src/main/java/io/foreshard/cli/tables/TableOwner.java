@@ -147,8 +147,7 @@ public final class TableOwner {
                 group.shared(),
                 group.ignore(),
                 group.lookUps(),
-                group.setAside(),
-                group.strict());
+                group.setAside());
     }
 
     private static Set<String> schemas(TableGroupConfiguration group) {

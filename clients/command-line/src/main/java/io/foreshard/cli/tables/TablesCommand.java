@@ -82,13 +82,11 @@ public final class TablesCommand extends CommandGroup {
             return clear.get() ? 0 : 1;
         }
 
-        /** Returns whether the sequences pass. Only a strict group fails for them, because a sequence that is in doubt may be safe. */
+        /** Returns whether the sequences are known to give each id once. */
         private boolean checkSequences(Map<PartitionId, TableGroupInstallation> partitions) {
-            List<String> names = group(deployment.configuration(), groupName()).strict()
-                    ? SequenceWarnings.unseparated(partitions)
-                    : List.of();
-            names.forEach(name -> out().println("BLOCKS  the group is strict, and sequence " + VisibleText.of(name)
-                    + " may give an id twice; see its warning"));
+            List<String> names = SequenceWarnings.unseparated(partitions);
+            names.forEach(name -> out().println(
+                            "BLOCKS  sequence " + VisibleText.of(name) + " may give an id twice; see its warning"));
             return names.isEmpty();
         }
 

@@ -39,11 +39,12 @@ class SuggestionTextTest {
                         new Entry<>(new GroupedTable(odd, null, null), List.of(odd))),
                 List.of(new Entry<>("off", List.of())),
                 List.of(new Entry<>("audit", List.of(odd))),
-                List.of(odd));
+                List.of(odd, "countries"));
         String text = String.join("\n", SuggestionText.lines("shop", suggestion));
         Path file = Files.writeString(folder.resolve("foreshard.yaml"), DEPLOYMENT + text);
         assertEquals(
-                new TableGroupConfiguration("shop", "teamId", List.of(root, child), List.of("audit"), List.of("off")),
+                new TableGroupConfiguration(
+                        "shop", "teamId", List.of(root, child), List.of("audit", "countries"), List.of("off")),
                 ConfigurationLoader.load(file, Map.of()).tables().get("shop"));
         assertTrue(text.contains("Rename it."), text);
     }

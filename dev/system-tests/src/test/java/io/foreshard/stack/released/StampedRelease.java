@@ -51,7 +51,7 @@ record StampedRelease(
                 key: customer_id
                 tables: [customers(id), orders, {table: order_lines, through: orders}, {table: remarks, through: order_lines}]
                 shared: [products]
-                stay: [audit_log]
+                stay: [audit_log, schema_migrations, settings]
                 ignore: [products.created_at]
                 lookUps: [lower(customers.email), orders.id]
             sidecar: {keyRules: ["sess:{customer}", "user:{customer}:* bounded", "*{{customer}}*"]}
@@ -74,10 +74,9 @@ record StampedRelease(
                 key: customer_id
                 tables: [customers(id), orders, {table: order_lines, through: orders}, {table: remarks, through: order_lines}, notes]
                 shared: [products]
-                stay: [audit_log]
+                stay: [audit_log, schema_migrations, settings]
                 ignore: [products.created_at]
                 lookUps: [lower(customers.email), orders.id]
-                strict: true
             sidecar:
               keyRules: ["sess:{customer}", {rule: "user:{customer}:* bounded", staleIfError: 365d}, "*{{customer}}*", {keys: "*:kept*", staleIfError: 1h}]
             """,

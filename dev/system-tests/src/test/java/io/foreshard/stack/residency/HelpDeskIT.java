@@ -49,6 +49,8 @@ class HelpDeskIT {
         deployment.set("executor.cooldown", "1s");
         deployment.set("tables.desk.key", "tenant_id");
         deployment.set("tables.desk.tables", List.of("desk.tenants(id)", "desk.tickets", "desk.attachments"));
+        deployment.set(
+                "tables.desk.stay", List.of("desk.shedlock", "desk.flyway_schema_history", "desk.spring_session*"));
         deployment.run("tables", "set-up", "desk", "--partition", "us-1");
         start("us-1", DISABLED, "--spring.flyway.enabled=false", "--spring.datasource.hikari.maximum-pool-size=1")
                 .close();

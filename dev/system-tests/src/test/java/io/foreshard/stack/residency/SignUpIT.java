@@ -50,10 +50,12 @@ class SignUpIT {
         deployment.await("the banks", () -> europeanBank.hasStarted() && americanBank.hasStarted());
         deployment.set("tables.bank.key", "holder_id");
         deployment.set("tables.bank.tables", List.of("bank.holders(id)", "bank.deposits"));
+        deployment.set("tables.bank.stay", List.of("bank.branches", "bank.databasechangelog*"));
         deployment.set(
                 "tables.bank.lookUps", List.of("bank.holders.id", "bank.holders.login", "lower(bank.holders.email)"));
         deployment.set("tables.club.key", "member_id");
         deployment.set("tables.club.tables", List.of("club.members(id)"));
+        deployment.set("tables.club.stay", List.of("club.flyway_schema_history"));
         deployment.run("tables", "set-up", "bank", "--partition", "us-1");
         deployment.run("tables", "set-up", "club", "--partition", "us-1");
         deployment.restart("eu", "us");

@@ -211,8 +211,9 @@ final class CrossChecks {
             }
         }
         for (String text : values.<List<String>>find("tables", group, "ignore").orElse(List.of())) {
-            if (!GroupedTable.isName(text) && LookUpColumn.parse(text).isEmpty()) {
-                add("tables." + group + ".ignore", text, "TABLE or TABLE.COLUMN", "Correct it.");
+            // The name of a policy is often a sentence.
+            if (!GroupedTable.isName(text.replaceFirst("\\..+", ""))) {
+                add("tables." + group + ".ignore", text, "TABLE or TABLE.NAME", "Correct it.");
             }
         }
     }

@@ -107,6 +107,8 @@ final class PostgresSettings {
                 // A role or a database may have turned off the wait for the disk and the standby, or the warning of a
                 // cancelled wait.
                 "SET synchronous_commit = on; SET client_min_messages = warning",
+                // They may also have changed how literals and arrays are read, and how names are printed.
+                "SET standard_conforming_strings = on; SET array_nulls = on; SET quote_all_identifiers = off",
                 "SET jit = off; SET plan_cache_mode = force_generic_plan",
                 "SET statement_timeout = " + timeouts.statement().toMillis(),
                 // A proxy or a pooler answers keep-alives for a client that has vanished.

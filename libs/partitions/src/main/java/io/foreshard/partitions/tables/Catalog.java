@@ -39,7 +39,7 @@ record Catalog(List<Table> tables, List<ForeignKey> foreignKeys) {
                     JOIN pg_attribute ON attrelid = conrelid AND attnum = number ORDER BY place),
                 p.name COLLATE "C", ARRAY(SELECT attname::text FROM unnest(confkey) WITH ORDINALITY k (number, place)
                     JOIN pg_attribute ON attrelid = confrelid AND attnum = number ORDER BY place), confdeltype = 'c',
-                EXISTS (SELECT FROM pg_index WHERE indrelid = conrelid AND indisunique AND indpred IS NULL AND indkey::smallint[] <@ conkey)
+                EXISTS (SELECT FROM pg_index WHERE indrelid = conrelid AND indisunique AND indpred IS NULL AND indkey::smallint[] OPERATOR(pg_catalog.<@) conkey)
             FROM pg_constraint JOIN named c ON c.oid = coalesce(pg_partition_root(conrelid), conrelid)
             JOIN named p ON p.oid = coalesce(pg_partition_root(confrelid), confrelid)
             WHERE contype = 'f' AND conparentid = 0 ORDER BY 1, 2, 3

@@ -31,7 +31,7 @@ record GroupErasure(PartitionOptions options, PostgresPool pool) implements RowE
 
     private static final String REQUIRE_LISTED = """
             SELECT foreshard_tables.refuse(min(problem || '; ' || remedy))
-            FROM foreshard_tables.obstacles(foreshard_tables.installed(?)) WHERE effect = 'UNLISTED'""";
+            FROM foreshard_tables.obstacles(foreshard_tables.installed(?)) WHERE effect IN ('UNLISTED', 'UNDECIDED')""";
 
     private static final String ERASE =
             "SELECT cardinality(unlinked), kept::text[] FROM foreshard_tables.erase_rows(?, ?)";

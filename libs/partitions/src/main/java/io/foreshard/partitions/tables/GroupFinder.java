@@ -107,7 +107,8 @@ final class GroupFinder {
         List<String> stay = outsiders()
                 .filter(table -> !shared.contains(table.name())
                         && (!keysToGroup(table.name()).isEmpty()
-                                || !undeclaredReferences(table).isEmpty()))
+                                || !undeclaredReferences(table).isEmpty()
+                                || polymorphicReference(table).isPresent()))
                 .map(Table::name)
                 .toList();
         return new GroupSuggestion(
@@ -261,8 +262,13 @@ final class GroupFinder {
         if (!keysToGroup(name).isEmpty()) {
             return doubtAboutReferences(name);
         }
-        return "It seems to reference "
-                + String.join(" and ", undeclaredReferences(catalog.table(name).orElseThrow()))
+        Table table = catalog.table(name).orElseThrow();
+        Optional<String> pair = polymorphicReference(table);
+        if (pair.isPresent()) {
+            return "It seems to reference rows of any table by " + pair.get()
+                    + ". If some belong to customers, give it the column " + key + ", and run this command again.";
+        }
+        return "It seems to reference " + String.join(" and ", undeclaredReferences(table))
                 + ", but has no foreign key, so its rows would stay behind. Add one, and run this command again.";
     }
 
@@ -280,6 +286,21 @@ final class GroupFinder {
             }
         }
         return found;
+    }
+
+    /** Finds the pair of a type and an id, as in Rails' record_type and record_id, or Django's content_type_id and object_id. */
+    private static Optional<String> polymorphicReference(Table table) {
+        for (String type : table.columns()) {
+            for (String id : table.columns()) {
+                String stem = bare(id).replaceFirst("(id|pk)$", "");
+                boolean isPair = bare(type).equals(stem + "type")
+                        || (bare(type).equals("contenttypeid") && stem.equals("object"));
+                if (isPair && !stem.isEmpty() && !stem.equals(bare(id))) {
+                    return Optional.of(type + " and " + id);
+                }
+            }
+        }
+        return Optional.empty();
     }
 
     /** A name without its schema, its underscores and its capitals. */

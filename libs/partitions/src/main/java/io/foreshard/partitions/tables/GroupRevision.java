@@ -31,7 +31,7 @@ final class GroupRevision {
 
     /** The statement that ends an installation. */
     static String recording(String group) {
-        return "DO $$ BEGIN EXECUTE format('COMMENT ON FUNCTION %%s() IS %%L', %s, 'Foreshard: revision=' || %s); END $$;\n"
+        return "DO $$ BEGIN EXECUTE format('COMMENT ON FUNCTION %%s() IS %%L', %s, concat('Foreshard: revision=', %s)); END $$;\n"
                 .formatted(GUARD.formatted(Scripts.literal(group)), InstallationSteps.SQL.revisionExpression());
     }
 

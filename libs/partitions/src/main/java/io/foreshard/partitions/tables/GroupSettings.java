@@ -3,7 +3,6 @@ package io.foreshard.partitions.tables;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.databind.util.RawValue;
 import io.foreshard.configuration.GroupedTable;
 import io.foreshard.configuration.TableGroupConfiguration;
 import io.foreshard.partitions.postgres.Statements;
@@ -42,7 +41,9 @@ final class GroupSettings {
         ArrayNode shared = settings.putArray("shared");
         group.shared().forEach(table -> shared.add(quoted(table)));
         addOptions(settings, group);
-        addRecorded(settings, connection, group.name());
+        if (isInstalled(connection, group.name())) {
+            settings.put("installed", group.name());
+        }
         return settings.toString();
     }
 
@@ -65,26 +66,13 @@ final class GroupSettings {
 
     private static void addOptions(ObjectNode settings, TableGroupConfiguration group) {
         group.ignore().forEach(settings.putArray("ignore")::add);
-        settings.put("sets_aside", group.setAside()).put("is_strict", group.strict());
+        settings.put("sets_aside", group.setAside());
         ObjectNode lookUps = settings.putObject("look_ups");
         group.lookUpColumns()
                 .forEach(one -> lookUps.putObject(one.name())
                         .put("table", quoted(one.table()))
                         .put("column", one.column())
                         .put("ignores_case", one.ignoresCase()));
-    }
-
-    /** Adds what an earlier installation has recorded, so that a check judges as the moves do. */
-    private static void addRecorded(ObjectNode settings, Connection connection, String group) throws SQLException {
-        if (!isInstalled(connection, group)) {
-            return;
-        }
-        settings.put("installed", group);
-        if (isReadable(connection, "foreshard_tables.group_options")) {
-            String query = "SELECT min(options ->> 'known') FROM foreshard_tables.group_options WHERE table_group = ?";
-            Statements.text(connection, query, group)
-                    .ifPresent(known -> settings.putRawValue("known", new RawValue(known)));
-        }
     }
 
     /** Whether the current user can see that the group is installed. */

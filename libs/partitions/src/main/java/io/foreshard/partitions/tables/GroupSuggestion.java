@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
  * @param tables those that belong to the customer, each after the table through which it does
  * @param shared the tables outside the group that its rows reference, directly or through each other
  * @param stay the tables that reference the group, or seem to, and cannot be part of it
- * @param unrelated all other tables
+ * @param unrelated all other tables, which stay too
  */
 public record GroupSuggestion(
         String key,

@@ -16,7 +16,7 @@ import java.util.stream.IntStream;
 final class InstallationSteps {
 
     /** Raise this with every change of a function, and with every new step. */
-    private static final int REVISION = 7;
+    private static final int REVISION = 8;
 
     /** The first step only adds what is missing, so it also completes the tables of the releases that have recorded no steps. */
     private static final VersionedSql.Schema SCHEMA = new VersionedSql.Schema("foreshard_tables", "table_group", 0);
@@ -75,7 +75,7 @@ final class InstallationSteps {
             WHERE relnamespace = to_regnamespace('foreshard_tables') AND relname IN ('old_row', 'old_batch', 'staged', 'touched')""";
 
     private static final String FUNCTIONS_WITH_OWNER_RIGHTS = """
-            SELECT oid, 'ROUTINE ' || oid::regprocedure, proowner, proacl FROM pg_proc
+            SELECT oid, 'ROUTINE ' || oid::regprocedure::text, proowner, proacl FROM pg_proc
             WHERE pronamespace = to_regnamespace('foreshard_tables') AND prosecdef""";
 
     private InstallationSteps() {}

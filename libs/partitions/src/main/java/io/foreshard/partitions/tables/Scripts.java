@@ -57,6 +57,7 @@ final class Scripts {
                         "holds",
                         "catalog",
                         "meaning",
+                        "rules",
                         "batches",
                         "aside",
                         "proof",

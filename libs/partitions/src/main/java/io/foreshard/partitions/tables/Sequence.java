@@ -29,11 +29,6 @@ record Sequence(PartitionId partition, String name, JsonNode facts, List<IdColum
         return facts.path("is_readable").asBoolean();
     }
 
-    /** Whether a column's default or identity draws from it. */
-    boolean isDefault() {
-        return !facts.path("defaults").isEmpty();
-    }
-
     /** Returns the columns that draw from it, or that own it and have no default, each with its table. */
     Set<String> filledColumns() {
         Set<String> filled = new HashSet<>();

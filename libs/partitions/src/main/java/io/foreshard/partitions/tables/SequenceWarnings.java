@@ -27,14 +27,6 @@ public final class SequenceWarnings {
                     "lacks a counterpart for the same columns in some partition, so nothing shows that the ids are separate",
                     "give all partitions the same sequences and defaults, and run foreshard tables sequences; list one that the group does not use under stay:"),
             new Trouble(
-                    family -> family.members().stream()
-                                    .map(Sequence::isDefault)
-                                    .distinct()
-                                    .count()
-                            > 1,
-                    "is a column's default in only some partitions, so inserts that rely on that fail after a move",
-                    "give all partitions the same defaults"),
-            new Trouble(
                     family -> family.has(Parting.DOUBTFUL),
                     "differs between partitions only in its remainder, so ids overlap if the application takes a block of ids for each number",
                     "if it does, as Hibernate does, run foreshard tables sequences with --ranges; otherwise: COMMENT ON SEQUENCE … IS '"
@@ -64,19 +56,17 @@ public final class SequenceWarnings {
         Optional<Finding> unreadable = warning(
                 pairing.unreadable().stream().map(Sequence::name),
                 "cannot be read by this role in some partition, so it may give the same numbers as in another",
-                "give it to the tables' owner with ALTER SEQUENCE … OWNER TO, grant that role USAGE of its schema, and run foreshard tables sequences");
+                "give it to the tables' owner with ALTER SEQUENCE … OWNER TO, grant that role USAGE of its schema, and run foreshard tables sequences; list one that the group does not use under stay:");
         return Stream.concat(
                         unreadable.stream(),
                         TROUBLES.stream().flatMap(trouble -> warning(trouble, pairing.families()).stream()))
                 .toList();
     }
 
-    /** Returns the names of the sequences that are not known to give each id only once. One that was not compared counts if it fills a column. */
+    /** Returns the names of the sequences that are not known to give each id only once. One without a counterpart counts if it fills a column. */
     public static List<String> unseparated(Map<PartitionId, TableGroupInstallation> partitions) {
         SequencePairing pairing = SequencePairing.read(partitions);
-        Stream<String> unreadable = pairing.unreadable().stream()
-                .filter(one -> !one.filledColumns().isEmpty())
-                .map(Sequence::name);
+        Stream<String> unreadable = pairing.unreadable().stream().map(Sequence::name);
         Stream<String> unproven = pairing.families().stream()
                 .filter(family -> !family.isSeparate()
                         || !family.lagging().isEmpty()

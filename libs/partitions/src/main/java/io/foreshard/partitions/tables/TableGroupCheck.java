@@ -7,7 +7,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -18,8 +17,6 @@ public final class TableGroupCheck {
     private final Map<PartitionId, List<Column>> columns = new LinkedHashMap<>();
     private final List<Finding> sequenceWarnings;
 
-    private final Map<String, Map<PartitionId, String>> locales = new TreeMap<>();
-
     /** Looks at all partitions, which may be closed afterwards. */
     public TableGroupCheck(Map<PartitionId, TableGroupInstallation> partitions) {
         sequenceWarnings = SequenceWarnings.of(partitions);
@@ -29,9 +26,6 @@ public final class TableGroupCheck {
     private void add(PartitionId id, TableGroupInstallation installation) {
         TableSurvey survey = installation.survey();
         own.put(id, survey.findings());
-        survey.locale()
-                .forEach((name, value) ->
-                        locales.computeIfAbsent(name, first -> new TreeMap<>()).put(id, value));
         columns.put(id, survey.columns());
     }
 
@@ -42,7 +36,6 @@ public final class TableGroupCheck {
             List<Finding> here = new ArrayList<>(found);
             here.addAll(missingColumns(columns.getOrDefault(id, List.of())));
             here.addAll(sequenceWarnings);
-            here.addAll(localeWarnings());
             here.stream()
                     .distinct()
                     .forEach(finding -> all.computeIfAbsent(finding, first -> new ArrayList<>())
@@ -75,16 +68,5 @@ public final class TableGroupCheck {
                         Severity.BLOCKS,
                         "table " + column.table() + " has no column " + definition + ", which another partition has",
                         "ALTER TABLE " + column.table() + " ADD COLUMN " + definition + ";"));
-    }
-
-    private List<Finding> localeWarnings() {
-        return locales.entrySet().stream()
-                .filter(one -> Set.copyOf(one.getValue().values()).size() > 1)
-                .map(one -> new Finding(
-                        Severity.WARNING,
-                        "the databases differ in their " + one.getKey()
-                                + ", so a query can give another result after a move: " + one.getValue(),
-                        "give all of them the same " + one.getKey()))
-                .toList();
     }
 }

@@ -27,6 +27,10 @@ public final class TableGroupInstallation implements AutoCloseable {
 
     private static final String LOCK_TIMEOUT = "SET LOCAL lock_timeout = '5s'";
 
+    /** A session of psql lacks the settings that those of the pool have. */
+    private static final String SCRIPT_SETTINGS =
+            "SET LOCAL standard_conforming_strings = on; SET LOCAL quote_all_identifiers = off";
+
     /** All groups of a database share one schema, whose objects two transactions cannot replace at once. */
     private static final String ONE_AT_A_TIME = "DO $$ BEGIN PERFORM pg_advisory_xact_lock(1179861074, -2); END $$;\n";
 
@@ -104,7 +108,7 @@ public final class TableGroupInstallation implements AutoCloseable {
 
     private static String script(List<String> transactions) {
         return transactions.stream()
-                .map(sql -> "BEGIN;\n" + LOCK_TIMEOUT + ";\n" + sql + "COMMIT;\n")
+                .map(sql -> "BEGIN;\n" + LOCK_TIMEOUT + ";\n" + SCRIPT_SETTINGS + ";\n" + sql + "COMMIT;\n")
                 .collect(Collectors.joining());
     }
 

@@ -15,24 +15,25 @@ import java.util.Map;
  *
  * @param findings those that need no look at another partition
  * @param columns those that migrations copy
- * @param locale the settings that give equal rows another meaning, by name
  */
-record TableSurvey(List<Finding> findings, List<Column> columns, Map<String, String> locale) {
+record TableSurvey(List<Finding> findings, List<Column> columns) {
 
     /** The installation repairs GRANT by itself, and SILENCE is no obstacle. */
     private static final String OBSTACLES = """
             WITH o AS (%s)
-            SELECT CASE WHEN effect IN ('UPDATE', 'WARNING') THEN 'WARNING' ELSE 'BLOCKS' END, problem, remedy
-            FROM o WHERE effect NOT IN ('GRANT', 'SILENCE', 'RECORDED')
+            SELECT CASE effect WHEN 'UPDATE' THEN 'WARNING' ELSE 'BLOCKS' END, problem, remedy
+            FROM o WHERE effect NOT IN ('GRANT', 'SILENCE', 'UNDECIDED')
             UNION ALL
-            SELECT 'NOTE', 'these tables are in no list, and the installation records that their rows stay: '
-                || string_agg(subject::regclass::text, ', ' ORDER BY subject::regclass::text COLLATE "C"), 'add those that hold rows of customers to the tables of the group'
-            FROM o WHERE effect = 'RECORDED' HAVING count(*) > 0
+            SELECT 'BLOCKS', 'these tables are in no list of the group, so they may hold rows of customers that would stay behind: '
+                || string_agg(name, ', ' ORDER BY name), 'add each to tables:, shared: or stay:, and run foreshard tables install'
+            FROM o, LATERAL (SELECT concat_ws('.', CASE WHEN NOT pg_table_is_visible(c.oid) THEN nspname END, relname) COLLATE "C"
+                FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace WHERE c.oid = subject) t (name)
+            WHERE effect = 'UNDECIDED' HAVING count(*) > 0
             """;
 
     private static final String DERIVED_VIEWS = """
-            SELECT 'WARNING', 'the rows of the materialized view ' || id || ' do not move: until its next refresh, it lacks customers who have arrived, '
-                'and keeps those who have left or were erased', 'make it an ordinary view, or run this regularly in every partition: REFRESH MATERIALIZED VIEW ' || id || ';'
+            SELECT 'WARNING', 'the rows of the materialized view ' || id::text || ' do not move: until its next refresh, it lacks customers who have arrived, '
+                'and keeps those who have left or were erased', 'make it an ordinary view, or run this regularly in every partition: REFRESH MATERIALIZED VIEW ' || id::text || ';'
             FROM (%s) v
             """;
 
@@ -49,13 +50,26 @@ record TableSurvey(List<Finding> findings, List<Column> columns, Map<String, Str
             FROM given JOIN pg_attribute a ON a.attrelid = id AND a.attnum > 0 AND NOT a.attisdropped AND a.attgenerated = ''
             """;
 
-    /** Each comes with a query for a row that breaks it. From PostgreSQL 18 on, NOT NULL can be one, and a check may not be enforced at all. */
+    /**
+     * Each comes with its owner and with a query for a row that breaks it. From PostgreSQL 18 on, NOT NULL can be one, and a check may not be enforced at all.
+     * For a domain, the query reads each value again as a move does, and so fails at such a row.
+     */
     private static final String UNVALIDATED = GIVEN + """
-            SELECT id::text, quote_ident(conname), format('SELECT EXISTS (SELECT FROM %s WHERE NOT (%s))', id, coalesce(pg_get_expr(conbin, conrelid),
+            SELECT 'TABLE', id::text, quote_ident(conname), format('SELECT EXISTS (SELECT FROM %s WHERE NOT (%s))', id, coalesce(pg_get_expr(conbin, conrelid),
                 (SELECT format('num_nulls(%I) = 0', attname) FROM pg_attribute WHERE attrelid = id AND attnum = conkey[1])))
             FROM given JOIN pg_constraint c ON conrelid = id
             WHERE contype IN ('c', 'n') AND NOT convalidated AND to_jsonb(c) ->> 'conenforced' IS DISTINCT FROM 'false'
+            UNION ALL (
+                WITH RECURSIVE contained (id, name, declared, type) AS (
+                    SELECT id, attname, format_type(atttypid, atttypmod), atttypid FROM given JOIN pg_attribute ON attrelid = id AND attnum > 0 AND NOT attisdropped
+                    UNION
+                    SELECT id, name, declared, unnest(ARRAY[typbasetype, typelem] || ARRAY(SELECT atttypid FROM pg_attribute WHERE attrelid = typrelid AND attnum > 0))
+                    FROM contained JOIN pg_type ON oid = type)
+                SELECT 'DOMAIN', type::regtype::text, quote_ident(conname), format('SELECT count(%I::text::%s) < 0 FROM %s', name, declared, id)
+                FROM contained JOIN pg_constraint ON contypid = type WHERE NOT convalidated)
             """;
+
+    private static final String CHECK_VIOLATION = "23514";
 
     /** The tables that join an installed group, each with a query for a customer who has rows in it and is at home elsewhere. */
     private static final String JOINING = """
@@ -70,14 +84,9 @@ record TableSurvey(List<Finding> findings, List<Column> columns, Map<String, Str
                 AND NOT EXISTS (SELECT FROM foreshard_tables.member m WHERE to_regclass(m.name) = to_regclass(t.name))
             """;
 
-    private static final String COLLATION = """
-            SELECT lower(replace(coalesce(to_jsonb(d) ->> 'datlocale', to_jsonb(d) ->> 'daticulocale', datcollate), 'UTF-8', 'utf8'))
-            FROM pg_database d WHERE datname = current_database()
-            """;
-
     record Column(String table, String name, String type) {}
 
-    private record Unvalidated(String table, String constraint, String violationQuery) {}
+    private record Unvalidated(String kind, String owner, String constraint, String violationQuery) {}
 
     /** @param settings see {@link GroupSettings} */
     static TableSurvey of(Connection connection, String settings) throws SQLException {
@@ -94,7 +103,7 @@ record TableSurvey(List<Finding> findings, List<Column> columns, Map<String, Str
         for (Unvalidated check : Statements.list(
                 connection,
                 UNVALIDATED,
-                row -> new Unvalidated(row.getString(1), row.getString(2), row.getString(3)),
+                row -> new Unvalidated(row.getString(1), row.getString(2), row.getString(3), row.getString(4)),
                 settings)) {
             findings.addAll(violations(connection, check));
         }
@@ -105,14 +114,7 @@ record TableSurvey(List<Finding> findings, List<Column> columns, Map<String, Str
                         connection,
                         COLUMNS,
                         row -> new Column(row.getString(1), row.getString(2), row.getString(3)),
-                        settings),
-                Map.of(
-                        "time zone",
-                        Statements.text(connection, Scripts.resource("time-zone.sql"))
-                                .orElseThrow()
-                                .replace("Etc/", ""),
-                        "collation",
-                        Statements.text(connection, COLLATION).orElseThrow()));
+                        settings));
     }
 
     /** Listing a table brings none of its rows to the customers who have moved before. */
@@ -137,17 +139,19 @@ record TableSurvey(List<Finding> findings, List<Column> columns, Map<String, Str
 
     /** A row that was there before a constraint was added NOT VALID cannot be inserted anywhere. */
     private static List<Finding> violations(Connection connection, Unvalidated check) throws SQLException {
-        String what = "the constraint " + check.constraint() + " of " + check.table() + ", which is NOT VALID";
-        String remedy = "correct the rows, then: ALTER TABLE %s VALIDATE CONSTRAINT %s;"
-                .formatted(check.table(), check.constraint());
+        String what = "the constraint " + check.constraint() + " of " + check.owner() + ", which is NOT VALID";
+        String remedy = "correct the rows, then: ALTER %s %s VALIDATE CONSTRAINT %s;"
+                .formatted(check.kind(), check.owner(), check.constraint());
+        Finding broken = new Finding(Severity.BLOCKS, "rows break " + what + ", and could not arrive", remedy);
         try (var statement = connection.createStatement();
                 ResultSet row = statement.executeQuery(check.violationQuery())) {
-            return row.next() && row.getBoolean(1)
-                    ? List.of(new Finding(Severity.BLOCKS, "rows break " + what + ", and could not arrive", remedy))
-                    : List.of();
+            return row.next() && row.getBoolean(1) ? List.of(broken) : List.of();
         } catch (SQLException e) {
             if (PostgresFailures.isConnectionFailure(e)) {
                 throw e;
+            }
+            if (CHECK_VIOLATION.equals(e.getSQLState())) {
+                return List.of(broken);
             }
             return List.of(new Finding(
                     Severity.WARNING,

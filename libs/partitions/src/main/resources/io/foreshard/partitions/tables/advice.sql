@@ -16,7 +16,7 @@ WITH member AS (
     FROM (SELECT id, key_number, false FROM member UNION ALL SELECT id, NULL, true FROM shared) t (id, key_number, is_shared)
     JOIN pg_index i ON i.indrelid = t.id, LATERAL (SELECT i.indkey[0:i.indnkeyatts - 1]) k (numbers)
     WHERE i.indisunique AND (t.key_number = ANY (k.numbers)) IS NOT TRUE
-        AND NOT EXISTS (SELECT FROM reference f WHERE f.conrelid = t.id AND f.parent IN (SELECT id FROM member) AND f.conkey <@ k.numbers)
+        AND NOT EXISTS (SELECT FROM reference f WHERE f.conrelid = t.id AND f.parent IN (SELECT id FROM member) AND f.conkey OPERATOR(pg_catalog.<@) k.numbers)
         -- The CASE keeps the planner from asking for the sequence of a dropped column, which is an error.
         AND NOT EXISTS (SELECT FROM pg_attribute a WHERE a.attrelid = t.id AND CASE WHEN a.attrelid = t.id AND a.attnum = ANY (k.numbers)
             THEN a.atttypid = 'uuid'::regtype OR a.attidentity <> '' OR pg_get_serial_sequence(t.id::text, a.attname) IS NOT NULL END)
@@ -87,6 +87,15 @@ UNION ALL
         'who reference these rows then cannot move between them', id, of_table),
         format('derive the id from the value, or create such rows in one region only, then: COMMENT ON INDEX %s IS ''unique across regions'';', id)
     FROM regional WHERE is_shared AND NOT is_primary
+UNION ALL
+    -- pg_depend lacks the built-in functions, so the stored expression itself is searched.
+    SELECT 'WARNING', format('the check %I of %s depends on the clock, on settings or on other rows, and a customer cannot move while one of its rows no longer meets it',
+            c.conname, coalesce(nullif(c.conrelid, 0)::regclass::text, c.contypid::regtype::text)),
+        'replace it with a trigger, since a move inserts all rows again, in one statement and in UTC'
+    FROM pg_constraint c WHERE c.contype = 'c' AND (c.conrelid IN (SELECT id FROM member UNION SELECT id FROM shared) OR c.contypid IN (
+            SELECT atttypid FROM pg_attribute WHERE attrelid IN (SELECT id FROM member UNION SELECT id FROM shared) AND NOT attisdropped))
+        AND (c.conbin::text LIKE '%{SQLVALUEFUNCTION%' OR EXISTS (
+            SELECT FROM regexp_matches(c.conbin::text, ':(?:op)?funcid ([0-9]+)', 'g') called JOIN pg_proc p ON p.oid = called[1]::oid WHERE p.provolatile <> 'i'))
 UNION ALL
     SELECT 'WARNING', format('row-level security of %s is forced: the fence refuses writes to %s whose parent row is hidden from %s', m.parent, m.id, current_user),
         format('give %s the column %s, if the policies can hide such rows', m.id, $1 ->> 'key')

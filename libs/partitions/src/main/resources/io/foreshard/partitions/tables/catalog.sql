@@ -124,8 +124,8 @@ BEGIN
     ELSIF m.parent IS NULL THEN
         RETURN format('(%s || '''')', foreshard_tables.key_text(p_row, m.name::regclass, m.key));
     END IF;
-    RETURN format('(SELECT %s FROM %s above%s WHERE %s)', foreshard_tables.customer_of(p_group, m.parent, 'above' || m.position), m.parent, m.position,
-        foreshard_tables.link_condition(m, p_row, 'above' || m.position));
+    RETURN format('(SELECT %s FROM %s above%s WHERE %s)', foreshard_tables.customer_of(p_group, m.parent, 'above' || m.position::text), m.parent, m.position,
+        foreshard_tables.link_condition(m, p_row, 'above' || m.position::text));
 END
 $$;
 
@@ -186,6 +186,13 @@ CREATE OR REPLACE FUNCTION foreshard_tables.address_query(p_found text) RETURNS 
         coalesce(array_agg(address), '{}'), coalesce(array_agg(part), '{}')) FROM ($q$ || p_found || ') found (part, address)'
 $$;
 
+-- The cast with which a foreign key hands a column to its operator. Without it, text and char(8) would be compared as text. A polymorphic operator takes none.
+CREATE OR REPLACE FUNCTION foreshard_tables.cast_to(p_operand oid) RETURNS text LANGUAGE plpgsql STABLE AS $$
+BEGIN
+    RETURN (SELECT '::' || format_type(oid, -1) FROM pg_type WHERE oid = p_operand AND typtype <> 'p');
+END
+$$;
+
 -- The foreign keys from, to and between the tables of a group, and from its shared tables. A key on a partition counts as one of the whole table.
 -- matches: a condition on the rows c and p; crosses: whether the two rows can have different owners; has_action: whether p cannot be deleted and
 -- inserted again in one statement; is_indexed: whether an index finds c; is_readable: whether the current user sees all rows of the child.
@@ -212,7 +219,9 @@ BEGIN
     FROM keys f LEFT JOIN members c ON c.relation = f.child_root LEFT JOIN members p ON p.relation = f.parent_root
     CROSS JOIN LATERAL (
         SELECT string_agg(format('%I', ca.attname), ', ' ORDER BY ca.attname) AS columns,
-            string_agg(format('p.%I OPERATOR(%s.%s) c.%I', pa.attname, o.oprnamespace::regnamespace, o.oprname, ca.attname), ' AND ' ORDER BY ca.attname) AS matching,
+            string_agg(format('p.%I%s OPERATOR(%s.%s) c.%I%s', pa.attname, CASE WHEN pa.atttypid <> o.oprleft THEN foreshard_tables.cast_to(o.oprleft) END,
+                o.oprnamespace::regnamespace, o.oprname, ca.attname, CASE WHEN ca.atttypid <> o.oprright THEN foreshard_tables.cast_to(o.oprright) END),
+                ' AND ' ORDER BY ca.attname) AS matching,
             bool_or(ca.attname = c.key AND pa.attname = p.key) OR c.parent = p.name AND cardinality(c.link_columns)
                 = count(*) FILTER (WHERE pa.attname = c.parent_columns[array_position(c.link_columns, ca.attname::text COLLATE "default")]) AS same_owner
         FROM unnest(f.conkey, f.confkey, f.conpfeqop) k (child_number, parent_number, operator)
@@ -232,18 +241,16 @@ BEGIN
 END
 $$;
 
--- What has to be the same in two partitions, as sentences.
+-- What has to be the same in two partitions. Each fact has the three parts that rule_facts() describes, of which the last two may be null.
 CREATE OR REPLACE FUNCTION foreshard_tables.definition(p_group text) RETURNS jsonb LANGUAGE plpgsql STABLE AS $$
 DECLARE
     v_shared text[] := foreshard_tables.shared_tables(p_group);
     v_tables regclass[] := foreshard_tables.written_tables(p_group);
 BEGIN
-    RETURN (SELECT jsonb_agg(fact) FROM (
+    RETURN (SELECT jsonb_agg(jsonb_build_array(fact, name, part)) FROM (SELECT fact, NULL, NULL FROM (
         SELECT unnest(foreshard_tables.history(p_group))
         UNION ALL
         SELECT foreshard_tables.type_facts(v_tables)
-        UNION ALL
-        SELECT foreshard_tables.time_facts(v_tables)
         UNION ALL
         SELECT format('table %s is in the group by %s', m.name, coalesce('its column ' || m.key,
             'its reference ' || array_to_string(m.link_columns, ', ') || ' to ' || m.parent))
@@ -255,18 +262,19 @@ BEGIN
         FROM (SELECT name FROM foreshard_tables.member WHERE table_group = p_group UNION ALL SELECT unnest(v_shared)) m, foreshard_tables.table_columns(m.name) c
     UNION ALL
         SELECT format('table %s %s', m.name, property) FROM foreshard_tables.member m, LATERAL (
-            SELECT unnest(ARRAY[CASE WHEN relrowsecurity THEN 'has row-level security' END, CASE WHEN relpersistence = 'u' THEN 'is unlogged' END])
-            FROM pg_class WHERE oid = to_regclass(m.name)
+            SELECT 'is unlogged' FROM pg_class WHERE oid = to_regclass(m.name) AND relpersistence = 'u'
             UNION
             -- A move that switches off triggers relies on the source for these.
             SELECT format('has a deferrable constraint on %s',
                 ARRAY(SELECT attname FROM pg_attribute WHERE attrelid = conrelid AND attnum = ANY (conkey) ORDER BY attname))
             FROM pg_constraint WHERE conrelid = to_regclass(m.name) AND condeferrable AND contype IN ('p', 'u', 'x')) p (property)
-        WHERE m.table_group = p_group AND property IS NOT NULL
+        WHERE m.table_group = p_group
     UNION ALL
         SELECT format('table %s has a foreign key (%s) to %s', child, child_columns, parent)
         FROM foreshard_tables.foreign_keys(p_group) WHERE from_member OR child = ANY (v_shared)
-    ) facts (fact));
+    ) required (fact)
+    UNION ALL SELECT * FROM foreshard_tables.rule_facts(v_tables)
+    UNION ALL SELECT *, NULL FROM foreshard_tables.locale_facts(v_tables)) facts (fact, name, part));
 END
 $$;
 

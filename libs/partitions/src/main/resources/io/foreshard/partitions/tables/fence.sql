@@ -124,7 +124,7 @@ LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET enab
 DECLARE
     v_customer text COLLATE "default" := p_customer::text;
 BEGIN
-    IF v_customer IS NULL OR v_customer = current_setting('foreshard.entered_' || p_group, true) THEN
+    IF v_customer IS NULL OR v_customer = nullif(current_setting('foreshard.entered_' || p_group, true), '') THEN
         RETURN true;
     END IF;
     v_customer := foreshard_tables.spelling(p_group, v_customer);
@@ -235,8 +235,8 @@ EXCEPTION WHEN lock_not_available THEN
         'the move of customer %s waits for an open transaction of %s, which has entered for this customer or for another one that shares its lock; '
         'end that transaction, or move the customer later', p_customer, coalesce((
             SELECT string_agg(holder, ' and ') FROM (
-                SELECT coalesce('process ' || l.pid || coalesce(' (' || concat_ws(', ', 'user ' || a.usename, 'application ' || nullif(a.application_name, ''),
-                    'since ' || date_trunc('second', a.xact_start)) || ')', ''), 'a client that has prepared it (see pg_prepared_xacts)')
+                SELECT coalesce('process ' || l.pid::text || coalesce(' (' || concat_ws(', ', 'user ' || a.usename, 'application ' || nullif(a.application_name, ''),
+                    'since ' || date_trunc('second', a.xact_start)::text) || ')', ''), 'a client that has prepared it (see pg_prepared_xacts)')
                 FROM pg_locks l LEFT JOIN pg_stat_activity a ON a.pid = l.pid
                 WHERE l.locktype = 'advisory' AND l.granted AND l.classid = 1179861074 AND l.objid = foreshard_tables.slot(p_customer) AND l.objsubid = 2
                     AND l.database = (SELECT oid FROM pg_database WHERE datname = current_database())

@@ -38,7 +38,7 @@ CREATE OR REPLACE FUNCTION foreshard_tables.keyed_customers(m foreshard_tables.m
             v_old := foreshard_tables.spelling(%3$L, foreshard_tables.renamed_value(TG_RELID, %4$s, %5$s, to_jsonb(OLD)));
             v_new := foreshard_tables.spelling(%3$L, foreshard_tables.renamed_value(TG_RELID, %4$s, %5$s, to_jsonb(NEW)));
         END;$f$, foreshard_tables.key_text('OLD', m.name::regclass, m.key), foreshard_tables.key_text('NEW', m.name::regclass, m.key), m.table_group,
-        m.name::regclass::oid || '::oid', foreshard_tables.column_number(m.name::regclass, m.key))
+        format('%s::oid', m.name::regclass::oid), foreshard_tables.column_number(m.name::regclass, m.key))
 $$;
 
 -- The way from a table to its customer by the numbers of tables and columns, which a renaming leaves as they are.
@@ -61,7 +61,7 @@ CREATE OR REPLACE FUNCTION foreshard_tables.climb(m foreshard_tables.member, p_r
 DECLARE
     p foreshard_tables.member := foreshard_tables.parent_of(m);
     v_lookup text := format('FROM %s p WHERE %s FOR KEY SHARE', p.name, foreshard_tables.link_condition(m, p_row, 'p'));
-    v_row text := 'v_above_' || p.position;
+    v_row text := 'v_above_' || p.position::text;
 BEGIN
     IF p.parent IS NULL THEN
         RETURN format('SELECT ARRAY[%s] INTO %s %s;', foreshard_tables.key_text('p', p.name::regclass, p.key), p_result, v_lookup);
@@ -163,9 +163,9 @@ DECLARE
                 RETURN NEW;
             END IF;
             %1$s
-            -- The sum asks for both customers, whatever the answer for the first is.
-            IF coalesce(foreshard_tables.admit(%2$L, nullif(v_new, current_setting(%3$L, true))), false)::integer
-                + coalesce(foreshard_tables.admit(%2$L, nullif(nullif(v_old, v_new), current_setting(%3$L, true))), false)::integer > 0 THEN
+            -- The sum asks for both customers, whatever the answer for the first is. After a transaction, the setting is empty, as a key can be too.
+            IF coalesce(foreshard_tables.admit(%2$L, nullif(v_new, nullif(current_setting(%3$L, true), ''))), false)::integer
+                + coalesce(foreshard_tables.admit(%2$L, nullif(nullif(v_old, v_new), nullif(current_setting(%3$L, true), ''))), false)::integer > 0 THEN
                 BEGIN
                     v_old_id := %5$s;
                     v_new_id := %6$s;

@@ -75,21 +75,9 @@ $$;
 -- The part of group_options that comes from the configuration.
 CREATE OR REPLACE FUNCTION foreshard_tables.configured_options(p_settings jsonb) RETURNS jsonb LANGUAGE sql STABLE AS $$
     SELECT jsonb_build_object('patterns', coalesce(p_settings -> 'patterns', '[]'), 'ignore', coalesce(p_settings -> 'ignore', '[]'),
-        'sets_aside', p_settings -> 'sets_aside', 'is_strict', p_settings @> '{"is_strict": true}', 'look_ups', (
+        'sets_aside', p_settings -> 'sets_aside', 'look_ups', (
         SELECT coalesce(jsonb_object_agg(key, value || jsonb_build_object('table', foreshard_tables.qualified(value ->> 'table'))), '{}')
         FROM jsonb_each(p_settings -> 'look_ups')))
-$$;
-
--- The first installation takes the tables that it finds as classified, so that only later ones stop the moves.
-CREATE OR REPLACE FUNCTION foreshard_tables.record_options(p_group text, p_settings jsonb) RETURNS void LANGUAGE plpgsql AS $$
-BEGIN
-    UPDATE foreshard_tables.group_options SET options = options || foreshard_tables.configured_options(p_settings) WHERE table_group = p_group;
-    IF NOT FOUND THEN
-        INSERT INTO foreshard_tables.group_options VALUES (p_group, foreshard_tables.configured_options(p_settings) || jsonb_build_object('known', ARRAY(
-            SELECT format('%s.%I', relnamespace::regnamespace, relname) FROM pg_class
-            WHERE oid IN (SELECT subject FROM foreshard_tables.obstacles(p_settings - 'known') WHERE effect = 'RECORDED'))));
-    END IF;
-END
 $$;
 
 -- Puts the fence on the tables of a group, in place of an earlier one. p_settings is the parameter of obstacles(). Its tables are, for example,
@@ -99,7 +87,8 @@ DECLARE
     v_renamed record;
     v_grant text;
 BEGIN
-    PERFORM foreshard_tables.record_options(p_group, p_settings);
+    INSERT INTO foreshard_tables.group_options AS o VALUES (p_group, foreshard_tables.configured_options(p_settings))
+    ON CONFLICT (table_group) DO UPDATE SET options = o.options || excluded.options;
     -- setAside may just have been switched on.
     PERFORM foreshard_tables.note_departure(p_group, customer) FROM foreshard_tables.owner WHERE table_group = p_group AND role = 'RELEASED' AND copied IS NOT NULL;
     PERFORM foreshard_tables.lock_tables(p_group, ARRAY(SELECT name::regclass FROM jsonb_to_recordset(p_settings -> 'tables') AS t (name text)));
@@ -151,13 +140,13 @@ CREATE OR REPLACE FUNCTION foreshard_tables.installation_fault(p_group text, p_s
         -- Only a table that the installed group still takes for an obstacle counts: the tables of all other groups stay, too.
         SELECT min(format('table %s was added to stay: or to another group since the installation', foreshard_tables.qualified(s.name)))
         FROM jsonb_array_elements_text(p_settings -> 'stay') s (name), foreshard_tables.obstacles(foreshard_tables.installed(p_group)) o
-        WHERE o.subject = to_regclass(s.name) AND o.effect = 'UNLISTED' AND NOT EXISTS (
+        WHERE o.subject = to_regclass(s.name) AND o.effect IN ('UNLISTED', 'UNDECIDED') AND NOT EXISTS (
             SELECT FROM foreshard_tables.table_group g, unnest(g.stay) known WHERE g.name = p_group AND to_regclass(known) = o.subject)
     ), (
         SELECT 'the tables under shared: are other ones than at the installation'
         WHERE foreshard_tables.shared_tables(p_group) <> foreshard_tables.configured_shared(p_settings)
     ), (
-        SELECT 'ignore:, lookUps:, setAside:, strict: or the patterns of stay: have changed since the installation' FROM foreshard_tables.group_options
+        SELECT 'ignore:, lookUps:, setAside: or the patterns of stay: have changed since the installation' FROM foreshard_tables.group_options
         WHERE table_group = p_group AND options <> options || foreshard_tables.configured_options(p_settings)
     ), (SELECT min(problem) FROM foreshard_tables.obstacles(p_settings) WHERE effect = 'GRANT'))
 $$;

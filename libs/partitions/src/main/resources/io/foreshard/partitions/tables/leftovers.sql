@@ -25,7 +25,7 @@ WITH parameter AS (
     FROM parameter, LATERAL (
         SELECT oid::regclass::text, relowner, relacl FROM pg_class WHERE oid IN (SELECT id FROM used)
         UNION ALL
-        SELECT 'ROUTINE ' || oid::regprocedure, proowner, proacl FROM pg_proc WHERE is_last AND oid >= 16384 AND pronamespace::regnamespace::text !~ '^foreshard(_tables)?$'
+        SELECT 'ROUTINE ' || oid::regprocedure::text, proowner, proacl FROM pg_proc WHERE is_last AND oid >= 16384 AND pronamespace::regnamespace::text !~ '^foreshard(_tables)?$'
     ) o (name, owner, acl)
     WHERE o.owner <> mover AND mover IN (SELECT grantee FROM aclexplode(o.acl))
 UNION ALL
@@ -40,7 +40,7 @@ UNION ALL
     WHERE c.relname ~ '_idx[0-9]*$' AND i.indpred IS NULL AND NOT i.indisreplident AND NOT EXISTS (SELECT FROM pg_constraint WHERE conindid = c.oid)
         AND CASE WHEN i.indisunique THEN m.id IN (SELECT parent FROM member) AND EXISTS (
                 SELECT FROM pg_index n WHERE n.indrelid = m.id AND n.indisunique AND n.indisvalid AND n.indpred IS NULL AND n.indexprs IS NULL
-                    AND n.indnatts < i.indnkeyatts AND n.indkey::smallint[] <@ i.indkey[0:i.indnkeyatts - 1])
+                    AND n.indnatts < i.indnkeyatts AND n.indkey::smallint[] OPERATOR(pg_catalog.<@) i.indkey[0:i.indnkeyatts - 1])
             ELSE i.indnatts = 1 AND (a.attname = m.key
                 OR EXISTS (SELECT FROM pg_constraint f WHERE f.conrelid = m.id AND f.confrelid IN (SELECT id FROM member) AND f.conkey[1] = a.attnum)
                 OR EXISTS (SELECT FROM jsonb_each($1 -> 'look_ups') l WHERE to_regclass(l.value ->> 'table') = m.id AND (a.attname = l.value ->> 'column'

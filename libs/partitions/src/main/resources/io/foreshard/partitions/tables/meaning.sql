@@ -25,7 +25,7 @@ DECLARE
     v_facts text[] := '{}';
 BEGIN
     FOR v_table IN
-        SELECT c.oid::regclass AS id, has_schema_privilege(n.oid, 'USAGE') AND has_table_privilege(c.oid, 'SELECT') AS is_readable, (
+        SELECT c.oid::regclass AS id, n.nspname::text AS home, has_schema_privilege(n.oid, 'USAGE') AND has_table_privilege(c.oid, 'SELECT') AS is_readable, (
             SELECT string_agg(format(CASE attname WHEN 'finished_at' THEN '%I IS NULL' ELSE '%I' END, attname), ', ' ORDER BY attname) FROM pg_attribute
             WHERE attrelid = c.oid AND (attname = 'id' AND c.relname = 'databasechangelog' OR attname IN ('app', 'author', 'dirty', 'filename', 'finished_at',
                 'hash', 'migration', 'migration_name', 'MigrationId', 'name', 'script', 'success', 'version', 'version_id', 'version_num'))) AS columns
@@ -36,7 +36,9 @@ BEGIN
     LOOP
         CONTINUE WHEN v_table.columns IS NULL OR NOT v_table.is_readable OR foreshard_tables.is_ignored(v_table.id, NULL)
             OR EXISTS (SELECT FROM foreshard_tables.member WHERE name = v_table.id::text)
-            OR EXISTS (SELECT FROM jsonb_array_elements_text(foreshard_tables.settings(p_group) -> 'patterns') WHERE v_table.id::text LIKE value);
+            -- A schema that stays as a whole, such as that of another group, has a history of its own.
+            OR foreshard_tables.settings(p_group) -> 'patterns' ? (replace(v_table.home, '_', '\_') || '.%') AND NOT EXISTS (
+                SELECT FROM foreshard_tables.member WHERE table_group = p_group AND (parse_ident(name))[1] = v_table.home);
         EXECUTE format('SELECT count(*), left(encode(sha256(convert_to(string_agg(entry, '' '' ORDER BY entry), ''UTF8'')), ''hex''), 12) AS checksum '
             'FROM (SELECT DISTINCT ROW(%s)::text COLLATE "C" FROM %s) h (entry)', v_table.columns, v_table.id) INTO v_found;
         v_facts := v_facts || format('table %s records %s schema migrations%s', v_table.id, v_found.count, ' with the checksum ' || v_found.checksum);
@@ -78,22 +80,13 @@ BEGIN
         WHEN 'c' THEN (SELECT 'has the fields (' || string_agg(format('%I %s', attname, format_type(atttypid, atttypmod)), ', ' ORDER BY attnum) || ')'
             FROM pg_attribute WHERE attrelid = t.typrelid AND attnum > 0 AND NOT attisdropped)
         WHEN 'e' THEN (SELECT 'has the labels (' || string_agg(quote_literal(enumlabel), ', ' ORDER BY enumsortorder) || ')' FROM pg_enum WHERE enumtypid = t.oid)
-        WHEN 'd' THEN 'is a domain over ' || format_type(t.typbasetype, t.typtypmod)
+        WHEN 'd' THEN concat_ws(' ', 'is a domain over', format_type(t.typbasetype, t.typtypmod), CASE WHEN t.typnotnull THEN 'NOT NULL' END,
+            'DEFAULT ' || foreshard_tables.comparable(pg_get_expr(t.typdefaultbin, 0, true)), (
+                SELECT string_agg(rule, ' ' ORDER BY rule COLLATE "C")
+                FROM pg_constraint c, concat_ws(' with ', foreshard_tables.comparable('CHECK (' || pg_get_expr(conbin, 0, true) || ')'),
+                    foreshard_tables.called_functions(c.tableoid, c.oid)) rule
+                WHERE contypid = t.oid AND contype = 'c'))
         ELSE (SELECT 'is a range of ' || rngsubtype::regtype FROM pg_range WHERE rngtypid = t.oid) END) COLLATE "default"
     FROM contained c, LATERAL (SELECT * FROM pg_type WHERE oid = c.type AND typtype IN ('c', 'e', 'd', 'r') OFFSET 0) t;
-END
-$$;
-
--- The columns without a time zone that the database fills with its local time. The zone is given by its offsets, since it can have several names.
-CREATE OR REPLACE FUNCTION foreshard_tables.time_facts(p_tables regclass[]) RETURNS SETOF text
-LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$
-BEGIN
-    RETURN QUERY SELECT format('column %I of %s gets the local time of a zone with the offsets %s', a.attname, d.adrelid::regclass, (
-            SELECT string_agg(round(extract(epoch FROM timezone(foreshard_tables.time_zone(), day) - timezone('UTC', day)) / 60) || ' min', ' and ' ORDER BY day)
-            FROM unnest('{2025-01-01Z, 2025-07-01Z}'::timestamptz[]) day)) COLLATE "default"
-    FROM pg_attrdef d JOIN pg_attribute a ON a.attrelid = d.adrelid AND a.attnum = d.adnum
-    WHERE d.adrelid = ANY (p_tables) AND CASE WHEN a.atttypid IN ('timestamp'::regtype, 'time'::regtype) THEN
-        pg_get_expr(d.adbin, d.adrelid) ~* '(now|_timestamp)\(\)|(current_|local)time' AND pg_get_expr(d.adbin, d.adrelid) !~* 'at time zone|timezone\('
-        AND NOT foreshard_tables.is_ignored(d.adrelid, a.attname) END;
 END
 $$;

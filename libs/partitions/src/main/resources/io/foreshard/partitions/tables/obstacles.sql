@@ -1,21 +1,18 @@
 -- What keeps the rows of a group from moving safely, each with its way out. This one query reads only the catalog. It runs for `tables check`, before
 -- anything is installed, and as the function foreshard_tables.obstacles in every move and every deletion.
 -- Its parameter is a JSON object. tables: as for foreshard_tables.install(); key, stay and shared: as in the configuration; mover: the role that migrations use;
--- may_silence: whether that role may set session_replication_role; patterns: those of stay, for LIKE; known: the unlisted tables that the first
--- installation has found, or null before it; is_strict: strict in the configuration.
+-- may_silence: whether that role may set session_replication_role; patterns: those of stay, for LIKE.
 -- The effect of a finding is one of these:
---   ALL      nothing moves, and no old copy is deleted
---   MOVES    nothing moves
---   UNLISTED as MOVES, and no customer is erased
---   RECORDED the first installation adds the subject to known
---   WARNING  nothing is refused, and the check warns
---   GRANT    as ALL, but the current user can run the remedy, and the installation does
---   UPDATE   a move cannot update rows of the subject, which only the copy of a large customer may need
---   SILENCE  moves have to switch off the application's triggers and rules, and may
+--   ALL       nothing moves, and no old copy is deleted
+--   MOVES     nothing moves
+--   UNLISTED  as MOVES, and no customer is erased
+--   UNDECIDED as UNLISTED, but nothing ties the subject to the group, so customers without rows still sign up
+--   GRANT     as ALL, but the current user can run the remedy, and the installation does
+--   UPDATE    a move cannot update rows of the subject, which only the copy of a large customer may need
+--   SILENCE   moves have to switch off the application's triggers and rules, and may
 WITH RECURSIVE parameter AS (
     SELECT p.*, (SELECT oid FROM pg_roles WHERE rolname = p.mover) AS mover_id
-    FROM jsonb_to_record($1) AS p (tables jsonb, key text, stay text[], shared text[], mover text, may_silence boolean,
-        patterns text[], known text[], is_strict boolean)
+    FROM jsonb_to_record($1) AS p (tables jsonb, key text, stay text[], shared text[], mover text, may_silence boolean, patterns text[])
 ), given AS (
     SELECT t.name AS written, to_regclass(t.name) AS id, t.key, to_regclass(t.through) AS parent
     FROM parameter, ROWS FROM (jsonb_to_recordset(tables) AS (name text, key text, through text)) t
@@ -45,13 +42,12 @@ WITH RECURSIVE parameter AS (
     WHERE conrelid IN (SELECT id FROM receiving) OR confrelid IN (SELECT id FROM part)
 ), unlisted AS (
     -- The application's tables that are in no list and do not reference the group. A column named id says nothing about customers.
-    -- A role named foreshard creates its tables in our schema unless it names another one. No installation records these strays as known.
+    -- A role named foreshard creates its tables in our schema unless it names another one.
     SELECT c.oid::regclass AS id, c.relname, n.nspname, p.key <> 'id' AND c.relnamespace IN (SELECT relnamespace FROM member)
-        AND EXISTS (SELECT FROM pg_attribute a WHERE a.attrelid = c.oid AND a.attname = p.key::name) AS has_key, is_stray
-    FROM parameter p, pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace,
-        LATERAL (SELECT n.nspname = 'foreshard' AND c.relnamespace NOT IN (SELECT relnamespace FROM member)) s (is_stray)
+        AND EXISTS (SELECT FROM pg_attribute a WHERE a.attrelid = c.oid AND a.attname = p.key::name) AS has_key
+    FROM parameter p, pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace
     WHERE c.oid >= 16384 AND c.relkind IN ('r', 'p') AND NOT c.relispartition AND n.nspname !~ '^(pg_|(information_schema|foreshard_tables)$)'
-        AND NOT (is_stray AND c.relname IN ('schema_version', 'partition', 'item', 'operation', 'change_log', 'change_log_floor', 'customer_owner'))
+        AND NOT (n.nspname = 'foreshard' AND c.relname IN ('schema_version', 'partition', 'item', 'operation', 'change_log', 'change_log_floor', 'customer_owner'))
         AND c.oid NOT IN (SELECT id FROM receiving UNION ALL SELECT id FROM staying UNION ALL SELECT child FROM reference)
         AND NOT EXISTS (SELECT FROM pg_trigger t WHERE t.tgrelid = c.oid AND t.tgname = 'zz_foreshard_row')
 ), link AS (
@@ -60,6 +56,28 @@ WITH RECURSIVE parameter AS (
         SELECT conkey, conpfeqop, count(*) OVER (PARTITION BY cardinality(conkey)) AS links FROM reference
         WHERE conrelid = m.id AND confrelid = m.parent ORDER BY cardinality(conkey) LIMIT 1) f ON true
     WHERE m.parent IS NOT NULL
+), column_pair AS (
+    -- The columns that the foreign keys compare, with their types and the types below their domains.
+    SELECT f.child, f.parent, f.conrelid, f.confrelid, f.conkey, k.operator, c.attname, c.attcollation AS own_collation, p.attcollation AS parent_collation,
+        format_type(p.atttypid, p.atttypmod) AS parent_declaration, c.atttypid::regtype AS own_type, p.atttypid::regtype AS parent_type
+    FROM reference f, unnest(f.conkey, f.confkey, f.conpfeqop) k (number, parent_number, operator), pg_attribute c, pg_attribute p
+    WHERE (c.attrelid, c.attnum, p.attrelid, p.attnum) = (f.conrelid, k.number, f.confrelid, k.parent_number)
+    UNION ALL
+    SELECT child, parent, conrelid, confrelid, conkey, operator, attname, own_collation, parent_collation, parent_declaration,
+        coalesce(nullif(c.typbasetype, 0), c.oid)::regtype, coalesce(nullif(p.typbasetype, 0), p.oid)::regtype
+    FROM column_pair JOIN pg_type c ON c.oid = own_type JOIN pg_type p ON p.oid = parent_type WHERE 'd' IN (c.typtype, p.typtype)
+), comparison AS (
+    -- is_plain: the = that finds rows by their parents means the key's own operator, with the same casts.
+    SELECT k.*, o.oprname = '=' AS is_equality, (conrelid, confrelid, conkey) IN (SELECT id::oid, parent::oid, conkey FROM link) AS is_link,
+        EXISTS (SELECT FROM pg_proc WHERE provolatile <> 'i'
+            AND oid IN (o.oprcode::oid, (SELECT castfunc FROM pg_cast WHERE castsource = own_type AND casttarget = o.oprright))) AS needs_setting,
+        CASE WHEN own_type = parent_type
+            THEN o.oprleft = CASE own_type WHEN 'varchar'::regtype THEN 'text' WHEN 'cidr'::regtype THEN 'inet' ELSE own_type END OR l.typtype = 'p'
+            WHEN parent_type = 'varchar'::regtype THEN o.oprleft = 'text'::regtype AND own_type = 'text'::regtype
+            ELSE o.oprleft = parent_type AND (o.oprright = own_type OR parent_type IN ('text'::regtype, 'numeric'::regtype)
+                OR (own_type, parent_type) = ('varchar'::regtype, 'bpchar'::regtype)) END AS is_plain
+    FROM column_pair k JOIN pg_operator o ON o.oid = k.operator JOIN pg_type l ON l.oid = o.oprleft
+    WHERE NOT EXISTS (SELECT FROM pg_type WHERE oid IN (own_type::oid, parent_type::oid) AND typtype = 'd')
 ), deciding AS (
     -- The columns that decide to which customer a row belongs.
     SELECT k.id, a.attnum, a.attname, a.attgenerated FROM (SELECT id, key_number FROM member UNION ALL SELECT id, unnest(conkey) FROM link) k (id, number)
@@ -177,6 +195,20 @@ UNION ALL
         format('give %s a column that holds the customer, and list it without through:', id)
     FROM link WHERE cardinality(conkey) > 1 AND EXISTS (SELECT FROM pg_operator WHERE oid = ANY (conpfeqop) AND oprnamespace <> 'pg_catalog'::regnamespace)
 UNION ALL
+    SELECT 'ALL', child, format('the foreign key from %s (%I) to %s %s, so a move would not find the rows that it finds', child, attname, parent, o.problem), o.remedy
+    FROM comparison, format('ALTER TABLE %s ALTER COLUMN %I TYPE %s', child, attname, parent_declaration) retyping,
+        format('give %s a column that holds the customer, and list it without through:', child) keying, LATERAL (
+        SELECT format('compares %s with %s by a setting of the session', own_type, parent_type), retyping || ';' WHERE needs_setting
+        UNION ALL
+        -- 100 is the default collation, which gives way to any other.
+        SELECT 'compares two collations', format('%s COLLATE %s;', retyping, parent_collation::regcollation)
+        FROM pg_collation c WHERE c.oid = own_collation AND c.oid NOT IN (100, parent_collation) AND parent_collation <> 0
+            AND (parent_collation <> 100 OR NOT c.collisdeterministic)
+        UNION ALL
+        SELECT format('compares %s with %s otherwise than = does', own_type, parent_type),
+            CASE WHEN own_type = parent_type THEN keying ELSE format('%s; or %s', retyping, keying) END
+        WHERE is_link AND NOT needs_setting AND NOT (is_equality AND is_plain)) o (problem, remedy)
+UNION ALL
     SELECT 'MOVES', l.parent, format('%s has no unique index on (%s), which keeps a row of %s with its customer', l.parent, c.names,
             string_agg(l.id::text, ' or ' ORDER BY l.id::text)),
         format('CREATE UNIQUE INDEX CONCURRENTLY ON %s (%s);', l.parent, c.names)
@@ -219,12 +251,10 @@ UNION ALL
         format('add %s to tables:, or to stay: if its rows are not to move; then run foreshard tables install', id)
     FROM parameter, unlisted WHERE has_key
     UNION ALL
-    SELECT CASE WHEN is_stray AND (is_strict IS NOT TRUE OR known IS NULL) THEN 'WARNING' WHEN known IS NULL THEN 'RECORDED' ELSE 'UNLISTED' END, id,
-        format('table %s is %s and in no list of the group, so it may hold rows of customers that would stay behind', id,
-            CASE WHEN is_stray THEN 'in the schema foreshard' ELSE 'new' END),
+    SELECT 'UNDECIDED', id, format('table %s is in no list of the group, so it may hold rows of customers that would stay behind', id),
         'add it to tables:, shared: or stay:, and run foreshard tables install'
     FROM parameter, unlisted
-    WHERE NOT has_key AND (format('%I.%I', nspname, relname) = ANY (known) OR relname LIKE ANY (patterns) OR nspname || '.' || relname LIKE ANY (patterns)) IS NOT TRUE
+    WHERE NOT has_key AND (relname LIKE ANY (patterns) OR nspname || '.' || relname LIKE ANY (patterns)) IS NOT TRUE
         AND NOT EXISTS (SELECT FROM pg_inherits WHERE inhrelid = id)
         AND NOT EXISTS (SELECT FROM pg_depend WHERE classid = 'pg_class'::regclass AND objid = id AND deptype = 'e')
     UNION ALL

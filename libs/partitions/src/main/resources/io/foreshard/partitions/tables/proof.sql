@@ -91,7 +91,7 @@ $$;
 
 -- Refuses unless the tables are safe as they are now, and keeps them so: until the transaction ends, nobody can give them a trigger, a rule, a policy,
 -- a column or a foreign key. Returns the findings that refuse nothing. p_deletes: the caller only deletes an old copy.
--- p_is_empty: the customer has no rows, as at a sign-up, so none can stay behind in a new table.
+-- p_is_empty: the customer has no rows, as at a sign-up, so none can stay behind in an unlisted table.
 CREATE OR REPLACE FUNCTION foreshard_tables.require_safe(p_group text, p_deletes boolean, p_is_empty boolean) RETURNS jsonb LANGUAGE plpgsql AS $$
 DECLARE
     v_unlocked text;
@@ -105,12 +105,13 @@ BEGIN
     EXCEPTION WHEN syntax_error_or_access_rule_violation OR invalid_schema_name THEN
         v_unlocked := SQLERRM; -- the checks below have a better explanation
     END;
-    SELECT array_agg(o.problem || '; ' || o.remedy) FILTER (WHERE o.effect IN ('ALL', 'GRANT') OR o.effect IN ('MOVES', 'UNLISTED') AND NOT p_deletes),
+    SELECT array_agg(o.problem || '; ' || o.remedy) FILTER (WHERE o.effect IN ('ALL', 'GRANT')
+            OR NOT p_deletes AND (o.effect IN ('MOVES', 'UNLISTED') OR o.effect = 'UNDECIDED' AND NOT p_is_empty)),
         coalesce(jsonb_agg(o) FILTER (WHERE o.effect IN ('UPDATE', 'SILENCE')), '[]')
     INTO v_obstacles, v_others
-    FROM foreshard_tables.obstacles(foreshard_tables.installed(p_group) || CASE WHEN p_is_empty THEN '{"known": null}' ELSE '{}' END::jsonb) o;
+    FROM foreshard_tables.obstacles(foreshard_tables.installed(p_group)) o;
     PERFORM foreshard_tables.refuse(coalesce(
-        v_obstacles[1] || coalesce(' (foreshard tables check shows ' || nullif(cardinality(v_obstacles) - 1, 0) || ' more)', ''),
+        v_obstacles[1] || coalesce(' (foreshard tables check shows ' || nullif(cardinality(v_obstacles) - 1, 0)::text || ' more)', ''),
         foreshard_tables.fence_fault(p_group) || '; run foreshard tables install', v_unlocked));
     PERFORM foreshard_tables.fix_settings();
     RETURN v_others;
@@ -157,13 +158,32 @@ $$;
 CREATE OR REPLACE FUNCTION foreshard_tables.require_definition(p_group text, p_source jsonb) RETURNS void LANGUAGE plpgsql AS $$
 BEGIN
     PERFORM foreshard_tables.refuse('the two partitions differ: '
-        || string_agg(difference, ', and ') || '; finish the schema change in all partitions, and run foreshard tables install if it changed the group'
-        || CASE WHEN bool_or(difference ~ 'gets the local time') THEN '; give both the same zone with ALTER DATABASE … SET timezone' ELSE '' END
-        || CASE WHEN bool_or(difference ~ 'records \d+ schema migrations') THEN '; list a history that differs for good under ignore:' ELSE '' END)
-    FROM (SELECT coalesce(here || ' only at the target', there || ' only at the source')
-        FROM jsonb_array_elements_text(foreshard_tables.definition(p_group)) here FULL JOIN jsonb_array_elements_text(p_source) there ON here = there
-        WHERE here IS NULL OR there IS NULL ORDER BY 1 LIMIT 3) d (difference);
+        || string_agg(fact || CASE WHEN is_here THEN ' only at the target' ELSE ' only at the source' END || coalesce(' [' || name || ']', ''), ', and ')
+        || '; finish the schema change in all partitions, and run foreshard tables install if it changed the group'
+        || CASE WHEN bool_or(fact ~ 'zone with the offsets') THEN '; give both the same zone with ALTER DATABASE … SET timezone' ELSE '' END
+        || CASE WHEN bool_or(fact ~ 'records \d+ schema migrations') THEN '; list a history that differs for good under ignore:' ELSE '' END
+        || CASE WHEN count(name) > 0 THEN '; if a difference is intended, list the name in its brackets under ignore:' ELSE '' END)
+    FROM (SELECT * FROM (
+            WITH stated (fact, name, part, is_here) AS (
+                SELECT f ->> 0, f ->> 1, f ->> 2, is_here
+                FROM (VALUES (foreshard_tables.definition(p_group), true), (p_source, false)) d (facts, is_here), jsonb_array_elements(facts) f)
+            SELECT fact, min(name), bool_and(is_here) FROM stated
+            -- A partitioned table may have other partitions in each database.
+            WHERE part IS NULL OR part IN (SELECT part FROM stated GROUP BY part HAVING bool_and(is_here) <> bool_or(is_here))
+            GROUP BY fact HAVING bool_and(is_here) = bool_or(is_here)) d (fact, name, is_here)
+        -- ignore: may leave out the schema.
+        WHERE NOT EXISTS (SELECT FROM foreshard_tables.group_options
+            WHERE table_group = p_group AND options -> 'ignore' ?| ARRAY[name, substr(name, strpos(name, '.') + 1)])
+        ORDER BY name NULLS FIRST, fact LIMIT 3) d;
 END
+$$;
+
+-- What follows FROM in a query for the selected rows p of a table and the rows c that reference them. It ends with a condition. Without an index, its users
+-- turn nested loops off: a join by hash then reads the table once, whatever the statistics say.
+CREATE OR REPLACE FUNCTION foreshard_tables.referencing(p_parent text, p_condition text, p_child text, p_matches text, p_is_indexed boolean) RETURNS text
+LANGUAGE sql STABLE AS $$
+    SELECT format('(SELECT * FROM %s t WHERE %s OFFSET 0) p, '
+        || CASE WHEN p_is_indexed THEN 'LATERAL (SELECT * FROM %s c WHERE %s OFFSET 0) c WHERE true' ELSE '%s c WHERE %s' END, p_parent, p_condition, p_child, p_matches)
 $$;
 
 -- Describes a row c of p_children that references one of the selected rows p, and of which exactly one is the customer's. The result is null if there is none.
@@ -177,12 +197,9 @@ BEGIN
     FOR f IN SELECT * FROM foreshard_tables.foreign_keys(p_group) WHERE crosses AND child = ANY (p_children) AND p_selection ? parent ORDER BY child LOOP
         v_query := format($q$
             SELECT (SELECT ROW(%1$s)::text FROM (SELECT c.*) k) AS value, %2$s AS customer
-            FROM (SELECT * FROM %4$s t WHERE %5$s OFFSET 0) p, $q$
-            || CASE WHEN f.is_indexed THEN 'LATERAL (SELECT * FROM %6$s c WHERE %7$s OFFSET 0) c WHERE ' ELSE '%6$s c WHERE %7$s AND ' END
-            || '(%2$s IS NOT DISTINCT FROM $1) <> (%3$s IS NOT DISTINCT FROM $1) OFFSET 0',
+            FROM %4$s AND (%2$s IS NOT DISTINCT FROM $1) <> (%3$s IS NOT DISTINCT FROM $1) OFFSET 0$q$,
             f.child_columns, foreshard_tables.customer_of(p_group, f.child, 'c'), foreshard_tables.customer_of(p_group, f.parent, 'p'),
-            f.parent, p_selection ->> f.parent, f.child, f.matches);
-        -- Without an index, a join by hash reads the table once, whatever the statistics say.
+            foreshard_tables.referencing(f.parent, p_selection ->> f.parent, f.child, f.matches, f.is_indexed));
         PERFORM set_config('enable_nestloop', f.is_indexed::text, true);
         EXECUTE v_query INTO v_found USING p_customer;
         PERFORM set_config('enable_nestloop', 'on', true);
@@ -227,6 +244,30 @@ BEGIN
             PERFORM foreshard_tables.refuse(format('%s references the group, and not all of its rows can be read (%s); GRANT SELECT ON %1$s TO %3$I; '
                 'with row-level security also ALTER ROLE %3$I BYPASSRLS;', v_child, SQLERRM, current_user));
         END;
+    END LOOP;
+END
+$$;
+
+-- Refuses unless the selection of a whole customer has as many rows of each table with through: as its foreign key ties to the selected parents. Source and
+-- target select in the same way, so their checksums would agree on a row that both miss.
+CREATE OR REPLACE FUNCTION foreshard_tables.require_complete(p_group text, p_selection jsonb) RETURNS void LANGUAGE plpgsql STABLE AS $$
+DECLARE
+    f record;
+    v_found record;
+BEGIN
+    IF NOT EXISTS (SELECT FROM foreshard_tables.member WHERE table_group = p_group AND p_selection ? parent) THEN
+        RETURN;
+    END IF;
+    FOR f IN SELECT k.* FROM foreshard_tables.foreign_keys(p_group) k JOIN foreshard_tables.member m ON (m.name, m.parent) = (k.child, k.parent)
+        WHERE m.table_group = p_group AND p_selection ? m.parent
+            AND k.child_columns = (SELECT string_agg(quote_ident(name), ', ' ORDER BY name COLLATE "C") FROM unnest(m.link_columns) name)
+    LOOP
+        PERFORM set_config('enable_nestloop', f.is_indexed::text, true);
+        EXECUTE format('SELECT count(*) AS tied, (SELECT count(*) FROM %s t WHERE %s) AS selected FROM %s', f.child, coalesce(p_selection ->> f.child, 'false'),
+            foreshard_tables.referencing(f.parent, p_selection ->> f.parent, f.child, f.matches, f.is_indexed)) INTO v_found;
+        PERFORM set_config('enable_nestloop', 'on', true);
+        PERFORM foreshard_tables.refuse(format('the foreign key %s ties %s rows of %s to the customer, and the move would take %s; give that table a column that '
+            'holds the customer, and list it without through:', f.name, v_found.tied, f.child, v_found.selected)) WHERE v_found.tied <> v_found.selected;
     END LOOP;
 END
 $$;

@@ -202,7 +202,7 @@ BEGIN
         RETURN NULL;
     END IF;
     v_selection := v_selection - ARRAY(SELECT name FROM jsonb_object_keys(v_selection) name WHERE NOT v_rows ? name);
-    PERFORM foreshard_tables.require_unreferenced(p_group, p_customer, v_selection);
+    PERFORM foreshard_tables.require_complete(p_group, v_selection), foreshard_tables.require_unreferenced(p_group, p_customer, v_selection);
     RETURN foreshard_tables.evidence(p_group, p_customer, v_selection)
         || jsonb_build_object('definition', foreshard_tables.definition(p_group), 'sequences', foreshard_tables.sequences(p_group), 'rows', v_rows);
 END

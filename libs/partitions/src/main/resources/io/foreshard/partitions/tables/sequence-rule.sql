@@ -5,7 +5,7 @@
 -- verdict     RANGES: each counts in numbers of its own. REMAINDERS: they count through the same numbers and never meet.
 --             DOUBTFUL: the remainders differ, which does not help if the application takes a block of ids for each number. OVERLAP: nothing parts them.
 --             UNPROVEN_RANGES: the starts declare ranges, and one stands outside its own but away from the other. It may have been set there on purpose.
---             UNKNOWN: one cannot be read, and what is known of it shows no overlap. Commands leave such sequences out of the parameter.
+--             UNKNOWN: one cannot be read. Commands leave such sequences out of the parameter.
 -- block_use   whether the application takes such blocks: UNLIKELY, POSSIBLE or LIKELY. 16 is Foreshard's own step, and 50 is the default of JPA.
 -- is_copy     whether the sequence here stands unused where the other one began, as it does after a dump of the schema.
 -- follows     whether a move advances the sequence here to the position there.
@@ -15,7 +15,7 @@ WITH side AS (
         numrange(CASE WHEN s.increment > 0 THEN o.origin ELSE s.min END, CASE WHEN s.increment > 0 THEN s.max ELSE o.origin END, '[]') AS reach
     FROM jsonb_each($1) p, jsonb_each(p.value) e,
         jsonb_to_record(e.value) s (start numeric, increment numeric, min numeric, max numeric, last numeric, used boolean,
-            is_free boolean, is_unique boolean, was_advanced boolean, comment text, columns text[], is_readable boolean, has_position boolean),
+            is_free boolean, is_unique boolean, comment text, columns text[], is_readable boolean),
         LATERAL (SELECT greatest(s.min, least(s.max, s.last + s.increment * s.used::integer))) n (next),
         -- A sequence may have given any number between its origin and its position. START WITH does not move it, so a start counts only once it is reached.
         LATERAL (SELECT CASE WHEN (n.next - s.start) * s.increment >= 0 THEN s.start WHEN s.increment > 0 THEN s.min ELSE s.max END) o (origin)
@@ -29,11 +29,10 @@ WITH side AS (
     SELECT name, name FROM side WHERE coalesce(columns, '{}') = '{}'
 ), pair AS (
     SELECT a.name, b.name AS partner, (a.is_readable AND b.is_readable) IS NOT FALSE AS is_readable,
-        (a.has_position AND b.has_position) IS NOT FALSE AS has_positions, a.start = b.start AND a.increment = b.increment AND abs(a.increment) IN (1, 50) AS are_alike,
         (a.high < b.low OR b.high < a.low) AND (NOT a.reach && b.reach OR abs(a.origin - b.origin) >= 1e8) AS has_ranges,
         (a.last - b.last) % gcd(a.increment, b.increment) <> 0 AS has_remainders,
         concat(a.comment, b.comment) ILIKE '%one id per number%' OR abs(a.increment) IN (1, 16) AND abs(b.increment) IN (1, 16) AS gives_single_ids,
-        50 IN (a.increment, b.increment) AS has_jpa_step, a.is_free, a.was_advanced IS TRUE AS was_advanced,
+        50 IN (a.increment, b.increment) AS has_jpa_step, a.is_free,
         -- A separation shows even without its comment: it sets a sequence above 10,000 and gives out the lowest remainders. Users choose neighbouring starts.
         a.increment = b.increment AND (least(a.last, b.last) > 1e4 AND greatest(a.last % a.increment, b.last % b.increment) < 16
             OR abs(a.start - b.start) BETWEEN 1 AND abs(a.increment) - 1) AS looks_separated,
@@ -52,8 +51,7 @@ WITH side AS (
         WHEN has_jpa_step AND (NOT has_remainders OR is_free AND (is_far OR NOT looks_separated)) THEN 'LIKELY' ELSE 'POSSIBLE' END AS block_use
     FROM pair
 ), judged AS (
-    SELECT *, CASE WHEN NOT is_readable THEN
-                CASE WHEN (has_positions OR are_alike) AND NOT (has_ranges OR has_remainders OR is_far) THEN 'OVERLAP' ELSE 'UNKNOWN' END
+    SELECT *, CASE WHEN NOT is_readable THEN 'UNKNOWN'
             WHEN has_ranges THEN 'RANGES'
             WHEN has_remainders AND gives_single_ids AND NOT is_copy AND NOT is_copied THEN 'REMAINDERS'
             WHEN declares_ranges AND NOT is_near AND NOT lacks_restart THEN 'UNPROVEN_RANGES'
@@ -62,8 +60,7 @@ WITH side AS (
     FROM usage
 )
 SELECT name, partner, verdict, block_use, is_copy,
-    is_readable AND verdict NOT IN ('RANGES', 'UNPROVEN_RANGES') AND is_parallel
-        AND ((interleaves OR was_advanced AND has_remainders AND NOT declares_ranges) AND NOT is_copy OR may_repeat) AS follows,
+    is_readable AND verdict NOT IN ('RANGES', 'UNPROVEN_RANGES') AND is_parallel AND (interleaves AND NOT is_copy OR may_repeat) AS follows,
     CASE WHEN NOT is_behind THEN NULL WHEN has_ranges THEN edge WHEN verdict = 'UNPROVEN_RANGES' THEN halfway
         WHEN interleaves AND verdict <> 'DOUBTFUL' OR may_repeat AND NOT is_far THEN NULL ELSE halfway END::bigint AS boundary
 FROM judged

@@ -1,23 +1,18 @@
 -- A row keeps its id when it moves. If two partitions give out the same ids, inserts fail after the move, or the customer cannot return. Such a move is refused.
 
 -- The sequences of counters(), each with its definition and position, as a JSON object. is_free: it fills no column; is_unique: two partitions must not
--- give out the same number. was_advanced: step 6 has listed it as one that has followed other partitions, so the application may rely on that.
--- It runs with the rights of the tables' owner, since the partition's role has none on sequences.
+-- give out the same number. It runs with the rights of the tables' owner, since the partition's role has none on sequences.
 CREATE OR REPLACE FUNCTION foreshard_tables.sequences(p_group text) RETURNS jsonb
 LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
-    v_settings jsonb := foreshard_tables.settings(p_group);
     v_sequence record;
     v_position jsonb;
     v_all jsonb := '{}';
 BEGIN
-    FOR v_sequence IN SELECT * FROM foreshard_tables.sequence_definitions(v_settings) LOOP
+    FOR v_sequence IN SELECT * FROM foreshard_tables.sequence_definitions(foreshard_tables.settings(p_group)) LOOP
         EXECUTE v_sequence.position_query INTO v_position;
-        IF v_sequence.definition @> '{"is_free": true, "is_readable": true}' THEN
+        IF v_sequence.definition @> '{"is_free": true}' THEN
             v_sequence.definition := v_sequence.definition || '{"is_unique": true}';
-        END IF;
-        IF v_settings -> 'advanced' ? v_sequence.name AND v_settings -> 'is_strict' = 'false' THEN
-            v_sequence.definition := v_sequence.definition || '{"was_advanced": true}';
         END IF;
         v_all := v_all || jsonb_build_object(v_sequence.name, v_sequence.definition || v_position);
     END LOOP;
@@ -25,25 +20,7 @@ BEGIN
 END
 $$;
 
--- Refuses if a sequence fills a required column at the source, and here neither a default, a trigger nor a sequence of that name can.
-CREATE OR REPLACE FUNCTION foreshard_tables.require_filled_columns(p_group text, p_here jsonb, p_source jsonb) RETURNS void LANGUAGE plpgsql AS $$
-DECLARE
-    s record;
-BEGIN
-    FOR s IN SELECT key AS name, value -> 'defaults' AS columns FROM jsonb_each(p_source) WHERE value -> 'used' = 'true' AND NOT p_here ? key LOOP
-        PERFORM foreshard_tables.refuse(min(format('nothing fills %s at the target, as sequence %s does at the source, so inserts would fail after the move; '
-            'give the column the same default, and run foreshard tables sequences %s', c.name, s.name, p_group)))
-        FROM unnest(foreshard_tables.written_tables(p_group)) t (id) JOIN pg_attribute a ON a.attrelid = t.id,
-            format('%s.%I', foreshard_tables.qualified(t.id::text), a.attname) c (name)
-        WHERE s.columns ? c.name AND a.attnotnull AND NOT a.atthasdef AND a.attidentity = '' AND (SELECT typdefault IS NULL FROM pg_type WHERE oid = a.atttypid)
-            -- The bits of tgtype stand for BEFORE INSERT FOR EACH ROW.
-            AND NOT EXISTS (SELECT FROM pg_trigger WHERE tgrelid = t.id AND tgtype & 7 = 7 AND tgname !~ '^zz_foreshard');
-    END LOOP;
-END
-$$;
-
--- Refuses if a sequence here can give the same numbers as it does at the source, and one of them is in use. p_source is the result of sequences() there.
--- Only a strict group is refused for a doubt, because such sequences may be safe.
+-- Refuses if a sequence here may give the same numbers as it does at the source, and one of them is in use. p_source is the result of sequences() there.
 CREATE OR REPLACE FUNCTION foreshard_tables.require_separate_sequences(p_group text, p_source jsonb) RETURNS void LANGUAGE plpgsql AS $$
 DECLARE
     v_here jsonb;
@@ -52,18 +29,17 @@ BEGIN
         RETURN;
     END IF;
     v_here := foreshard_tables.sequences(p_group);
-    PERFORM foreshard_tables.require_filled_columns(p_group, v_here, p_source);
     PERFORM foreshard_tables.refuse(min(format(CASE r.verdict
         WHEN 'OVERLAP' THEN 'sequence %s gives the same numbers in both partitions, so inserts would fail after the move; run foreshard tables sequences %s%s'
+        WHEN 'UNKNOWN' THEN 'sequence %s cannot be read, so it may give the same numbers in both partitions; run foreshard tables sequences %s%s'
         WHEN 'UNPROVEN_RANGES' THEN 'sequence %s stands outside the range that its start declares; foreshard tables check %s shows what to do%s'
         ELSE 'sequence %s may give blocks of ids that overlap between the partitions; foreshard tables check %s shows what to do%s' END,
         r.name, p_group, CASE WHEN 'false' IN (v_here -> r.name -> 'is_readable', p_source -> r.partner -> 'is_readable')
-            THEN '; first give it to the tables'' owner with ALTER SEQUENCE … OWNER TO, or draw a number in each partition if you have restarted it elsewhere'
+            THEN '; first give it to the tables'' owner with ALTER SEQUENCE … OWNER TO, or grant that role SELECT on it'
             WHEN v_here -> r.name -> 'is_free' = 'true' THEN '; list it under stay: if the group does not use it' END)))
     FROM foreshard_tables.sequence_verdicts(jsonb_build_object('here', v_here, 'there', p_source)) r
     WHERE v_here -> r.name -> 'is_unique' = 'true' AND 'true' IN (v_here -> r.name -> 'used', p_source -> r.partner -> 'used')
-        AND (r.verdict = 'OVERLAP' OR r.verdict IN ('DOUBTFUL', 'UNPROVEN_RANGES')
-            AND EXISTS (SELECT FROM foreshard_tables.group_options WHERE table_group = p_group AND options @> '{"is_strict": true}'));
+        AND r.verdict NOT IN ('RANGES', 'REMAINDERS');
 END
 $$;
 

@@ -87,7 +87,7 @@ DECLARE
     v_selection jsonb := foreshard_tables.all_rows(p_group, p_customer);
 BEGIN
     PERFORM foreshard_tables.fix_settings();
-    PERFORM foreshard_tables.require_unreferenced(p_group, p_customer, v_selection);
+    PERFORM foreshard_tables.require_complete(p_group, v_selection), foreshard_tables.require_unreferenced(p_group, p_customer, v_selection);
     RETURN foreshard_tables.evidence(p_group, p_customer, v_selection);
 END
 $$;
@@ -222,7 +222,7 @@ BEGIN
         CASE WHEN v.assignments IS NULL THEN 'SELECT WHERE false' ELSE format(
             'UPDATE %2$s t SET %4$s FROM f%1$s f WHERE %3$s AND %5$s = %6$s AND %7$s <> f.foreshard_row AND (SELECT count(*) FROM d%1$s) >= 0 RETURNING 1',
             p_place, p_table, p_condition, v.assignments, v.new_id, v.old_id, v_format.texts) END,
-        foreshard_tables.insertion(p_table, 'TABLE f' || p_place),
+        foreshard_tables.insertion(p_table, 'TABLE f' || p_place::text),
         CASE WHEN v_id IS NOT NULL THEN format('AND NOT EXISTS (SELECT FROM %s t WHERE %s AND %s = %s)', p_table, p_condition, v.new_id, v.old_id) END);
 END
 $$;

@@ -19,21 +19,6 @@ WITH stale AS (
 )
 DELETE FROM foreshard_tables.unpacked_row WHERE (table_group, customer) IN (TABLE stale);
 
--- Only the options of release 0.4 lack is_strict. With each arrival, it has advanced all sequences whose remainders differ. An application that takes
--- blocks would have failed then, and the others may rely on growing ids. A sequence counts if it fills a column of the group or of a shared table, or none.
-UPDATE foreshard_tables.group_options o SET options = options || jsonb_build_object('advanced', ARRAY(
-    SELECT format('%s.%I', s.relnamespace::regnamespace, s.relname) FROM pg_class s WHERE s.relkind = 'S' AND (
-        SELECT bool_or(format('%s.%I', t.relnamespace::regnamespace, t.relname) IN (
-            SELECT name FROM foreshard_tables.member WHERE table_group = o.table_group
-            UNION ALL SELECT unnest(shared) FROM foreshard_tables.table_group WHERE name = o.table_group))
-        FROM pg_class t WHERE t.oid IN (
-            SELECT refobjid FROM pg_depend WHERE classid = 'pg_class'::regclass AND objid = s.oid AND deptype IN ('a', 'i')
-            UNION ALL
-            SELECT a.adrelid FROM pg_depend d JOIN pg_attrdef a ON a.oid = d.objid
-            WHERE d.refclassid = 'pg_class'::regclass AND d.refobjid = s.oid AND d.classid = 'pg_attrdef'::regclass)) IS NOT FALSE))
-WHERE options -> 'is_strict' IS NULL
-    AND EXISTS (SELECT FROM foreshard_tables.owner WHERE table_group = o.table_group AND arrived IS NOT NULL AND fence_claim > 0);
-
 -- A group that began with release 0.3 or an earlier one has kept the rules of that release. Nothing reads table_group.checks_sequences any more either, but
 -- the column stays, since a subscriber without it would stop.
 UPDATE foreshard_tables.group_options SET options = options - 'is_upgraded' - 'predates_meaning' WHERE options ?| '{is_upgraded, predates_meaning}';
@@ -46,7 +31,8 @@ BEGIN
     FOR v_function IN SELECT oid FROM pg_proc WHERE pronamespace = 'foreshard_tables'::regnamespace AND proname IN (
         'apply_changes', 'catch_up_on_departures', 'changes', 'columns_of', 'compared_history', 'compares_meaning', 'defaults_to_now', 'delete_batch',
         'delete_rows', 'guard_keyed', 'guard_through', 'insert_batch', 'install', 'is_lenient', 'is_owned', 'log_obstacle', 'look_up', 'pass',
-        'reference_checksum', 'require_columns', 'rows_of', 'selection', 'sequence_rule', 'tables_of', 'take_changes', 'take_rows', 'type_facts', 'upsert_batch')
+        'record_options', 'reference_checksum', 'require_columns', 'require_filled_columns', 'rows_of', 'selection', 'sequence_rule', 'tables_of', 'take_changes',
+        'take_rows', 'time_facts', 'type_facts', 'upsert_batch')
     LOOP
         EXECUTE format('DROP FUNCTION %s', v_function);
     END LOOP;

@@ -76,6 +76,24 @@ class GroupSuggestionIT {
     }
 
     @Test
+    void aPairOfATypeAndAnIdHasToBeDecided() throws SQLException {
+        regions.run(B, """
+                CREATE TABLE texts (record_type text, record_id int); CREATE TABLE likes ("targetType" text, "targetId" int);
+                CREATE TABLE remarks (content_type_id int, object_pk text); CREATE TABLE kinds (id int, type text, file_type text)""");
+        try {
+            List<Entry<String>> stay = suggest("teams", Optional.empty()).stay();
+            assertEquals(List.of("likes", "links", "remarks", "texts"), tables(stay));
+            assertEquals(
+                    List.of(
+                            "It seems to reference rows of any table by record_type and record_id. If some belong to customers,"
+                                    + " give it the column team_id, and run this command again."),
+                    stay.get(3).doubts());
+        } finally {
+            regions.run(B, "DROP TABLE texts, likes, remarks, kinds");
+        }
+    }
+
+    @Test
     void everyTableGetsItsPlaceAndWhatIsUncertainIsSaid() throws SQLException {
         regions.asSuperuser(B, "CREATE TABLE foreshard.imports (name text)");
         GroupSuggestion suggestion = suggest("teams", Optional.empty());
@@ -103,8 +121,10 @@ class GroupSuggestionIT {
     @Test
     void theSuggestedGroupMovesACustomer() throws SQLException {
         GroupSuggestion found = suggest("public.teams", Optional.of("id"));
+        List<String> stay = Stream.concat(tables(found.stay()).stream(), found.unrelated().stream())
+                .toList();
         TableGroupConfiguration group = new TableGroupConfiguration(
-                TwoRegions.GROUP, found.key(), tables(found.tables()), tables(found.stay()), tables(found.shared()));
+                TwoRegions.GROUP, found.key(), tables(found.tables()), stay, tables(found.shared()));
         assertEquals(
                 List.of(), regions.check(group).stream().filter(Finding::blocks).toList());
         regions.run(A, """

@@ -46,7 +46,7 @@ import org.postgresql.PGConnection;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class NeighboursIT {
 
-    private static final TableGroupConfiguration GROUP = SchemaCase.group("owner_id posts marks>posts");
+    private static final TableGroupConfiguration GROUP = SchemaCase.group("owner_id posts marks>posts -plans");
     private static final String TABLES = """
             CREATE TABLE posts (owner_id int NOT NULL, id int PRIMARY KEY, quotes int REFERENCES posts ON DELETE CASCADE, UNIQUE (id, owner_id));
             CREATE TABLE marks (post int PRIMARY KEY REFERENCES posts)""";

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The recipe of {@code docs/guides/table-regions.md}, from a partition that has a fence, separated sequences and customers. */
 class NewRegionIT {
 
-    private static final TableGroupConfiguration GROUP = SchemaCase.group("owner_id notes +icons");
+    private static final TableGroupConfiguration GROUP = SchemaCase.group("owner_id notes +icons -plans");
 
     /** The first notes are from before the sequence was separated, and note 900000 has come from a partition that is gone. */
     private static final String RUNNING = """
@@ -30,7 +30,7 @@ class NewRegionIT {
             CREATE TABLE notes (id serial PRIMARY KEY, owner_id int NOT NULL, plan int REFERENCES plans, icon int REFERENCES icons);
             INSERT INTO plans VALUES (1); INSERT INTO icons DEFAULT VALUES;
             INSERT INTO notes (owner_id, plan, icon) SELECT 1, 1, 1 FROM generate_series(1, 40); INSERT INTO notes VALUES (900000, 1);
-            ALTER SEQUENCE notes_id_seq INCREMENT BY 8; SELECT setval('notes_id_seq', 10000)""";
+            ALTER SEQUENCE notes_id_seq INCREMENT BY 8; COMMENT ON SEQUENCE notes_id_seq IS 'one id per number'; SELECT setval('notes_id_seq', 10000)""";
 
     @Test
     void aRegionMadeFromDumpsTakesCustomersAndGivesNumbersOfItsOwn(@TempDir Path folder) throws SQLException {

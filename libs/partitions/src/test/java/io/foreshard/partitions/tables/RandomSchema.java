@@ -4,7 +4,9 @@ import io.foreshard.configuration.GroupedTable;
 import io.foreshard.configuration.TableGroupConfiguration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
@@ -29,8 +31,31 @@ final class RandomSchema {
                 BEGIN UPDATE t0 SET v = v + 1 WHERE id % 10 = NEW.id % 10 AND owner::text = (NEW.id % 10)::text; RETURN NULL; END $$;
             """;
 
-    /** @param parent negative for a table that holds the customer */
-    private record Table(int number, int parent, boolean partitioned) {
+    private static final List<String> DRIFTS = List.of(
+            "ALTER TABLE %s ADD CHECK (v >= 0)",
+            "CREATE UNIQUE INDEX ON %s (id, v)",
+            "ALTER TABLE %s ALTER v SET DEFAULT 1",
+            "ALTER TABLE %s ALTER v DROP NOT NULL",
+            "CREATE POLICY drift ON %s USING (v >= 0)",
+            "CREATE TRIGGER drift BEFORE UPDATE ON %s FOR EACH ROW EXECUTE FUNCTION stamp()");
+
+    /** The type of a table's column {@code code}, that of the references to it, and the blanks with which those are written. */
+    private record Link(String codeType, String referenceType, String padding) {}
+
+    /** For the last, {@code =} does not find what the foreign key finds. */
+    private static final List<Link> LINKS = List.of(
+            new Link("numeric", "smallint", ""),
+            new Link("bigint", "int", ""),
+            new Link("varchar(9)", "text", ""),
+            new Link("char(9)", "varchar(9)", " "),
+            new Link("text", "char(9)", " "),
+            new Link("char(9)", "text", " "));
+
+    /**
+     * @param parent negative for a table that holds the customer
+     * @param link how the tables that belong to a customer through this one reference it, unless that is by {@code id}
+     */
+    private record Table(int number, int parent, boolean partitioned, Optional<Link> link) {
         String name() {
             return "t" + number;
         }
@@ -59,24 +84,41 @@ final class RandomSchema {
     }
 
     private void addTable(int number, String keyType) {
-        Table table = number > 0 && chance(40)
-                ? new Table(number, oneOf(tables).number(), false)
-                : new Table(number, -1, chance(25));
+        int parent = number > 0 && chance(40) ? oneOf(tables).number() : -1;
+        boolean partitioned = parent < 0 && chance(25);
+        Table table = new Table(
+                number, parent, partitioned, !partitioned && chance(60) ? Optional.of(oneOf(LINKS)) : Optional.empty());
         tables.add(table);
         String owner = table.parent() < 0
                 ? "owner " + keyType + ", UNIQUE (owner, id)"
-                : "parent int REFERENCES t" + table.parent() + " (id) ON DELETE "
-                        + oneOf(List.of("NO ACTION", "CASCADE")) + ", UNIQUE (parent, id)";
+                : "parent " + referenceTo(tables.get(parent)) + " ON DELETE " + oneOf(List.of("NO ACTION", "CASCADE"))
+                        + ", UNIQUE (parent, id)";
         definition.append("CREATE TABLE %s (id int %s, v int NOT NULL DEFAULT 0, s int REFERENCES shared, %s) %s;\n"
                 .formatted(
                         table.name(),
                         chance(85) ? "PRIMARY KEY" : "NOT NULL UNIQUE",
-                        owner,
+                        table.link()
+                                        .map(link -> "code " + link.codeType() + " UNIQUE, ")
+                                        .orElse("code int, ")
+                                + owner,
                         table.partitioned() ? "PARTITION BY HASH (id)" : ""));
         for (int part = 0; table.partitioned() && part < 2; part++) {
             definition.append("CREATE TABLE %1$s_%2$s PARTITION OF %1$s FOR VALUES WITH (MODULUS 2, REMAINDER %2$s);\n"
                     .formatted(table.name(), part));
         }
+    }
+
+    private static String referenceTo(Table parent) {
+        return parent.link()
+                .map(link -> link.referenceType() + " REFERENCES " + parent.name() + " (code)")
+                .orElse("int REFERENCES " + parent.name() + " (id)");
+    }
+
+    /** An expression for a reference to the customer's first or last row in the table's parent. */
+    private String parentOf(Table table, String extreme, int customer) {
+        String padding = tables.get(table.parent()).link().map(Link::padding).orElse("");
+        return "(SELECT %s(id) FROM t%s WHERE id %% 10 = %s)".formatted(extreme, table.parent(), customer)
+                + (padding.isEmpty() ? "" : " || '" + padding + "'");
     }
 
     /** Between any two tables, so there are cycles and self references. */
@@ -110,7 +152,28 @@ final class RandomSchema {
                 tables.stream()
                         .map(table ->
                                 new GroupedTable(table.name(), null, table.parent() < 0 ? null : "t" + table.parent()))
-                        .toList());
+                        .toList(),
+                List.of("shared", "audit"),
+                List.of());
+    }
+
+    /** A query for the ids of a customer's rows. It compares references as numbers, so it depends on no foreign key's operator. */
+    String idsOf(int customer) {
+        return tables.stream()
+                .map(table -> idsOf(table, customer))
+                .collect(Collectors.joining(" UNION ", "SELECT array_agg(id ORDER BY id) FROM (", ") r"));
+    }
+
+    private String idsOf(Table table, int customer) {
+        return "SELECT id FROM " + table.name()
+                + (table.parent() < 0
+                        ? " WHERE owner::text = '" + customer + "'"
+                        : " WHERE parent::text::numeric IN (" + idsOf(tables.get(table.parent()), customer) + ")");
+    }
+
+    /** A rule that all rows meet, for one partition alone. */
+    String drift() {
+        return oneOf(DRIFTS).replace("%s", oneOf(tables).name());
     }
 
     String rows() {
@@ -145,8 +208,7 @@ final class RandomSchema {
         return switch (random.nextInt(table.parent() < 0 ? 5 : 7)) {
             case 0, 1 -> insert(table, customer);
             case 5, 6 ->
-                "UPDATE %s SET parent = (SELECT max(id) FROM t%s WHERE id %% 10 = %s) WHERE %s"
-                        .formatted(table.name(), table.parent(), customer, oneRow);
+                "UPDATE %s SET parent = %s WHERE %s".formatted(table.name(), parentOf(table, "max", customer), oneRow);
             case 2 -> "UPDATE " + table.name() + " SET v = v + 10 WHERE " + oneRow;
             case 3 -> refer(oneOf(references), customer, customer);
             default ->
@@ -188,10 +250,8 @@ final class RandomSchema {
     }
 
     private String insert(Table table, int customer) {
-        String owner = table.parent() < 0
-                ? "'" + customer + "'"
-                : "(SELECT min(id) FROM t%s WHERE id %% 10 = %s)".formatted(table.parent(), customer);
-        return "INSERT INTO %s (id, s, %s) VALUES (%s, %s, %s);\n"
+        String owner = table.parent() < 0 ? "'" + customer + "'" : parentOf(table, "min", customer);
+        return "INSERT INTO %s (id, code, s, %s) VALUES (%3$s, %3$s, %4$s, %5$s);\n"
                 .formatted(
                         table.name(),
                         table.parent() < 0 ? "owner" : "parent",

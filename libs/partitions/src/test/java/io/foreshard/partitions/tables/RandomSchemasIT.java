@@ -20,13 +20,15 @@ import org.junit.jupiter.api.Test;
 
 /**
  * The property of every move, on generated schemas with changes before, during and after it: the rows of all tables in both databases, taken together,
- * change only by what the application writes. {@code -Dforeshard.seeds=N} tries more schemas, beginning with {@code -Dforeshard.firstSeed}.
+ * change only by what the application writes, all of the customer's arrive, and none goes to other rules.
+ * {@code -Dforeshard.seeds=N} tries more schemas, beginning with {@code -Dforeshard.firstSeed}.
  */
 class RandomSchemasIT {
 
-    private static final int SEEDS = Integer.getInteger("foreshard.seeds", 30);
+    private static final int SEEDS = Integer.getInteger("foreshard.seeds", 36);
     private static final int FIRST_SEED = Integer.getInteger("foreshard.firstSeed", 1);
     private static final int MOVES_PER_SCHEMA = 4;
+    private static final int DRIFT_PERCENT = 15;
 
     /** A refusal has to come from a proof or from a constraint, and not from a statement that does not work. */
     private static final String EXPLAINED = "(?s).*( refuses: | violates ).*";
@@ -82,6 +84,11 @@ class RandomSchemasIT {
                 regions.run(id, sql);
             }
             regions.install(schema.group());
+            if (random.nextInt(100) < DRIFT_PERCENT) {
+                attempt(BOTH.get(random.nextInt(2)), schema.drift());
+                assertEquals(Outcome.REFUSED, move(1), "the partitions have other rules");
+                return List.of(Outcome.REFUSED);
+            }
             List<Outcome> outcomes = new ArrayList<>();
             do {
                 outcomes.add(move(1 + random.nextInt(RandomSchema.CUSTOMERS)));
@@ -114,6 +121,8 @@ class RandomSchemasIT {
                 assertEquals(expected, regions.rows());
                 return Outcome.REFUSED;
             }
+            String ids = schema.idsOf(customer);
+            assertEquals(regions.asSuperuser(from, ids), regions.asSuperuser(to, ids), "the rows that have arrived");
             homes.put(customer, to);
             return coolDown(customer, from, move, new ArrayList<>(expected));
         }

@@ -36,13 +36,14 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  * --! case NAME                 begins a case; "privileged" in the name gives migrations the rights that need a superuser
  * --! group KEY TABLE...        a table is NAME, NAME(COLUMN), NAME&gt;PARENT, -NAME if it stays, or +NAME if it is shared;
- *                               !NAME is ignored, and ?NAME a look-up; =strict sets strict, and =inPlace clears setAside
+ *                               !NAME is ignored, and ?NAME a look-up; =inPlace clears setAside
  * --! customer ID               whom to move; default 1
  * --! large                     from here on, every customer is copied as a large one
  * --! a|b|both [postgres]       the SQL that follows runs there, as the tables' owner or as a superuser
  * --! refused a|b SQLSTATE      the SQL that follows fails there
  * --! expect a|b VALUE          the SQL that follows ends with this value
  * --! check                     refused if a finding blocks, or if the installed fence has a fault
+ * --! compare                   refused if tables check finds that the partitions differ
  * --! warnings                  refused if the check has a warning
  * --! sequences                 what tables sequences does
  * --! catchUp                   advances the sequences as import does; refused with the outcome of one that gets a warning
@@ -136,6 +137,11 @@ final class SchemaCase {
     private Optional<String> attempt(String verb, List<String> words) throws SQLException {
         return switch (verb) {
             case "check" -> blocking().or(this::fault);
+            case "compare" ->
+                regions.withInstallations(
+                        group,
+                        both -> Objects.requireNonNull(both.get(TwoRegions.B))
+                                .differenceFrom(Objects.requireNonNull(both.get(TwoRegions.A))));
             case "sequences" -> regions.withInstallations(group, SchemaCase::separateSequences);
             case "catchUp" -> regions.withInstallations(group, SchemaCase::catchUp);
             case "warnings" -> findings(Finding.Severity.WARNING);
@@ -294,8 +300,7 @@ final class SchemaCase {
                 marked(words, "+"),
                 marked(words, "!"),
                 marked(words, "?"),
-                !words.contains("=inPlace"),
-                words.contains("=strict"));
+                !words.contains("=inPlace"));
     }
 
     private static List<String> marked(List<String> words, String mark) {

@@ -3,6 +3,7 @@ package io.foreshard.partitions.tables;
 import static org.junit.jupiter.api.DynamicContainer.dynamicContainer;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
+import io.foreshard.core.PartitionId;
 import java.sql.SQLException;
 import java.util.Arrays;
 import java.util.regex.Pattern;
@@ -15,7 +16,8 @@ import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.TestInstance;
 
 /**
- * Schemas on which a move could lose or change rows. Each either moves exactly or is refused with its cause; {@link SchemaCase} describes the files.
+ * Schemas on which a move could lose or change rows. Each either moves exactly or is refused with its cause; {@link SchemaCase} describes the files. The databases have
+ * operators, casts and settings that Foreshard's SQL must not depend on.
  * {@code -Dforeshard.cases=REGEX} runs only the cases with a match in their names.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -23,9 +25,27 @@ class SchemaCasesIT {
 
     private static final Pattern SELECTED = Pattern.compile(System.getProperty("foreshard.cases", ""));
 
+    /** Each makes some ordinary SQL ambiguous. */
+    private static final String UNUSUAL_OPERATORS = """
+            CREATE SCHEMA extras; GRANT USAGE ON SCHEMA extras TO PUBLIC; CREATE EXTENSION intarray SCHEMA extras;
+            ALTER DATABASE foreshard SET search_path = "$user", public, extras;
+            CREATE CAST (smallint AS text) WITH INOUT AS IMPLICIT; CREATE CAST (integer AS text) WITH INOUT AS IMPLICIT;
+            CREATE CAST (bigint AS text) WITH INOUT AS IMPLICIT; CREATE CAST (numeric AS text) WITH INOUT AS IMPLICIT;
+            CREATE CAST (oid AS text) WITH INOUT AS IMPLICIT; CREATE CAST (regclass AS text) WITH INOUT AS IMPLICIT;
+            CREATE CAST (uuid AS text) WITH INOUT AS IMPLICIT; CREATE CAST (timestamptz AS text) WITH INOUT AS IMPLICIT""";
+
+    private static final String UNUSUAL_SETTINGS = """
+            ALTER DATABASE foreshard SET standard_conforming_strings = off; ALTER DATABASE foreshard SET quote_all_identifiers = on;
+            ALTER DATABASE foreshard SET array_nulls = off; ALTER DATABASE foreshard SET transform_null_equals = on""";
+
     private final TwoRegions regions = new TwoRegions();
 
-    SchemaCasesIT() throws SQLException {}
+    SchemaCasesIT() throws SQLException {
+        for (PartitionId id : TwoRegions.BOTH) {
+            var unused = regions.asSuperuser(id, UNUSUAL_OPERATORS);
+        }
+        var unused = regions.asSuperuser(TwoRegions.B, UNUSUAL_SETTINGS);
+    }
 
     @AfterAll
     void stop() throws SQLException {
@@ -46,6 +66,8 @@ class SchemaCasesIT {
                         "cooldown",
                         "aside",
                         "meaning",
+                        "equality",
+                        "rules",
                         "database")
                 .map(topic -> dynamicContainer(topic, cases(topic)));
     }

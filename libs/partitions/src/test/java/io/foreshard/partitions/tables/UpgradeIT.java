@@ -59,14 +59,14 @@ class UpgradeIT {
             "customer_id",
             SchemaCase.group("customer_id customers(id) orders order_lines>orders remarks>order_lines")
                     .tables(),
-            List.of("audit_log"),
+            List.of("audit_log", "schema_migrations", "settings"),
             List.of("products"));
     private static final TableGroupConfiguration SHOP_0_5 = new TableGroupConfiguration(
             "shop",
             "customer_id",
             SchemaCase.group("customer_id customers(id) orders order_lines>orders remarks>order_lines notes")
                     .tables(),
-            List.of("audit_log"),
+            List.of("audit_log", "schema_migrations", "settings"),
             List.of("products"));
     private static final ItemId STAYED = new ItemId("41", "shop");
     private static final ItemId MOVED = new ItemId("42", "shop");
@@ -172,9 +172,9 @@ class UpgradeIT {
                 partition.install();
             }
             String why = new Move(us.store, eu.store, STAYED).commit().orElseThrow();
-            assertTrue(why.contains("flags is new"), why);
+            assertTrue(why.contains("flags is in no list"), why);
             why = Move.refusal(() -> us.erasure().requireErasable(STAYED)).orElseThrow();
-            assertTrue(why.contains("flags is new"), why);
+            assertTrue(why.contains("flags is in no list"), why);
 
             // Release 0.6 reads these options itself, and calls these functions.
             assertEquals("f", us.run("SELECT foreshard_tables.installed('shop') ?| '{is_upgraded, predates_meaning}'"));

@@ -135,7 +135,7 @@ SELECT (count(*), (SELECT count(*) FROM notes)) FROM foreshard_tables.away;
 --! group owner_id notes
 --! both
 CREATE TABLE notes (owner_id int NOT NULL, id int PRIMARY KEY, body text, odd text);
-CREATE VIEW written (owner_id, id, body, odd) AS SELECT 1, n, repeat('x', 2000) || n, (ARRAY[NULL, 'NULL', '', E' "{a,\\}\n東京'])[n % 4 + 1] FROM generate_series(1, 300) n;
+CREATE VIEW written (owner_id, id, body, odd) AS SELECT 1, n, repeat('x', 2000) || n::text, (ARRAY[NULL, 'NULL', '', E' "{a,\\}\n東京'])[n % 4 + 1] FROM generate_series(1, 300) n;
 --! a
 INSERT INTO notes TABLE written;
 --! install

@@ -11,7 +11,7 @@ INSERT INTO notes VALUES (1, 10);
 ALTER TABLE notes ADD euros numeric NOT NULL DEFAULT 0;
 --! move b: table public.notes has the column euros numeric only at the target
 --! a
-ALTER TABLE notes ADD euros numeric NOT NULL DEFAULT 2.5;
+ALTER TABLE notes ADD euros numeric NOT NULL DEFAULT 2.5; ALTER TABLE notes ALTER euros SET DEFAULT 0;
 --! copy b
 --! a
 ALTER TABLE notes ADD late int;
@@ -95,7 +95,7 @@ UPDATE drafts SET body = 'same' WHERE body = 'old';
 --! cutover
 --! settle
 --! expect b 2 same,same,same
-SELECT place || ' ' || (SELECT string_agg(body, ',') FROM drafts) FROM cards WHERE id = 1;
+SELECT place::text || ' ' || (SELECT string_agg(body, ',') FROM drafts) FROM cards WHERE id = 1;
 
 --! case a row that goes to another customer during the copy leaves no reference behind
 --! group owner_id projects tasks

@@ -48,7 +48,7 @@ SELECT foreshard_tables.discard_old_copy('g', '1');
 SELECT count(*) FROM notes;
 
 --! case a trigger that was added in the cooldown does not run, and changed columns hold nothing up
---! group owner_id notes
+--! group owner_id notes -files
 --! both
 CREATE TABLE notes (owner_id int, id int, old int, PRIMARY KEY (owner_id, id)); CREATE TABLE files (id int);
 CREATE FUNCTION tidy() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN DELETE FROM files; RETURN NULL; END $$;
@@ -163,7 +163,7 @@ SELECT foreshard_tables.is_home('misspelt', 2);
 SELECT count(*) FROM foreshard_tables.away;
 
 --! case the deletion of a shared row waits for the old copy that references it
---! group owner_id members
+--! group owner_id members -people
 --! both
 CREATE TABLE people (id int PRIMARY KEY); INSERT INTO people VALUES (7);
 CREATE TABLE members (owner_id int, person int REFERENCES people ON DELETE CASCADE, PRIMARY KEY (owner_id, person));

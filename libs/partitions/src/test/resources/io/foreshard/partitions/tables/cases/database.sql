@@ -55,17 +55,20 @@ GRANT USAGE ON SCHEMA kinds TO PUBLIC;
 --! move b
 --! move a
 
---! case a table that stays and has nothing to do with the group needs no new installation
+--! case a table that is added to stay needs a new installation as long as it exists
 --! group owner_id notes
 --! both
-CREATE TABLE notes (owner_id int PRIMARY KEY); CREATE TABLE unrelated (id int);
+CREATE TABLE notes (owner_id int PRIMARY KEY);
 --! install
 --! both
-CREATE TABLE events (owner_id int);
+CREATE TABLE events (owner_id int); CREATE TABLE unrelated (id int);
 --! group owner_id notes -unrelated -events
 --! check: table public.events was added to stay:
 --! both
 DROP TABLE events;
+--! check: table public.unrelated was added to stay:
+--! both
+DROP TABLE unrelated;
 --! check
 
 --! case two references to the parent name no single customer

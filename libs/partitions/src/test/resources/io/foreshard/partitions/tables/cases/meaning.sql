@@ -36,7 +36,7 @@ INSERT INTO notes VALUES (nextval('notes_seq'), 1);
 --! move b
 
 --! case moves wait while a data migration is rolled out
---! group owner_id notes
+--! group owner_id notes -django_migrations
 --! both
 CREATE TABLE notes (owner_id int PRIMARY KEY, price int); CREATE TABLE django_migrations (id serial, app text, name text, applied timestamptz DEFAULT now());
 --! a
@@ -53,7 +53,7 @@ UPDATE notes SET price = price * 100; INSERT INTO django_migrations (id, app, na
 --! a
 INSERT INTO django_migrations (app, name) VALUES ('shop', 'later');
 --! cutover: a schema migration has run at the target
---! group owner_id notes !django_migrations
+--! group owner_id notes !django_migrations -django_migrations
 --! install
 --! move a
 
@@ -76,31 +76,34 @@ ALTER TABLE notes DROP total, ADD written xid8;
 ALTER TABLE notes DROP written;
 --! b postgres
 ALTER DATABASE foreshard SET timezone = 'Pacific/Chatham';
---! warnings: the databases differ in their time zone
 --! move b: column expires of public.notes gets the local time
 --! b postgres
 ALTER DATABASE foreshard RESET timezone;
 --! move b
 
---! case a new table in any schema stops moves and erasures until it is listed
+--! case a table in any schema stops moves and erasures until it is listed, from the first installation on
 --! group owner_id notes
 --! both
 CREATE TABLE notes (owner_id int PRIMARY KEY); CREATE TABLE countries (name text);
 --! a
 INSERT INTO notes VALUES (1);
+--! install: that would stay behind: countries;
+--! move b: table countries is in no list
+--! erasable a: table countries is in no list
+--! group owner_id notes -countries
 --! install
 --! erasable a
 --! both
 CREATE SCHEMA files; CREATE TABLE files.texts (record_type text, record_id int);
---! install: table files.texts is new and in no list
---! move b: table files.texts is new
---! erasable a: table files.texts is new
+--! install: that would stay behind: files.texts;
+--! move b: table files.texts is in no list
+--! erasable a: table files.texts is in no list
 --! a
 CREATE TABLE addresses (owner_id int); INSERT INTO addresses VALUES (1);
 --! group owner_id notes -*
 --! install: table addresses has the column owner_id
 --! erasable a: table addresses has the column owner_id
---! group owner_id notes -files.texts -addresses
+--! group owner_id notes -countries -files.texts -addresses
 --! install
 --! erasable a: leaves ROWS public.addresses
 --! move b
@@ -118,12 +121,12 @@ SELECT foreshard_tables.sign_up('g', n::text, 'b') FROM generate_series(1, 3) n;
 --! settle
 --! b
 INSERT INTO notes VALUES (1);
---! move a: flags is new
+--! move a: flags is in no list
 --! customer 2
 --! copy b
 --! a
 INSERT INTO notes VALUES (2);
---! cutover: flags is new
+--! cutover: flags is in no list
 --! both
 CREATE TABLE tags (note int REFERENCES notes);
 --! customer 3
@@ -234,17 +237,17 @@ ALTER TABLE jobs ENABLE ROW LEVEL SECURITY, FORCE ROW LEVEL SECURITY;
 --! remaining b: leaves HIDDEN public.jobs, ROWS public.audit, ROWS public.notes.
 
 --! case an evacuation counts the rows of shared tables and of tables in no list
---! group owner_id notes +products
+--! group owner_id notes +products -audit
 --! both
-CREATE TABLE notes (owner_id int PRIMARY KEY); CREATE TABLE products (id int PRIMARY KEY); CREATE TABLE recorded (body text);
+CREATE TABLE notes (owner_id int PRIMARY KEY); CREATE TABLE products (id int PRIMARY KEY); CREATE TABLE audit (body text);
 --! install
 --! remaining b
 --! b
-INSERT INTO products VALUES (1); INSERT INTO recorded VALUES ('only here'); CREATE TABLE later AS SELECT 1 AS id;
---! remaining b: leaves ROWS public.later, ROWS public.products, ROWS public.recorded.
+INSERT INTO products VALUES (1); INSERT INTO audit VALUES ('only here'); CREATE TABLE later AS SELECT 1 AS id;
+--! remaining b: leaves ROWS public.audit, ROWS public.later, ROWS public.products.
 
 --! case an erasure finds the id as a word in tables without the key column
---! group owner_id notes -audit +products
+--! group owner_id notes -audit +products -notes_history -flyway_schema_history -databasechangeloglock
 --! both
 CREATE TABLE notes (owner_id int PRIMARY KEY); CREATE TABLE products (id int PRIMARY KEY);
 CREATE TABLE audit (user_id int, gone int, entry jsonb, raw bytea, at timestamp); ALTER TABLE audit DROP gone; CREATE TABLE notes_history (id int);
@@ -339,3 +342,16 @@ UPDATE notes SET body = convert_from(lo_get(body::oid), 'UTF8');
 --! move b
 --! a
 SELECT lo_unlink(90001);
+
+--! case a pattern under stay does not switch off the comparison of the group's own history
+--! group owner_id notes -* -other.*
+--! both
+CREATE TABLE notes (owner_id int PRIMARY KEY); CREATE TABLE schema_migrations (version text);
+CREATE SCHEMA other; CREATE TABLE other.schema_migrations (version text);
+--! a
+INSERT INTO notes VALUES (1); INSERT INTO schema_migrations VALUES ('1'); INSERT INTO other.schema_migrations VALUES ('7');
+--! install
+--! move b: table public.schema_migrations records 0 schema migrations only at the target
+--! b
+INSERT INTO schema_migrations VALUES ('1');
+--! move b

@@ -61,8 +61,7 @@ SELECT setval('blocks', 1000000);
 --! a
 SELECT nextval('blocks'); INSERT INTO notes (owner_id) VALUES (1);
 --! install
---! move b
---! move a
+--! move b: sequence public.blocks may give blocks of ids that overlap
 --! both
 ALTER TABLE notes ADD PRIMARY KEY (id);
 --! b
@@ -84,11 +83,10 @@ ALTER SEQUENCE events_id_seq AS bigint; COMMENT ON SEQUENCE codes IS 'Whose? It'
 SELECT setval('events_id_seq', 2000000000), setval('codes', 25000); INSERT INTO events (owner_id) VALUES (1);
 --! sequences
 --! expect b codes 2, digits 9, events_id_seq 2, events_young_seq 16, shards 16
-SELECT string_agg(sequencename || ' ' || increment_by, ', ' ORDER BY sequencename) FROM pg_sequences WHERE schemaname = 'public';
+SELECT string_agg(sequencename || ' ' || increment_by::text, ', ' ORDER BY sequencename) FROM pg_sequences WHERE schemaname = 'public';
 --! expect b Whose? It's ours; one id per number
 SELECT obj_description('codes'::regclass);
 --! warnings: sequence events_id_seq has less than a tenth of its numbers left
---! group owner_id events =strict
 --! install
 --! move b
 --! b
@@ -104,7 +102,7 @@ CREATE TABLE notes (id bigint PRIMARY KEY, owner_id int NOT NULL); CREATE TABLE 
 --! expect b t
 INSERT INTO notes VALUES (nextval('notes_seq'), 1); INSERT INTO tags VALUES (nextval('tags_seq'), 1, currval('notes_seq')) RETURNING id > 2 ^ 32;
 
---! case remainders of a sequence that may give blocks stop only a strict group, and become ranges when rows show blocks
+--! case remainders of a sequence that may give blocks stop the moves, and become ranges when rows show blocks
 --! group owner_id notes
 --! both
 CREATE TABLE notes (id bigserial PRIMARY KEY, owner_id int NOT NULL); ALTER SEQUENCE notes_id_seq INCREMENT BY 20;
@@ -115,15 +113,13 @@ SELECT setval('notes_id_seq', 10021);
 --! install
 --! sequences
 --! warnings: takes a block of ids
---! move b
---! expect b 10061
-SELECT nextval('notes_id_seq');
---! group owner_id notes =strict
---! install
---! move a: may give blocks of ids that overlap
+--! move b: may give blocks of ids that overlap
 --! a
 COMMENT ON SEQUENCE notes_id_seq IS 'one id per number';
 --! warnings
+--! move b
+--! expect b 10061
+SELECT nextval('notes_id_seq');
 --! move a
 --! a
 COMMENT ON SEQUENCE notes_id_seq IS NULL; INSERT INTO notes VALUES (nextval('notes_id_seq') - 5, 1);
@@ -170,7 +166,7 @@ INSERT INTO notes (owner_id, place) VALUES (1, 4); SELECT setval('notes_id_seq',
 INSERT INTO notes (owner_id, place) VALUES (1, 6); SELECT string_agg(place::text, '' ORDER BY id DESC) FROM notes;
 --! warnings
 
---! case sequences that release 0.4 has separated in steps of 50 keep their remainders and follow the source
+--! case sequences that release 0.4 has separated in steps of 50 keep their remainders and follow the source once a comment rules out blocks
 --! group owner_id notes
 --! both
 CREATE TABLE notes (id bigserial PRIMARY KEY, owner_id int NOT NULL); ALTER SEQUENCE notes_id_seq INCREMENT BY 50; CREATE SEQUENCE tickets INCREMENT 50;
@@ -180,6 +176,9 @@ SELECT setval('notes_id_seq', 60000000), setval('tickets', 90000); INSERT INTO n
 SELECT setval('notes_id_seq', 10051), setval('tickets', 10051);
 --! install
 --! sequences
+--! move b: may give blocks of ids that overlap
+--! both
+COMMENT ON SEQUENCE notes_id_seq IS 'one id per number'; COMMENT ON SEQUENCE tickets IS 'one id per number';
 --! move b
 --! expect b (60000051,90001)
 INSERT INTO notes (owner_id) VALUES (1) RETURNING (id, nextval('tickets'));
@@ -189,7 +188,7 @@ SELECT setval('notes_id_seq', 10051);
 --! expect b 60000101
 SELECT nextval('notes_id_seq');
 
---! case a sequence that was restarted beyond the other range stays there, and stops only a strict group
+--! case a sequence that was restarted beyond the other range stays there, and stops the moves until its start says so
 --! group owner_id notes
 --! both
 CREATE TABLE notes (id bigserial PRIMARY KEY, owner_id int NOT NULL);
@@ -198,18 +197,15 @@ ALTER SEQUENCE notes_id_seq START 1000000000 RESTART;
 --! a
 ALTER SEQUENCE notes_id_seq RESTART 2000000000; INSERT INTO notes (owner_id) VALUES (1);
 --! install
---! move b
 --! sequences
 --! catchUp
 --! expect b 1000000001
 SELECT nextval('notes_id_seq');
 --! warnings: stands outside the range that its start declares
---! group owner_id notes =strict
---! install
---! move a: stands outside the range that its start declares
+--! move b: stands outside the range that its start declares
 --! a
 ALTER SEQUENCE notes_id_seq START WITH 2000000000;
---! move a
+--! move b
 
 --! case rows show that a sequence has counted through the other range
 --! group owner_id notes
@@ -224,28 +220,8 @@ INSERT INTO notes VALUES (1000000001, 1), (setval('notes_id_seq', 1005000000), 1
 --! expect b t
 SELECT nextval('notes_id_seq') > 1005000000;
 
---! case remainders that were set by hand keep following where release 0.4 has advanced them
---! group owner_id notes
---! both
-CREATE TABLE notes (owner_id int PRIMARY KEY); CREATE SEQUENCE tickets INCREMENT 50;
---! a
-INSERT INTO notes VALUES (1), (2); SELECT setval('tickets', 500);
---! b
-SELECT setval('tickets', 525);
---! install
---! move b
---! both
-UPDATE foreshard_tables.group_options SET options = options - 'is_strict'; COMMENT ON TABLE foreshard_tables.table_group IS 'Foreshard: step=2 revision=3';
---! install
---! a
-SELECT setval('tickets', 9000);
---! customer 2
---! move b
---! expect b 9025
-SELECT nextval('tickets');
-
 --! case a sequence of entities keeps the step that Hibernate validates, and catches up with their ids
---! group owner_id tickets notes
+--! group owner_id tickets notes -flyway_schema_history
 --! both
 CREATE SEQUENCE tickets_seq; CREATE SEQUENCE receipts;
 CREATE TABLE tickets (id bigint PRIMARY KEY, owner_id int NOT NULL); CREATE TABLE notes (id bigserial PRIMARY KEY, owner_id int NOT NULL);
@@ -254,7 +230,7 @@ CREATE TABLE tickets (id bigint PRIMARY KEY, owner_id int NOT NULL); CREATE TABL
 CREATE TABLE flyway_schema_history (version text); CREATE SEQUENCE ids;
 --! sequences
 --! expect b ids 1, notes_id_seq 16, receipts 16, tickets_seq 1
-SELECT string_agg(sequencename || ' ' || increment_by, ', ' ORDER BY sequencename) FROM pg_sequences WHERE schemaname = 'public';
+SELECT string_agg(sequencename || ' ' || increment_by::text, ', ' ORDER BY sequencename) FROM pg_sequences WHERE schemaname = 'public';
 --! expect b t
 SELECT max_value <= 2147483647 FROM pg_sequences WHERE sequencename = 'ids';
 --! warnings: @SequenceGenerator names one of them: notes_id_seq

@@ -51,7 +51,7 @@ INSERT INTO cards VALUES (5, 1); UPDATE owners SET main_address = 10, main_card 
 --! move a
 
 --! case a shared row has to be the same at the target
---! group owner_id members !people.loaded
+--! group owner_id members !people.loaded -people
 --! both
 CREATE TABLE people (id int PRIMARY KEY, name text, loaded timestamptz DEFAULT clock_timestamp());
 CREATE TABLE members (owner_id int, person int REFERENCES people, PRIMARY KEY (owner_id, person));
@@ -67,7 +67,7 @@ UPDATE people SET name = 'first';
 --! move b
 
 --! case privileged moves check the foreign keys that they switch off
---! group owner_id members
+--! group owner_id members -people
 --! both
 CREATE TABLE people (id int PRIMARY KEY);
 CREATE TABLE members (owner_id int, id int PRIMARY KEY, person int REFERENCES people, mentor int REFERENCES members);

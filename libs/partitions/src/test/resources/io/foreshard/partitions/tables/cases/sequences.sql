@@ -40,7 +40,7 @@ ALTER SEQUENCE numbers MAXVALUE 999;
 ALTER SEQUENCE numbers MINVALUE 1000 START 1000 RESTART;
 --! move b
 
---! case sequences that nobody draws from, and odd and even numbers, hold up no move
+--! case sequences that nobody draws from, and odd and even numbers, hold up no move, once a comment rules out blocks
 --! group owner_id notes
 --! both
 CREATE TABLE notes (id serial PRIMARY KEY, number serial UNIQUE, line serial, owner_id int NOT NULL); ALTER SEQUENCE notes_number_seq INCREMENT 2;
@@ -49,6 +49,9 @@ ALTER SEQUENCE notes_number_seq START 2 RESTART;
 --! a
 INSERT INTO notes (id, owner_id) VALUES (1, 1), (2, 1);
 --! install
+--! move b: may give blocks of ids that overlap
+--! a
+COMMENT ON SEQUENCE notes_number_seq IS 'one id per number';
 --! move b
 
 --! case a unique index gets a warning if two regions can give out its values, until its comment says that they do not
@@ -98,12 +101,8 @@ INSERT INTO notes (owner_id) SELECT 1 FROM generate_series(1, 5);
 --! move b
 --! expect b t
 INSERT INTO notes (owner_id) VALUES (1) RETURNING id > (SELECT max(id) FROM notes);
---! expect b {public.notes_id_seq}
--- The functions of release 0.5 describe no columns.
-SELECT array_agg(partner) FROM foreshard_tables.sequences('g') s, foreshard_tables.sequence_verdicts(
-    jsonb_build_object('here', s, 'there', jsonb_build_object('public.notes_id_seq', (s -> 'public.notes_id_seq') - 'columns' - 'is_readable')));
 
---! case counterparts that cannot be read get a warning, and stop moves if their definitions show an overlap
+--! case counterparts that cannot be read stop the moves, whatever their definitions say
 --! group owner_id notes
 --! both postgres
 CREATE SEQUENCE public.ids; GRANT USAGE ON SEQUENCE public.ids TO app;
@@ -113,18 +112,18 @@ CREATE TABLE notes (id bigint PRIMARY KEY DEFAULT nextval('ids'), owner_id int N
 INSERT INTO notes (owner_id) VALUES (1), (1);
 --! install
 --! sequences
---! move b: sequence public.ids gives the same numbers
+--! move b: sequence public.ids cannot be read
 --! both postgres
 ALTER SEQUENCE public.ids INCREMENT 16; REVOKE ALL ON public.ids FROM app;
 --! warnings: sequence ids cannot be read
 --! catchUp: UNREADABLE
---! move b
+--! move b: OWNER TO
 --! both postgres
 ALTER SEQUENCE public.ids OWNER TO app;
 --! sequences
---! move a
+--! move b
 
---! case counterparts that are missing get a warning, and stop moves if nothing fills the column
+--! case counterparts that are missing stop the moves, unless the other default is intended
 --! group owner_id notes
 --! a
 CREATE TABLE notes (id bigserial PRIMARY KEY, owner_id int NOT NULL); INSERT INTO notes (owner_id) VALUES (1);
@@ -133,9 +132,11 @@ CREATE TABLE notes (id bigint PRIMARY KEY, owner_id int NOT NULL);
 --! install
 --! sequences
 --! warnings: sequence notes_id_seq lacks a counterpart
---! move b: nothing fills public.notes.id at the target
+--! move b: has the column id DEFAULT nextval() only at the source
 --! b
 ALTER TABLE notes ALTER id SET DEFAULT -1e15 * random();
+--! group owner_id notes !notes.id
+--! install
 --! move b
 
 --! case counterparts that divide the columns differently get a warning
@@ -166,9 +167,9 @@ CREATE SEQUENCE notes_seq OWNED BY notes.id;
 SELECT increment_by FROM pg_sequences WHERE sequencename = 'notes_seq';
 --! b
 ALTER TABLE notes ALTER id SET DEFAULT nextval('notes_seq');
---! warnings: default in only some partitions
+--! compare: has the column id DEFAULT nextval() only at the target
 
---! case counterparts of another role are judged by the numbers that they have given
+--! case counterparts of another role stop the moves although their numbers are far apart, until they may be read
 --! group owner_id notes
 --! both postgres
 CREATE SEQUENCE public.ids INCREMENT 20; GRANT USAGE ON SEQUENCE public.ids TO app;
@@ -181,5 +182,24 @@ INSERT INTO notes (owner_id) VALUES (1);
 --! both postgres
 ALTER SEQUENCE public.ids INCREMENT 1;
 --! b postgres
-SELECT setval('public.ids', 1000000000);
+ALTER SEQUENCE public.ids START 1000000000 RESTART; SELECT nextval('public.ids');
+--! move b: sequence public.ids cannot be read
+--! both postgres
+GRANT SELECT ON public.ids TO app;
+--! move b
+
+--! case neither a pattern nor another owner hides a sequence that fills no column
+--! group owner_id notes -*
+--! both
+CREATE TABLE notes (id bigint PRIMARY KEY, owner_id int NOT NULL); CREATE SEQUENCE notes_seq INCREMENT 50;
+--! a
+INSERT INTO notes VALUES (nextval('notes_seq'), 1);
+--! install
+--! move b: sequence public.notes_seq gives the same numbers
+--! both postgres
+ALTER SEQUENCE public.notes_seq OWNER TO CURRENT_USER;
+--! warnings: sequence notes_seq cannot be read
+--! move b: sequence public.notes_seq cannot be read
+--! group owner_id notes -notes_seq
+--! install
 --! move b

@@ -1,7 +1,7 @@
 -- Tables outside the group whose rows a move copies along.
 
 --! case exactly the referenced rows are copied along, also through a circle, and stay at the source
---! group owner_id plays +tracks +artists
+--! group owner_id plays +tracks +artists -labels
 --! both
 CREATE TABLE labels (id int PRIMARY KEY, name text); INSERT INTO labels VALUES (1, 'one');
 CREATE TABLE artists (id int PRIMARY KEY, name text UNIQUE, teacher int REFERENCES artists, label int REFERENCES labels);
@@ -24,7 +24,7 @@ SELECT string_agg(id::text, ',' ORDER BY id) FROM (SELECT id FROM artists UNION 
 --! move a
 
 --! case a large customer takes along the rows that it references during the copy
---! group owner_id plays +tracks +artists
+--! group owner_id plays +tracks +artists -labels
 --! both
 CREATE TABLE labels (id int PRIMARY KEY, name text); INSERT INTO labels VALUES (1, 'one');
 CREATE TABLE artists (id int PRIMARY KEY, name text UNIQUE, teacher int REFERENCES artists, label int REFERENCES labels);
@@ -46,7 +46,7 @@ INSERT INTO artists VALUES (6, 'Flo', 4, NULL); INSERT INTO tracks VALUES (60, 6
 SELECT string_agg(id::text, ',' ORDER BY id) FROM (SELECT id FROM artists UNION ALL SELECT id FROM tracks) s;
 
 --! case a row that differs stops the move, is named, and is not overwritten
---! group owner_id plays +tracks +artists
+--! group owner_id plays +tracks +artists -labels
 --! both
 CREATE TABLE labels (id int PRIMARY KEY, name text); INSERT INTO labels VALUES (1, 'one');
 CREATE TABLE artists (id int PRIMARY KEY, name text UNIQUE, teacher int REFERENCES artists, label int REFERENCES labels);
@@ -70,7 +70,7 @@ DELETE FROM artists; UPDATE labels SET name = 'other';
 --! move b: the rows of public.labels that public.artists (label) references
 
 --! case privileged moves run no trigger of a shared table, and check its foreign keys themselves
---! group owner_id plays +tracks +artists
+--! group owner_id plays +tracks +artists -labels
 --! both
 CREATE TABLE labels (id int PRIMARY KEY, name text); INSERT INTO labels VALUES (1, 'one');
 CREATE TABLE artists (id int PRIMARY KEY, name text UNIQUE, teacher int REFERENCES artists, label int REFERENCES labels);

@@ -99,7 +99,7 @@ INSERT INTO notes VALUES ('Ann', 'x'), ('ANN', 'y'), ('bob', 'z'); INSERT INTO m
 --! install
 --! move b
 --! expect b 2 1
-SELECT count(*) || ' ' || (SELECT count(*) FROM marks) FROM notes;
+SELECT concat_ws(' ', count(*), (SELECT count(*) FROM marks)) FROM notes;
 --! refused a FS001
 INSERT INTO notes VALUES ('aNN', 'w');
 --! refused a FS001
@@ -138,6 +138,9 @@ UPDATE "Things" SET n = 2;
 --! settle
 --! b
 ALTER TABLE "Things" DROP twice, ADD twice bigint GENERATED ALWAYS AS (id * 3) STORED;
+--! move b: has the column twice GENERATED AS id * 3 only at the target
+--! group OwnerId Things !Things.twice
+--! install
 --! move b: the copy of table public."Things" differs from the source
 
 --! case a NOT NULL that is not valid blocks, and a check that is not enforced does not
@@ -168,7 +171,7 @@ INSERT INTO notes VALUES (1);
 --! install
 --! move b: nothing to move
 
---! case a table in the schema foreshard gets a warning, and stops the moves of a strict group, but no sign-up
+--! case a table in the schema foreshard stops the moves, but no sign-up
 --! group owner_id notes
 --! both
 CREATE TABLE notes (owner_id int PRIMARY KEY);
@@ -178,12 +181,8 @@ INSERT INTO notes VALUES (1);
 --! warnings
 --! both postgres
 CREATE TABLE foreshard.reviews (owner_id int); ALTER TABLE foreshard.reviews OWNER TO app;
---! check
---! warnings: table foreshard.reviews is in the schema foreshard
---! move b
---! group owner_id notes =strict
---! install: table foreshard.reviews is in the schema foreshard
---! move a: reviews is in the schema foreshard
+--! check: that would stay behind: foreshard.reviews;
+--! move b: reviews is in no list
 --! a
 SELECT foreshard_tables.sign_up('g', '2', 'b');
 --! customer 2
@@ -192,6 +191,6 @@ SELECT foreshard_tables.sign_up('g', '2', 'b');
 --! customer 1
 --! both postgres
 GRANT USAGE ON SCHEMA foreshard TO app;
---! group owner_id notes -foreshard.reviews =strict
+--! group owner_id notes -foreshard.reviews
 --! install
---! move a
+--! move b
