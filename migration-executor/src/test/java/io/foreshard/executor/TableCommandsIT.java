@@ -151,6 +151,7 @@ class TableCommandsIT {
                             .out()
                             .lines()
                             .anyMatch(line -> line.matches(".*ABORTED.*STORE_REFUSED.*no_bo.*")));
+            sql(servers.us, "ALTER TABLE customers DROP CONSTRAINT no_bo");
             assertEquals(0, run("migrate", "+07:shop", "--to", "eu-1").code());
             TestClient.await(
                     "the move of one who stayed",
