@@ -162,7 +162,7 @@
                 <goals><goal>copy</goal></goals>
                 <configuration>
                   <artifactItems>
-                    <artifactItem><groupId>software.amazon.msk</groupId><artifactId>aws-msk-iam-auth</artifactId><version>2.3.5</version><classifier>all</classifier></artifactItem>
+                    <artifactItem><groupId>software.amazon.msk</groupId><artifactId>aws-msk-iam-auth</artifactId><version>2.4.0</version><classifier>all</classifier></artifactItem>
                     <artifactItem><groupId>org.apache.flink</groupId><artifactId>flink-kubernetes-operator-api</artifactId><version>1.16.1</version></artifactItem>
                   </artifactItems>
                   <stripVersion>true</stripVersion>

@@ -12,6 +12,10 @@
   <name>Foreshard :: flink-jobs</name>
   <description>Flink jobs: AccessPatternAnalyzer and MigrationPlanner</description>
 
+  <properties>
+    <maven.compiler.release>${flink.java.release}</maven.compiler.release>
+  </properties>
+
   <dependencies>
     <dependency><groupId>io.foreshard</groupId><artifactId>foreshard-runtime</artifactId></dependency>
     <dependency><groupId>io.foreshard</groupId><artifactId>foreshard-core</artifactId></dependency>

@@ -19,7 +19,9 @@ jobs:
     steps:
       - uses: actions/checkout@v5
       - uses: actions/setup-java@v5
-        with: {distribution: temurin, java-version: "17", cache: maven}
+        with: {distribution: temurin, java-version: "25", cache: maven}
+      - uses: actions/setup-node@v5
+        with: {node-version: "26", package-manager-cache: false}
       - run: .ci/run
       - uses: actions/upload-artifact@v6
         if: failure()
@@ -31,7 +33,7 @@ jobs:
     steps:
       - uses: actions/checkout@v5
       - uses: actions/setup-java@v5
-        with: {distribution: temurin, java-version: "17", cache: maven}
+        with: {distribution: temurin, java-version: "25", cache: maven}
       - run: scripts/package
       - uses: actions/upload-artifact@v6
         with: {name: archive, path: target/dist/*.tar.gz}

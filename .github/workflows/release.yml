@@ -16,9 +16,11 @@ jobs:
       - uses: actions/checkout@v5
         with: {persist-credentials: false}
       - uses: actions/setup-java@v5
-        with: {distribution: temurin, java-version: "17"}
+        with: {distribution: temurin, java-version: "25"}
       - name: The tag names the version of the build
         run: grep -qxF "  <version>${GITHUB_REF_NAME#v}</version>" pom.xml
+      - uses: actions/setup-node@v5
+        with: {node-version: "26", package-manager-cache: false}
       - run: .ci/run
       # The tests leave files in the modules' folders, and a release is built from the sources alone.
       - run: git clean -dxfq

@@ -13,6 +13,10 @@
   <name>Foreshard :: analysis</name>
   <description>What the analyzer does with the accesses of one item, on Flink and in foreshard analyze</description>
 
+  <properties>
+    <maven.compiler.release>${flink.java.release}</maven.compiler.release>
+  </properties>
+
   <dependencies>
     <dependency><groupId>io.foreshard</groupId><artifactId>foreshard-core</artifactId></dependency>
     <dependency><groupId>io.foreshard</groupId><artifactId>foreshard-schemas</artifactId></dependency>

@@ -13,6 +13,10 @@
   <name>Foreshard :: configuration</name>
   <description>foreshard.yaml: options, validation, the immutable configuration every process starts from</description>
 
+  <properties>
+    <maven.compiler.release>${flink.java.release}</maven.compiler.release>
+  </properties>
+
   <dependencies>
     <dependency><groupId>io.foreshard</groupId><artifactId>foreshard-core</artifactId></dependency>
     <dependency><groupId>io.foreshard</groupId><artifactId>foreshard-schemas</artifactId></dependency>

@@ -13,6 +13,10 @@
   <name>Foreshard :: core</name>
   <description>Pure logic: no I/O, no clock, no threads, no framework</description>
 
+  <properties>
+    <maven.compiler.release>${flink.java.release}</maven.compiler.release>
+  </properties>
+
   <dependencies>
     <dependency><groupId>org.apache.commons</groupId><artifactId>commons-math3</artifactId></dependency>
   </dependencies>

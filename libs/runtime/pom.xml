@@ -13,6 +13,10 @@
   <name>Foreshard :: runtime</name>
   <description>What every service needs to run: start and stop, threads, health and metrics over HTTP, log lines</description>
 
+  <properties>
+    <maven.compiler.release>${flink.java.release}</maven.compiler.release>
+  </properties>
+
   <dependencies>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
     <dependency><groupId>io.github.resilience4j</groupId><artifactId>resilience4j-core</artifactId></dependency>

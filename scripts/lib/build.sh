@@ -14,12 +14,12 @@ release_goal=(-Prelease deploy)
 # The programs through which Maven is started. Before version 4.4, bash takes an empty array for an unset one.
 maven_prefix=()
 
-# Maven by the wrapper; an installed one of at least 3.8 saves the download.
+# Maven by the wrapper; an installed one of at least 3.10 saves the download.
 maven() {
     local version
     version=$(mvn --version 2>/dev/null | sed -n "s/.*Apache Maven \([0-9]*\)\.\([0-9]*\).*/\1 \2/p") || version=""
     set -- "$@" -f "$project/pom.xml"
-    if [ -n "$version" ] && { [ "${version% *}" -gt 3 ] || [ "${version#* }" -ge 8 ]; }; then
+    if [ -n "$version" ] && { [ "${version% *}" -gt 3 ] || [ "${version#* }" -ge 10 ]; }; then
         ${maven_prefix[@]+"${maven_prefix[@]}"} mvn "$@"
     else
         ${maven_prefix[@]+"${maven_prefix[@]}"} "$project/mvnw" "$@"
@@ -129,5 +129,5 @@ replay() {
     needs_only_java=yes
     build libs/whatif
     # shellcheck disable=SC2086
-    exec "$JAVA_HOME/bin/java" -XX:+UseSerialGC -Xms128m -Xmn64m -XX:MaxRAMPercentage=50 -XX:FreqInlineSize=75 -XX:InlineSmallCode=700 ${JAVA_OPTS:-} -cp "$(class_path libs/whatif)" "$@"
+    exec "$JAVA_HOME/bin/java" "${library_access[@]}" -XX:+UseSerialGC -Xms128m -Xmn64m -XX:MaxRAMPercentage=50 -XX:FreqInlineSize=75 -XX:InlineSmallCode=700 ${JAVA_OPTS:-} -cp "$(class_path libs/whatif)" "$@"
 }

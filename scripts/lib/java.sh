@@ -1,19 +1,21 @@
-# Finds a JDK that can build and run the project: that of JAVA_HOME, else 17, else 21, else a later one. To be sourced after common.sh.
+# Finds a JDK that can build and run the project: that of JAVA_HOME, else that on the PATH, else another installed one. To be sourced after common.sh.
 # shellcheck shell=bash
 
 # A script sets this if it starts no server. Nothing else is installed then.
 # shellcheck disable=SC2034
 needs_only_java=no
 
-max_java=999
+# Without these, Java warns of the libraries that load native code or use sun.misc.Unsafe.
+# shellcheck disable=SC2034
+library_access=(--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow)
 
 # Prints the home of the JDK; fails if there is none.
 find_java() {
     local version home
-    for home in "${JAVA_HOME:-}" /usr/lib/jvm/java-17-openjdk-* /usr/lib/jvm/*17* /usr/lib/jvm/*21* "$(java_on_path)"; do
+    for home in "${JAVA_HOME:-}" "$(java_on_path)" /usr/lib/jvm/*; do
         [ -n "$home" ] && [ -x "$home/bin/javac" ] || continue
         version=$(java_version "$home") || version=""
-        if [ "${version:-0}" -ge 17 ] && [ "$version" -le $max_java ]; then
+        if [ "${version:-0}" -ge 25 ]; then
             printf '%s\n' "$home"
             return 0
         fi
@@ -41,6 +43,6 @@ java_version() {
 
 # Sets JAVA_HOME for this shell and its children.
 use_java() {
-    JAVA_HOME=$(find_java) || fail "no JDK 17 or later found; set JAVA_HOME, or on Debian and Ubuntu run: apt-get install openjdk-17-jdk-headless"
+    JAVA_HOME=$(find_java) || fail "no JDK 25 or later found; set JAVA_HOME, or on Debian 13 and Ubuntu run: apt-get install openjdk-25-jdk-headless"
     export JAVA_HOME
 }

@@ -26,8 +26,10 @@ archive_classes() {
     jars=$(tr : '\n' <"$project/dev/local-stack/target/classpath.txt" | grep '\.jar$')
     # A killed JVM leaves half a last line, and an id has a meaning only within its own list. Flink starts too seldom to be worth archiving.
     sed --separate -e '$d' -e '/ source: /d' -e '/org.apache.flink/d' -e 's/ id: .*//' "$class_lists"/*.txt | awk '!seen[$0]++' >"$1/classes.txt"
-    "$JAVA_HOME/bin/java" -Xshare:dump -XX:+UseSerialGC -Xmx1g "-XX:SharedClassListFile=$1/classes.txt" "-XX:SharedArchiveFile=$1/classes.jsa" \
+    "$JAVA_HOME/bin/java" "${library_access[@]}" -Xshare:dump -XX:+UseSerialGC -Xmx1g "-XX:SharedClassListFile=$1/classes.txt" "-XX:SharedArchiveFile=$1/classes.jsa" \
         -cp "$(paste -sd: <<<"$jars")" || return
     echo "$jars" >"$1/jars"
     echo "\"-XX:SharedArchiveFile=$1/classes.jsa\"" >>"$1/options"
+    # A JVM that opens modules of the JDK still uses the archive, and would call that an error.
+    echo "-Xlog:cds*=off,aot*=off" >>"$1/options"
 }

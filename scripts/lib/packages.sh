@@ -3,6 +3,7 @@
 
 # shellcheck disable=SC2154
 rsyslog_folder=$project/target/rsyslog
+jdk_package=openjdk-25-jdk-headless
 
 # Whether a program is on the PATH or where Debian keeps those that are not.
 has_program() {
@@ -17,7 +18,7 @@ has_apt() {
 fail_if_missing() {
     [ $# -gt 0 ] || return 0
     say "scripts/${0##*/} needs these programs, and cannot install them without apt-get: $*"
-    [[ " $* " != *" javac "* ]] || say "javac must be of a JDK 17 or later, on the PATH or in JAVA_HOME."
+    [[ " $* " != *" javac "* ]] || say "javac must be of a JDK 25 or later, on the PATH or in JAVA_HOME."
     [[ " $* " != *" initdb "* ]] || say "If PostgreSQL is installed outside the PATH, name its folder of programs in FORESHARD_POSTGRES_BIN."
     [ "$needs_only_java" = yes ] || say "$docker_advice"
     exit 1
@@ -35,7 +36,7 @@ missing_programs_to_build() {
 
 # The packages that are missing to build, one a line.
 missing_to_build() {
-    find_java >/dev/null || first_available openjdk-17-jdk-headless openjdk-21-jdk-headless
+    find_java >/dev/null || echo $jdk_package
     has_program flock || echo util-linux
     has_program ps || echo procps
     can_get_maven || echo curl
@@ -152,7 +153,22 @@ without_services() {
     return "$status"
 }
 
+# Debian 12 has no package of this JDK.
+require_jdk_or_package() {
+    ! find_java >/dev/null && has_apt || return 0
+    refresh_lists_for $jdk_package
+    is_available $jdk_package || fail "Foreshard needs a JDK 25 or later, and this system has no package $jdk_package." \
+        "Install another build of it, such as Eclipse Temurin, and put it on the PATH or into JAVA_HOME."
+}
+
+# The packages of Debian and Ubuntu are older.
+require_node() {
+    [[ $(node --version 2>/dev/null) =~ ^v([0-9]+) ]] && [ "${BASH_REMATCH[1]}" -ge 26 ] \
+        || fail "scripts/${0##*/} needs Node.js 26 or later on the PATH, with its npm"
+}
+
 install_missing_to_build() {
+    require_jdk_or_package
     # shellcheck disable=SC2046
     if has_apt; then
         install_packages $(missing_to_build | sort -u)

@@ -63,6 +63,7 @@ missing_programs() {
 # install_programs LIST: a browser and the packages of conda-forge are not to be had on every machine, so they may still be missing afterwards.
 install_programs() {
     local package from_debian="" from_conda=""
+    require_jdk_or_package
     # shellcheck disable=SC2046
     has_apt || fail_if_missing $(missing_programs_to_build) $(missing_programs "$1")
     for package in $(missing_packages "$1"); do

@@ -15,7 +15,7 @@ launch_with_class_archive() {
     if has_whole_class_archive 2>/dev/null; then
         # The JVM accepts no folder ahead of the archived jars, so conf comes last, and its file for logging is named.
         class_path=$jars:$home/conf
-        launch "$own_flags" "-XX:SharedArchiveFile=$cache/classes.jsa" -XX:+VerifySharedSpaces '-Xlog:cds*=off,class+path=off' \
+        launch "$own_flags" "-XX:SharedArchiveFile=$cache/classes.jsa" -XX:+VerifySharedSpaces '-Xlog:cds*=off,aot*=off,class+path=off' \
             "-Dlog4j2.configurationFile=$home/conf/log4j2-cli.xml" "$@"
     fi
     list=$cache/$name.list
@@ -65,7 +65,8 @@ write_class_archive() {
     for list in "$cache"/*.list; do
         sed -e '$d' -e '/ source: /d' -e 's/ id: .*//' "$list"
     done | awk '!seen[$0]++' >"$cache/attempt/classes"
-    nice "$java" -Xshare:dump -Xmx256m -XX:+UseSerialGC "-XX:SharedClassListFile=$cache/attempt/classes" \
+    # shellcheck disable=SC2086
+    nice "$java" -Xshare:dump $library_access -Xmx256m -XX:+UseSerialGC "-XX:SharedClassListFile=$cache/attempt/classes" \
         "-XX:SharedArchiveFile=$cache/attempt/classes.jsa" "-XX:ErrorFile=$cache/attempt/error.log" -cp "$jars" &&
         wc -c <"$cache/attempt/classes.jsa" >"$cache/size" &&
         mv -f "$cache/attempt/classes.jsa" "$cache/classes.jsa"

@@ -113,7 +113,11 @@ class LocalStartsIT {
             assertEquals("$3\r\nold\r\n", client.call("GET", existing));
             for (String key : keys("unsynced", ":cart", 12)) {
                 assertEquals(OK, client.call("SET", key, "book"));
-                assertEquals("eu-2", partitionOf(client, key), key);
+                // The sidecar's copy of the map may name the former home for a moment.
+                SidecarWorld.await(
+                        key + " in eu-2",
+                        Duration.ofSeconds(10),
+                        () -> partitionOf(client, key).equals("eu-2"));
             }
         } finally {
             world.postgres.execute("ALTER SYSTEM RESET fsync;\nSELECT pg_reload_conf();");

@@ -58,7 +58,8 @@ class SwitchoverIT {
         Jedis bounded = connect(port);
         Jedis strict = connect(port);
         strict.readwrite();
-        CompletableFuture<Void> counting = CompletableFuture.runAsync(() -> count(writer));
+        CompletableFuture<Void> counting = CompletableFuture.runAsync(
+                () -> count(writer), Thread.ofPlatform().daemon()::start);
         awaitMoreWrites();
         awaitCopy(bounded, "bob");
 

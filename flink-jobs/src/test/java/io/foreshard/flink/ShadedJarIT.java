@@ -6,14 +6,17 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.File;
 import java.io.IOException;
+import java.lang.classfile.ClassFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import java.util.jar.JarEntry;
 import java.util.jar.JarFile;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -54,6 +57,19 @@ class ShadedJarIT {
         }
         List<String> unwanted = entries.stream().filter(ShadedJarIT::unwanted).toList();
         assertEquals(List.of(), unwanted.subList(0, Math.min(10, unwanted.size())));
+    }
+
+    /** Other JVMs skip the classes under {@code META-INF/versions} that are too new for them. */
+    @Test
+    void needsNoLaterJavaThanFlinkRunsOn() throws IOException {
+        try (JarFile file = new JarFile(jar().toFile())) {
+            for (JarEntry entry : Collections.list(file.entries())) {
+                if (entry.getName().endsWith(".class") && !entry.getName().startsWith("META-INF/versions/")) {
+                    byte[] bytes = file.getInputStream(entry).readAllBytes();
+                    assertTrue(ClassFile.of().parse(bytes).majorVersion() <= ClassFile.JAVA_17_VERSION, entry::getName);
+                }
+            }
+        }
     }
 
     @Test

@@ -83,7 +83,7 @@ class CustomerMoveIT {
     void migrateMovesPresentDeletedAndFutureItemsToARegion() {
         String customer = customerIn(EU, "whole");
         List<ItemId> items = put(customer, "cart", "deleted", "*");
-        var unused = client.write(items.get(1), new Mutation.Delete(false));
+        var _ = client.write(items.get(1), new Mutation.Delete(false));
 
         String out = succeed("migrate", customer, "--to", "ap-south", "--wait");
 
@@ -107,14 +107,17 @@ class CustomerMoveIT {
         String customer = customerIn(AP, "busy");
         AtomicBoolean stopped = new AtomicBoolean();
         List<ItemId> items = new ArrayList<>(List.of(new ItemId(customer, "first")));
-        var unused = client.write(items.get(0), new Mutation.Add(1));
-        CompletableFuture<Void> writer = CompletableFuture.runAsync(() -> {
-            while (!stopped.get()) {
-                items.add(new ItemId(customer, "item-" + items.size()));
-                items.subList(items.size() - 2, items.size()).forEach(item -> client.write(item, new Mutation.Add(1)));
-                LockSupport.parkNanos(Duration.ofMillis(20).toNanos());
-            }
-        });
+        var _ = client.write(items.get(0), new Mutation.Add(1));
+        CompletableFuture<Void> writer = CompletableFuture.runAsync(
+                () -> {
+                    while (!stopped.get()) {
+                        items.add(new ItemId(customer, "item-" + items.size()));
+                        items.subList(items.size() - 2, items.size())
+                                .forEach(item -> client.write(item, new Mutation.Add(1)));
+                        LockSupport.parkNanos(Duration.ofMillis(20).toNanos());
+                    }
+                },
+                Thread.ofPlatform().daemon()::start);
         try {
             succeed("migrate", customer, "--to", "us-1", "--wait");
             succeed("migrate", customer, "--to", "eu-1", "--wait");
@@ -162,7 +165,7 @@ class CustomerMoveIT {
     void aCustomerFollowsWhenTheLastOfItsItemsHasMoved() {
         String customer = customerIn(EU, "follower");
         List<ItemId> items = put(customer, "a", "b", "deleted");
-        var unused = client.write(items.get(2), new Mutation.Delete(false));
+        var _ = client.write(items.get(2), new Mutation.Delete(false));
         String split = customerIn(EU, "split");
         List<ItemId> halves = put(split, "a", "b");
 

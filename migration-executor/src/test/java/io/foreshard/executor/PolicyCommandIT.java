@@ -200,8 +200,9 @@ class PolicyCommandIT {
         CompletableFuture<Outcome> second = new CompletableFuture<>();
         try (Servers reached = new Servers(configuration, TestServers.EU)) {
             new KnownPolicies(reached).change(before -> {
-                var unused = second.completeAsync(
-                        () -> run("policy", "set", "both", "--customers", "both-*", "--cooldown", "1h"));
+                var _ = second.completeAsync(
+                        () -> run("policy", "set", "both", "--customers", "both-*", "--cooldown", "1h"),
+                        Thread.ofPlatform().daemon()::start);
                 assertThrows(TimeoutException.class, () -> second.get(2, TimeUnit.SECONDS));
                 return Map.of("both", Optional.of(first));
             });
@@ -324,7 +325,7 @@ class PolicyCommandIT {
         Map<String, Object> client = Map.copyOf(configuration.kafka().clientProperties(TestServers.EU));
         String topic = configuration.kafka().name(Topic.PLACEMENT_POLICIES);
         try (var producer = new KafkaProducer<>(client, new ByteArraySerializer(), new ByteArraySerializer())) {
-            var unused = producer.send(new ProducerRecord<>(topic, "by-hand".getBytes(UTF_8), "{}".getBytes(UTF_8)))
+            var _ = producer.send(new ProducerRecord<>(topic, "by-hand".getBytes(UTF_8), "{}".getBytes(UTF_8)))
                     .get(10, TimeUnit.SECONDS);
         }
         Outcome list = run("policy", "list");
@@ -439,7 +440,9 @@ class PolicyCommandIT {
             PolicySnapshotSlot slot = store.stamps().snapshot();
             Optional<PolicySnapshotHead> before = slot.head();
             slot.extendLease(Duration.ofSeconds(10));
-            var change = CompletableFuture.runAsync(() -> assertMissing("sidecar ap-south-9 has confirmed no"));
+            var change = CompletableFuture.runAsync(
+                    () -> assertMissing("sidecar ap-south-9 has confirmed no"),
+                    Thread.ofPlatform().daemon()::start);
             TestClient.await(
                     "the new snapshot",
                     Duration.ofMinutes(1),

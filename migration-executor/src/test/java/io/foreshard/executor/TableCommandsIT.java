@@ -104,7 +104,7 @@ class TableCommandsIT {
         Outcome adopted;
         try (Operations console =
                 Operations.open(configuration, configuration.regions().get(0), Duration.ofSeconds(1))) {
-            var unused = console.explain("42", "shop");
+            var _ = console.explain("42", "shop");
             adopted = run("adopt", "shop", "--partition", "eu-1");
             assertEquals(0, adopted.code(), adopted.err());
             assertEquals(true, console.explain("42", "shop").exists(), "a running console learns of the adoption");
@@ -174,7 +174,7 @@ class TableCommandsIT {
     private Outcome installBeforeTheStepsOfInit() {
         try (TestClient client = new TestClient(configuration)) {
             EtcdClient etcd = client.etcd();
-            var unused = etcd.change(
+            var _ = etcd.change(
                     "lose the steps", List.of(), Ops.delete(etcd.keys().initStep()));
         }
         Outcome installed = run("tables", "install", "shop");
@@ -242,8 +242,8 @@ class TableCommandsIT {
                 Statement statement = application.createStatement()) {
             application.setAutoCommit(false);
             statement.execute("SELECT FROM orders LIMIT 1");
-            CompletableFuture<Outcome> installing =
-                    CompletableFuture.supplyAsync(() -> run("tables", "install", "shop"));
+            CompletableFuture<Outcome> installing = CompletableFuture.supplyAsync(
+                    () -> run("tables", "install", "shop"), Thread.ofPlatform().daemon()::start);
             // An attempt ends within five seconds of its first wait for the table.
             statement.setQueryTimeout(120);
             statement.execute(

@@ -41,9 +41,11 @@ public final class TestServers implements AutoCloseable {
     public final RedisServer ap;
 
     public TestServers() {
-        CompletableFuture<KafkaServer> starting = CompletableFuture.supplyAsync(SharedKafka::get);
+        CompletableFuture<KafkaServer> starting = CompletableFuture.supplyAsync(
+                SharedKafka::get, Thread.ofPlatform().daemon()::start);
         CompletableFuture<PostgresServer> second = CompletableFuture.supplyAsync(
-                () -> PostgresServer.start(folder.resolve("us"), PostgresOptions.durable()));
+                () -> PostgresServer.start(folder.resolve("us"), PostgresOptions.durable()),
+                Thread.ofPlatform().daemon()::start);
         etcd = EtcdServer.start(folder.resolve("etcd"));
         eu = PostgresServer.start(folder.resolve("eu"), PostgresOptions.durable());
         ap = RedisServer.start(folder.resolve("ap"), RedisOptions.store());

@@ -129,8 +129,9 @@ final class RegionalRedis implements AutoCloseable {
             return current;
         }
         PipelinedRedisConnection connection = new PipelinedRedisConnection(cache, on);
+        // Looking up an address may block.
         Callbacks.reportFailureOf(
-                CompletableFuture.runAsync(() -> connect(on, connection))); // looking up an address may block
+                CompletableFuture.runAsync(() -> connect(on, connection), Thread::startVirtualThread));
         return connection;
     }
 
@@ -142,7 +143,7 @@ final class RegionalRedis implements AutoCloseable {
             on.execute(() -> connection.close(String.valueOf(e.getMessage())));
             return;
         }
-        var unused = loops.connecting(on)
+        var _ = loops.connecting(on)
                 .disableResolver()
                 .option(ChannelOption.TCP_NODELAY, true)
                 .option(ChannelOption.ALLOCATOR, PooledByteBufAllocator.DEFAULT)

@@ -30,8 +30,9 @@ class LocalCacheTest {
 
     /** The last that a fill asks: the change begins now, in another thread, and may have to wait for the fill. */
     private boolean isAllowed(Key key) {
-        CompletableFuture<Void> running = CompletableFuture.runAsync(change);
-        var unused = running.thenRun(() -> changed.complete(null));
+        CompletableFuture<Void> running =
+                CompletableFuture.runAsync(change, Thread.ofPlatform().daemon()::start);
+        var _ = running.thenRun(() -> changed.complete(null));
         Void unusedAnswer = running.copy()
                 .completeOnTimeout(null, 300, TimeUnit.MILLISECONDS)
                 .join();
@@ -75,7 +76,7 @@ class LocalCacheTest {
     private void fillOlderCopy() throws Exception {
         var watermark = ChangeLogWatermarks.none().of(HOME.partition(), KEY);
         ItemCopy older = new ItemCopy(KEY, null, HOME, 4, ItemCopy.NEVER, 0, watermark);
-        boolean unused = local.fill(older, local.token(KEY), 0);
+        var _ = local.fill(older, local.token(KEY), 0);
         changed.get(60, TimeUnit.SECONDS);
     }
 }

@@ -167,7 +167,8 @@ class CustomerAssignmentsIT {
             String customer = "race-" + round;
             List<CompletableFuture<Home>> all = IntStream.range(0, 6)
                     .mapToObj(i -> CompletableFuture.supplyAsync(
-                            () -> assign(customer, i % 2 == 0 ? EU : UK).orElseThrow()))
+                            () -> assign(customer, i % 2 == 0 ? EU : UK).orElseThrow(),
+                            Thread.ofPlatform().daemon()::start))
                     .toList();
             Home agreed = all.get(0).join();
             all.forEach(one -> assertEquals(agreed, one.join()));
@@ -187,7 +188,8 @@ class CustomerAssignmentsIT {
             return homes;
         };
 
-        var inEurope = CompletableFuture.supplyAsync(() -> create.apply(EU));
+        var inEurope = CompletableFuture.supplyAsync(
+                () -> create.apply(EU), Thread.ofPlatform().daemon()::start);
         Map<String, Home> homes = create.apply(UK);
 
         assertEquals(homes, inEurope.join());
@@ -296,7 +298,7 @@ class CustomerAssignmentsIT {
             ItemId old = new ItemId(customer, "old");
             Mutation count = new Mutation.Add(1);
             PartitionStore first = requireNonNull(STORES.get(US));
-            var unused = first.apply(old, byRule.epoch(), OperationId.of(UUID.randomUUID()), count);
+            var _ = first.apply(old, byRule.epoch(), OperationId.of(UUID.randomUUID()), count);
             Map<PartitionId, PartitionStore> failing = new HashMap<>();
             AtomicInteger calls = new AtomicInteger();
             int last = step;

@@ -16,8 +16,8 @@ public final class Confirmation {
         err.print(question);
         err.flush();
         try {
-            return answer.equals(
-                    new BufferedReader(new InputStreamReader(System.in, Charset.defaultCharset())).readLine());
+            Charset terminal = Charset.forName(System.getProperty("stdin.encoding"));
+            return answer.equals(new BufferedReader(new InputStreamReader(System.in, terminal)).readLine());
         } catch (IOException e) {
             return false;
         }

@@ -25,6 +25,10 @@ public final class JavaProgram {
             "-XX:+UnlockDiagnosticVMOptions",
             "-XX:-BytecodeVerificationRemote");
 
+    /** Without these, Java warns of the libraries that load native code or use {@code sun.misc.Unsafe}. */
+    private static final List<String> LIBRARY_ACCESS =
+            List.of("--enable-native-access=ALL-UNNAMED", "--sun-misc-unsafe-memory-access=allow");
+
     /**
      * The folder in which {@code scripts/test} prepares a faster start for short-lived JVMs. Its file {@code options} is an argument file, which may name an
      * archive of classes. The JVM uses that only if its class path begins with the lines of the file {@code jars}.
@@ -47,6 +51,7 @@ public final class JavaProgram {
     /** The command that runs a main class. */
     public static List<String> command(List<String> options, String classPath, String mainClass, List<?> arguments) {
         List<String> command = new ArrayList<>(List.of(path().toString()));
+        command.addAll(LIBRARY_ACCESS);
         command.addAll(options);
         List<String> entries = new ArrayList<>(List.of(classPath));
         if (TUNING.isPresent() && options.containsAll(SHORT_LIVED) && classPath.equals(classPath())) {

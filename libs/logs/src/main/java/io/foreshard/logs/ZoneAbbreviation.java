@@ -29,9 +29,11 @@ record ZoneAbbreviation(String name, int start, List<ZoneOffset> offsets) {
     private static final DateTimeFormatter ZONE_NAME = DateTimeFormatter.ofPattern("z", Locale.ENGLISH);
 
     private static final String TABLE = """
-            IST +05:30 +01 +02, CST -06 +08 -05, CDT -05 -04, BST +01 +06, PST -08 +08, AST -04 +03,
+            IST +05:30 +01 +02, CST -06 +08 -05, CDT -05 -04, BST +01 +06, PST -08 +08, AST -04 +03, GST +04 -02, AMT -04 +04,
             EST -05, EDT -04, MST -07, MDT -06, PDT -07, ADT -03, NST -03:30, NDT -02:30, AKST -09, AKDT -08, HST -10, BRT -03,
             WET +00, WEST +01, CET +01, CEST +02, EET +02, EEST +03, MSK +03, IDT +03, WAT +01, CAT +02, SAST +02, EAT +03,
+            ART -03, UYT -03, CLST -03, CLT -04, BOT -04, VET -04, COT -05, PET -05, ECT -05,
+            TRT +03, IRST +03:30, AZT +04, GET +04, AFT +04:30, UZT +05, YEKT +05, NPT +05:45, BDT +06, MMT +06:30, NOVT +07, MYT +08, FJT +12,
             PKT +05, ICT +07, WIB +07, SGT +08, HKT +08, JST +09, KST +09,
             AWST +08, ACST +09:30, ACDT +10:30, AEST +10, AEDT +11, NZST +12, NZDT +13""";
 
@@ -44,8 +46,20 @@ record ZoneAbbreviation(String name, int start, List<ZoneOffset> offsets) {
     /** These are also the ids of zones with summer time, so programs write them all year. */
     private static final Set<String> ZONE_IDS = Set.of("WET", "CET", "EET");
 
-    /** Java names Bangladesh's zone, and in some versions that of the Philippines, otherwise than their inhabitants do. */
-    private static final Map<String, String> LOCAL_NAMES = Map.of("BDT", "BST", "PHT", "PST");
+    /** Some versions of Java have no name for these zones, or another than their inhabitants. A log has to mean the same in Flink and on the command line. */
+    private static final Map<String, Set<String>> LOCAL_NAMES = Map.of(
+            "BST", Set.of("Asia/Dhaka", "Asia/Dacca"),
+            "PST", Set.of("Asia/Manila", "Pacific/Pitcairn"),
+            "GST", Set.of("Asia/Dubai", "Asia/Muscat", "Atlantic/South_Georgia"),
+            "AMT",
+                    Set.of(
+                            "Asia/Yerevan",
+                            "America/Boa_Vista",
+                            "America/Campo_Grande",
+                            "America/Cuiaba",
+                            "America/Manaus",
+                            "America/Porto_Velho"),
+            "AST", Set.of("Asia/Aden", "Asia/Baghdad", "Asia/Bahrain", "Asia/Kuwait", "Asia/Qatar", "Asia/Riyadh"));
 
     static Optional<ZoneAbbreviation> find(String text) {
         Matcher word = WORD.matcher(text);
@@ -83,8 +97,10 @@ record ZoneAbbreviation(String name, int start, List<ZoneOffset> offsets) {
     }
 
     private boolean isNameOf(ZonedDateTime time) {
-        String inJava = nameAt(time);
-        return LOCAL_NAMES.getOrDefault(inJava, inJava).equals(name);
+        return nameAt(time).equals(name)
+                || LOCAL_NAMES
+                        .getOrDefault(name, Set.of())
+                        .contains(time.getZone().getId());
     }
 
     static String nameAt(ZonedDateTime time) {

@@ -79,7 +79,8 @@ class DoubleSubmissionIT {
         try (TopicReading queries = new TopicReading(kafka, servers.from(), Topic.CUSTOMER_QUERIES)) {
             queries.seekToEnd();
             JobHealth health = new JobHealth(servers, new JobQueries(servers, Duration.ofSeconds(5)));
-            CompletableFuture<List<Status.Part>> rows = CompletableFuture.supplyAsync(health::check);
+            CompletableFuture<List<Status.Part>> rows = CompletableFuture.supplyAsync(
+                    health::check, Thread.ofPlatform().daemon()::start);
             AtomicReference<List<String>> answering = new AtomicReference<>(atFirst);
             Consumer<CustomerQuery> jobs = query -> {
                 answer(query, ReportingJob.PLANNER, FIRST);
@@ -106,6 +107,6 @@ class DoubleSubmissionIT {
                 kafka.name(Topic.CUSTOMER_REPORTS),
                 RecordCodec.of(CustomerReport.class).encode(report));
 
-        var unused = producer.send(record);
+        var _ = producer.send(record);
     }
 }

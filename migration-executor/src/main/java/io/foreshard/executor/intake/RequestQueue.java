@@ -47,7 +47,8 @@ public final class RequestQueue {
     private static final Duration JUDGE_EVERY = Duration.ofMillis(500);
 
     /** An answer that Kafka has refused is sent again only later, because a missing right or topic does not appear immediately. */
-    private static final Executor ANSWER_AGAIN = CompletableFuture.delayedExecutor(5, TimeUnit.SECONDS);
+    private static final Executor ANSWER_AGAIN =
+            CompletableFuture.delayedExecutor(5, TimeUnit.SECONDS, Thread::startVirtualThread);
 
     private final RequestStarter starter;
     private final MigrationReporter reporter;

@@ -137,8 +137,10 @@ public final class PauseBenchmark extends BenchmarkCommand {
             if (!admits(source, item) || admits(target, item)) {
                 throw new IllegalStateException(item + " is not at home in " + from);
             }
-            var move = CompletableFuture.supplyAsync(() -> stack.installed()
-                    .foreshard(stack.configurationFile(), "migrate", item.key(), "--to", to.name(), "--wait"));
+            var move = CompletableFuture.supplyAsync(
+                    () -> stack.installed()
+                            .foreshard(stack.configurationFile(), "migrate", item.key(), "--to", to.name(), "--wait"),
+                    Thread::startVirtualThread);
             long lastAdmitted = System.nanoTime();
             while (!move.isDone() && admits(source, item)) {
                 lastAdmitted = System.nanoTime();

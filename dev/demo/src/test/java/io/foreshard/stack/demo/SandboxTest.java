@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 class SandboxTest {
 
     private static final Path LAUNCHER = Path.of("../../distribution/src/main/sandbox/bin/foreshard-sandbox");
+    private static final Path SHARED_PART = Path.of("../../distribution/src/main/lib/launch.sh");
 
     @TempDir
     private Path folder;
@@ -31,6 +33,7 @@ class SandboxTest {
         Path home = Files.createDirectory(folder.resolve("my downloads")).toRealPath();
         Path launcher = Files.createDirectory(home.resolve("bin")).resolve("foreshard-sandbox");
         Files.copy(LAUNCHER, launcher, StandardCopyOption.COPY_ATTRIBUTES);
+        Files.copy(SHARED_PART, Files.createDirectory(home.resolve("lib")).resolve("launch.sh"));
         Files.createSymbolicLink(folder.resolve("my link"), launcher);
         List<String> classPath = Stream.of(JavaProgram.classPath().split(File.pathSeparator))
                 .map(entry -> home.relativize(Path.of(entry).toAbsolutePath()).toString())
@@ -57,6 +60,21 @@ class SandboxTest {
         Programs.Result result = sandbox("status", "--shell");
         assertTrue(result.output().contains("start one with: '" + folder + "/my link' up\n"), result.output());
         assertEquals(3, result.exitCode());
+    }
+
+    @Test
+    void anOlderJavaIsNamedBeforeItIsStarted() throws IOException {
+        Path jre = Files.createDirectories(folder.resolve("jre/bin")).getParent();
+        Files.createFile(
+                jre.resolve("bin/java"),
+                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+        Files.writeString(jre.resolve("release"), "JAVA_VERSION=\"21.0.5\"\n");
+
+        Programs.Result result = Programs.run(
+                List.of("env", "JAVA_HOME=" + jre, folder.resolve("my link").toString(), "status"));
+
+        assertTrue(result.output().contains("is Java 21: install a JRE 25 or later"), result.output());
+        assertEquals(1, result.exitCode());
     }
 
     @Test

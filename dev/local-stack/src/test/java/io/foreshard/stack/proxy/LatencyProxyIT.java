@@ -73,7 +73,8 @@ class LatencyProxyIT {
         byte[] sent = new byte[64 * 1024 * 1024];
         new Random(7).nextBytes(sent);
         try (Socket socket = connect()) {
-            CompletableFuture<Void> sending = CompletableFuture.runAsync(() -> sendAll(socket, sent));
+            CompletableFuture<Void> sending = CompletableFuture.runAsync(
+                    () -> sendAll(socket, sent), Thread.ofPlatform().daemon()::start);
             byte[] received = new byte[sent.length];
             new DataInputStream(socket.getInputStream()).readFully(received);
             sending.join();
@@ -90,7 +91,9 @@ class LatencyProxyIT {
                         List.of(new LinkSpec("a>c", "a", "c", farPort.port(), echo.port(), roundTrip)));
                 Socket socket = new Socket(InetAddress.getLoopbackAddress(), farPort.port())) {
             socket.setSendBufferSize(64 * 1024);
-            CompletableFuture.runAsync(() -> sendAll(socket, new byte[15 * 1024 * 1024]))
+            CompletableFuture.runAsync(
+                            () -> sendAll(socket, new byte[15 * 1024 * 1024]),
+                            Thread.ofPlatform().daemon()::start)
                     .get(30, TimeUnit.SECONDS);
             assertEquals(1, far.report().get(0).connections());
         }

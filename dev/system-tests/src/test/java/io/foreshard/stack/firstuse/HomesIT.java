@@ -101,7 +101,8 @@ class HomesIT {
     @Test
     void twoRegionsThatCreateTheSameCustomersAgree() {
         List<String> keys = keys("both");
-        var fromAmerica = CompletableFuture.supplyAsync(() -> increment(US, keys));
+        var fromAmerica = CompletableFuture.supplyAsync(
+                () -> increment(US, keys), Thread.ofPlatform().daemon()::start);
         List<Long> fromEurope = increment(EU, keys);
 
         for (int i = 0; i < CUSTOMERS; i++) {

@@ -150,11 +150,13 @@ class FirstHomesIT {
     }
 
     private static CompletableFuture<Void> increments(int port, List<ItemId> items) {
-        return CompletableFuture.runAsync(() -> {
-            try (Jedis client = TwoRegions.connect(port)) {
-                items.forEach(item -> write(() -> client.incr(item.key())));
-            }
-        });
+        return CompletableFuture.runAsync(
+                () -> {
+                    try (Jedis client = TwoRegions.connect(port)) {
+                        items.forEach(item -> write(() -> client.incr(item.key())));
+                    }
+                },
+                Thread.ofPlatform().daemon()::start);
     }
 
     @Test
@@ -162,20 +164,22 @@ class FirstHomesIT {
         List<ItemId> items = items("c");
         int port = world.startSidecar("sidecar-killed", "us-east");
         world.await("the policy in force", () -> isInForce("sidecar-killed"));
-        CompletableFuture<Void> writes = CompletableFuture.runAsync(() -> {
-            try (Jedis client = TwoRegions.connect(port)) {
-                var pipeline = client.pipelined();
-                items.forEach(item -> pipeline.set(item.key(), "secret"));
-                pipeline.sync();
-            }
-        });
+        CompletableFuture<Void> writes = CompletableFuture.runAsync(
+                () -> {
+                    try (Jedis client = TwoRegions.connect(port)) {
+                        var pipeline = client.pipelined();
+                        items.forEach(item -> pipeline.set(item.key(), "secret"));
+                        pipeline.sync();
+                    }
+                },
+                Thread.ofPlatform().daemon()::start);
         ShardMap map = new ShardMap(etcd);
         world.await(
                 "the first assignment",
                 () -> items.stream()
                         .anyMatch(item -> map.customer(item.customerId()).isPresent()));
         world.kill("sidecar-killed");
-        boolean unused = writes.handle((done, failure) -> failure == null).join();
+        boolean _ = writes.handle((done, failure) -> failure == null).join();
         try (Jedis client = TwoRegions.connect(first)) {
             client.readwrite();
             items.forEach(item -> write(() -> assertEquals("OK", client.set(item.key(), "again"))));

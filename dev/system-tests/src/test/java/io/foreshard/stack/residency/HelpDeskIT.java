@@ -109,12 +109,14 @@ class HelpDeskIT {
 
     @Test
     void answers_and_rows_agree_while_tenants_move() throws Exception {
-        CompletableFuture<?> moves = CompletableFuture.runAsync(() -> {
-            for (String partition : List.of("eu-1", "us-1", "eu-1")) {
-                move(3, partition);
-                move(4, partition);
-            }
-        });
+        CompletableFuture<?> moves = CompletableFuture.runAsync(
+                () -> {
+                    for (String partition : List.of("eu-1", "us-1", "eu-1")) {
+                        move(3, partition);
+                        move(4, partition);
+                    }
+                },
+                Thread.ofPlatform().daemon()::start);
         for (int round = 1; !moves.isDone(); round++) {
             work(3, round);
             work(4, round);

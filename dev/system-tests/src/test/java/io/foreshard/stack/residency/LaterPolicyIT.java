@@ -64,7 +64,9 @@ class LaterPolicyIT {
                 assertNotEquals(0, held(world, etcd));
 
                 AtomicBoolean stopped = new AtomicBoolean();
-                CompletableFuture<Void> writer = CompletableFuture.runAsync(() -> increment(port, written, stopped));
+                CompletableFuture<Void> writer = CompletableFuture.runAsync(
+                        () -> increment(port, written, stopped),
+                        Thread.ofPlatform().daemon()::start);
                 world.run("policy", "set", "german", "--customers", "de-*", "--regions", "eu-west");
                 world.await("the last value to leave", () -> held(world, etcd) == 0);
                 assertEquals(

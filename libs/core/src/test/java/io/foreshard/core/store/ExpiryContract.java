@@ -87,13 +87,15 @@ interface ExpiryContract extends StoreFixture {
     @Test
     default void erasingNeverTakesAValueThatWasWrittenMeanwhile() throws Exception {
         ItemId item = itemAt(HERE);
-        CompletableFuture<Void> writer = CompletableFuture.runAsync(() -> {
-            for (int i = 0; i < 100; i++) {
-                write(here(), item, 1, put("short", new Expiry.After(1)));
-                long version = write(here(), item, 1, put("lasting")).version();
-                assertEquals(answer(text("lasting"), version), here().read(item, 1));
-            }
-        });
+        CompletableFuture<Void> writer = CompletableFuture.runAsync(
+                () -> {
+                    for (int i = 0; i < 100; i++) {
+                        write(here(), item, 1, put("short", new Expiry.After(1)));
+                        long version = write(here(), item, 1, put("lasting")).version();
+                        assertEquals(answer(text("lasting"), version), here().read(item, 1));
+                    }
+                },
+                Thread.ofPlatform().daemon()::start);
         while (!writer.isDone()) {
             eraseAll(here());
         }

@@ -158,16 +158,18 @@ public abstract class ForgettingContractTest implements StoreFixture {
     @Test
     void forgettingNeverTakesAValueThatWasWrittenMeanwhile() throws Exception {
         ItemId item = itemAt(HERE);
-        CompletableFuture<Void> writer = CompletableFuture.runAsync(() -> {
-            long last = 0;
-            for (int i = 0; i < 100; i++) {
-                long version = write(here(), item, 1, put("lasting")).version();
-                assertTrue(version > last, version + " after " + last);
-                assertEquals(StoreFixture.answer(text("lasting"), version), here().read(item, 1));
-                last = write(here(), item, 1, DELETE).version();
-                LockSupport.parkNanos(i * 200_000L);
-            }
-        });
+        CompletableFuture<Void> writer = CompletableFuture.runAsync(
+                () -> {
+                    long last = 0;
+                    for (int i = 0; i < 100; i++) {
+                        long version = write(here(), item, 1, put("lasting")).version();
+                        assertTrue(version > last, version + " after " + last);
+                        assertEquals(StoreFixture.answer(text("lasting"), version), here().read(item, 1));
+                        last = write(here(), item, 1, DELETE).version();
+                        LockSupport.parkNanos(i * 200_000L);
+                    }
+                },
+                Thread.ofPlatform().daemon()::start);
         while (!writer.isDone()) {
             here().trim(0);
             sweep(Duration.ZERO);

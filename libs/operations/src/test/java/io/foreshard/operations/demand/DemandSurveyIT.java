@@ -137,7 +137,8 @@ class DemandSurveyIT {
     @Test
     void olderRecordsThatArriveDuringAReadStayOutsideItsPeriod() throws Exception {
         CompletableFuture<Void> writing = CompletableFuture.runAsync(
-                () -> IntStream.range(0, 300).forEach(number -> topics.anomaly("ann", ago(HOUR))));
+                () -> IntStream.range(0, 300).forEach(number -> topics.anomaly("ann", ago(HOUR))),
+                Thread.ofPlatform().daemon()::start);
         ForeshardConfiguration configuration = document().toConfiguration(Map.of());
         try (TopicReading reading = new TopicReading(
                 configuration.kafka(), configuration.controlPlaneRegions().get(0), Topic.ACCESS_ANOMALIES)) {

@@ -180,7 +180,7 @@ public final class PostgresPartitionStore implements AsyncPartitionStore {
         if (items.size() > MAX_READS) {
             throw new IllegalArgumentException(items.size() + " reads in one call: at most " + MAX_READS);
         }
-        var unused = rule.get();
+        var _ = rule.get();
         return pool.read(connection -> reads.read(connection, items, maxBytes));
     }
 
@@ -204,7 +204,8 @@ public final class PostgresPartitionStore implements AsyncPartitionStore {
     private <T> CompletableFuture<T> byRule(Function<DefaultRule, CompletableFuture<T>> question) {
         return rule.isKnown()
                 ? question.apply(rule.get())
-                : CompletableFuture.supplyAsync(rule::read).thenCompose(question);
+                : CompletableFuture.supplyAsync(rule::read, Thread::startVirtualThread)
+                        .thenCompose(question);
     }
 
     @Override
@@ -250,12 +251,12 @@ public final class PostgresPartitionStore implements AsyncPartitionStore {
 
     @Override
     public void keepItems(List<ItemId> items, long epoch, Home next) {
-        var unused = pool.write(connection -> PostgresCustomers.keep(connection, items, epoch, next));
+        var _ = pool.write(connection -> PostgresCustomers.keep(connection, items, epoch, next));
     }
 
     @Override
     public void disownItems(List<ItemId> items, Home next) {
-        var unused = pool.write(connection -> PostgresCustomers.disown(connection, items, next));
+        var _ = pool.write(connection -> PostgresCustomers.disown(connection, items, next));
     }
 
     @Override
@@ -297,7 +298,7 @@ public final class PostgresPartitionStore implements AsyncPartitionStore {
     @Override
     public Map<String, Home> noteHomes(Map<String, Home> homes, long ruleEpoch, long since) {
         return pool.write(connection -> PostgresPool.transaction(
-                        connection, unused -> PostgresCustomerHomes.note(connection, homes, ruleEpoch, since)))
+                        connection, _ -> PostgresCustomerHomes.note(connection, homes, ruleEpoch, since)))
                 .orElseThrow(rule::changing);
     }
 

@@ -62,7 +62,8 @@ public final class TableGroupStore implements RowItems {
     private static final int MAX_OPEN_SHADOWS = 2;
 
     /** A failed shadow is kept for a minute, so that a PREPARE can still learn why it has failed. */
-    private static final Executor MINUTE_LATER = CompletableFuture.delayedExecutor(1, TimeUnit.MINUTES);
+    private static final Executor MINUTE_LATER =
+            CompletableFuture.delayedExecutor(1, TimeUnit.MINUTES, Thread::startVirtualThread);
 
     private static final String TOO_MANY_TO_DELETE = "FS005";
 

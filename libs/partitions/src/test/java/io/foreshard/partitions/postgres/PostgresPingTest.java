@@ -28,7 +28,9 @@ class PostgresPingTest {
                 var server = silentServer();
                 var pool = new PostgresPool(optionsFor(forPool));
                 var ping = new PostgresPing(optionsFor(server), pool)) {
-            var failure = CompletableFuture.supplyAsync(() -> assertThrows(StoreException.class, ping::send));
+            var failure = CompletableFuture.supplyAsync(
+                    () -> assertThrows(StoreException.class, ping::send),
+                    Thread.ofPlatform().daemon()::start);
 
             try (Socket login = server.accept()) {
                 login.setSoTimeout(30_000);

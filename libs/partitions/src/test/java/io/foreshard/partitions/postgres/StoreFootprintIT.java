@@ -275,7 +275,9 @@ class StoreFootprintIT {
             admin.setAutoCommit(false);
             Statements.run(admin, "LOCK foreshard.partition");
 
-            var second = CompletableFuture.supplyAsync(() -> pool.read(connection -> number(connection, "SELECT 7")));
+            var second = CompletableFuture.supplyAsync(
+                    () -> pool.read(connection -> number(connection, "SELECT 7")),
+                    Thread.ofPlatform().daemon()::start);
             Thread.sleep(usualWait.plusSeconds(1).toMillis());
             admin.rollback();
 

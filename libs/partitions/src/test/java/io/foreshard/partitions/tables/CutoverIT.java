@@ -93,7 +93,7 @@ class CutoverIT {
         try (CutoverReservation reservation = new CutoverReservation(customer, eu, us)) {
             reservation.ready().join();
             for (PartitionId id : List.of(EU, US)) {
-                var unused = shops.rowsAsSuperuser(
+                var _ = shops.rowsAsSuperuser(
                         id, "SELECT pg_terminate_backend(pid, 60000) FROM pg_stat_activity WHERE usename = 'mover'");
             }
             assertEquals(Optional.empty(), move.cutOver());
@@ -138,7 +138,8 @@ class CutoverIT {
             distant.setAutoCommit(false);
             Statements.run(distant, visit(customer));
             assertFalse(awaitLull(customer, 300));
-            CompletableFuture<Boolean> lull = CompletableFuture.supplyAsync(() -> awaitLull(customer, 60_000));
+            CompletableFuture<Boolean> lull = CompletableFuture.supplyAsync(
+                    () -> awaitLull(customer, 60_000), Thread.ofPlatform().daemon()::start);
             String sleeping = "SELECT pid FROM pg_stat_activity WHERE wait_event = 'PgSleep'";
             while (shops.rowsAsSuperuser(EU, sleeping).isEmpty()) {
                 assertFalse(lull.isDone());
@@ -165,6 +166,6 @@ class CutoverIT {
     }
 
     private static void await(CompletableFuture<?> ready) {
-        Object unused = ready.copy().orTimeout(1, TimeUnit.MINUTES).join();
+        var _ = ready.copy().orTimeout(1, TimeUnit.MINUTES).join();
     }
 }

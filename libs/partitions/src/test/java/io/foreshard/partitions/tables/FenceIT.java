@@ -92,7 +92,7 @@ class FenceIT {
     }
 
     /** A fence that looks right, made of the real one, and the situation that shows what it lacks. */
-    private enum SimplerFence {
+    enum SimplerFence {
         WITHOUT_LOCK(Situation.COMMITTED_AFTER_THE_FREEZE),
         LOCK_AND_ROLE_IN_ONE_STATEMENT(Situation.WAITED_FOR_THE_FREEZE),
         PLAIN_READ_AT_EVERY_LEVEL(Situation.SNAPSHOT_BEFORE_THE_FREEZE),
@@ -202,13 +202,15 @@ class FenceIT {
             String id = "'" + customer.customerId() + "'";
             statement.execute("SELECT pg_advisory_xact_lock(1179861074, foreshard_tables.slot(" + id + "))");
             statement.execute("UPDATE foreshard_tables.owner SET role = 'FROZEN' WHERE customer = " + id);
-            CompletableFuture<Boolean> waiting = CompletableFuture.supplyAsync(() -> {
-                try {
-                    return commits(writer, write);
-                } catch (SQLException e) {
-                    throw new CompletionException(e);
-                }
-            });
+            CompletableFuture<Boolean> waiting = CompletableFuture.supplyAsync(
+                    () -> {
+                        try {
+                            return commits(writer, write);
+                        } catch (SQLException e) {
+                            throw new CompletionException(e);
+                        }
+                    },
+                    Thread.ofPlatform().daemon()::start);
             while (shops.rows(EU, "SELECT FROM pg_locks WHERE locktype = 'advisory' AND NOT granted")
                     .isEmpty()) {
                 Thread.onSpinWait();

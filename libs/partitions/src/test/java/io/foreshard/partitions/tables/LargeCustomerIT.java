@@ -197,8 +197,9 @@ class LargeCustomerIT {
         StoreFixture.done(
                 shops.store(US), large, new InstallShadow(fence, StoreFixture.snapshot(shops.store(EU), large), 1));
         try (TableGroupInstallation installation = shops.installation(US)) {
-            CompletableFuture<Void> installing =
-                    CompletableFuture.runAsync(() -> installation.install(Optional.of(EU)));
+            CompletableFuture<Void> installing = CompletableFuture.runAsync(
+                    () -> installation.install(Optional.of(EU)),
+                    Thread.ofPlatform().daemon()::start);
             try {
                 assertThrows(TimeoutException.class, () -> installing.get(12, TimeUnit.SECONDS));
                 assertEquals(
@@ -226,7 +227,8 @@ class LargeCustomerIT {
         InstallShadow install =
                 new InstallShadow(new Fence(900, 1), before.snapshot().orElseThrow(), 1);
         CompletableFuture<Boolean> copying = CompletableFuture.supplyAsync(
-                () -> shops.store(US).execute(large, install).done());
+                () -> shops.store(US).execute(large, install).done(),
+                Thread.ofPlatform().daemon()::start);
         while (shops.rowsAsSuperuser(
                         US, "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE query LIKE 'COPY%orders%'")
                 .isEmpty()) {

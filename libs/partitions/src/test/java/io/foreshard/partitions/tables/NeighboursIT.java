@@ -113,7 +113,8 @@ class NeighboursIT {
         try (Connection application = regions.connect(A, "app")) {
             application.setAutoCommit(false);
             Statements.run(application, sql);
-            CompletableFuture<Optional<String>> deletion = CompletableFuture.supplyAsync(move::cleanUp);
+            CompletableFuture<Optional<String>> deletion = CompletableFuture.supplyAsync(
+                    move::cleanUp, Thread.ofPlatform().daemon()::start);
             while (!deletion.isDone()
                     && regions.asSuperuser(A, "SELECT 1 FROM pg_locks WHERE NOT granted")
                             .isEmpty()) {
@@ -298,7 +299,7 @@ class NeighboursIT {
         moveWholly(A);
 
         List<String> statements = regions.withInstallations(GROUP, NeighboursIT::remove);
-        assertEquals("DROP SCHEMA foreshard CASCADE;", statements.get(statements.size() - 1));
+        assertEquals("DROP SCHEMA foreshard CASCADE;", statements.getLast());
         for (String statement : statements.subList(0, statements.size() - 1)) {
             regions.run(A, statement);
         }

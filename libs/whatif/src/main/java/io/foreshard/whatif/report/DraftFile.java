@@ -24,10 +24,7 @@ public final class DraftFile implements Closeable {
         isRenamed = Files.isRegularFile(target, LinkOption.NOFOLLOW_LINKS)
                 || Files.notExists(target, LinkOption.NOFOLLOW_LINKS);
         if (isRenamed) {
-            Path folder = target.resolveSibling("");
-            if (!Files.isDirectory(folder)) { // Java 17 would refuse a link to a folder
-                Files.createDirectories(folder);
-            }
+            Files.createDirectories(target.resolveSibling(""));
             path = Files.createFile(target.resolveSibling(".draft-" + UUID.randomUUID()));
             PosixFileAttributeView former = Files.getFileAttributeView(target, PosixFileAttributeView.class);
             if (former != null && Files.exists(target)) {
