@@ -106,7 +106,7 @@ final class DataPlane implements AutoCloseable {
     void purge(List<String> globs) {
         if (!globs.isEmpty()) {
             purgeOnce(globs);
-            var unused = timer.schedule(() -> purgeOnce(globs), PURGE_AGAIN_MILLIS, TimeUnit.MILLISECONDS);
+            var _ = timer.schedule(() -> purgeOnce(globs), PURGE_AGAIN_MILLIS, TimeUnit.MILLISECONDS);
         }
     }
 

@@ -165,7 +165,7 @@ final class FirstContact {
                     timeout.toMillis(),
                     TimeUnit.MILLISECONDS);
         } finally {
-            List<Runnable> unused = threads.shutdownNow();
+            var _ = threads.shutdownNow();
         }
     }
 

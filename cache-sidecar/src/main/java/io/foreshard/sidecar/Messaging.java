@@ -112,7 +112,7 @@ final class Messaging {
                 .build();
         String topic = name(Topic.MIGRATION_REQUESTS);
         var message = new ProducerRecord<>(topic, RecordKeys.ofCustomer(item.customerId()), codec.encode(request));
-        var unused = producer.send(message, (metadata, failure) -> {
+        var _ = producer.send(message, (metadata, failure) -> {
             if (failure != null) {
                 ifFailed.accept(failure);
             }

@@ -39,7 +39,7 @@ final class ClientHistory {
         }
 
         private String lastReply() {
-            return replies.isEmpty() ? "" : replies.get(replies.size() - 1);
+            return replies.isEmpty() ? "" : replies.getLast();
         }
 
         boolean precedes(Call other) {

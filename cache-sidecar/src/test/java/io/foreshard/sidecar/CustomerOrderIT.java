@@ -234,13 +234,13 @@ class CustomerOrderIT {
 
         List<String> replies = replies(send(commands + ";DEL c:lock"));
 
-        assertTrue(replies.get(replies.size() - 1).startsWith("-TRYAGAIN "), replies.toString());
+        assertTrue(replies.getLast().startsWith("-TRYAGAIN "), replies.toString());
         assertEquals(HELD, other.call("GET", "c:lock"));
         assertEquals(":1\r\n", client.call("DEL", "c:lock"));
     }
 
     private void assertRefusedUntilRepeated(String code, List<String> replies) throws Exception {
-        String last = replies.get(replies.size() - 1);
+        String last = replies.getLast();
         assertTrue(last.matches("(?s)-(" + code + ") .*"), last);
         assertEquals(HELD, other.call("GET", "c:lock"));
         SOON.until("the repetition is done", () -> client.call("DEL", "c:lock").equals(":1\r\n"));

@@ -39,7 +39,7 @@ class DrainIT {
             RawConnection connection = new RawConnection(sidecar.port());
             String key = "c" + i + ":x";
             assertEquals(":1\r\n", connection.call("INCR", key));
-            Future<?> unused = clients.submit(() -> {
+            Future<?> _ = clients.submit(() -> {
                 sendForEver(connection, key);
                 return null;
             });

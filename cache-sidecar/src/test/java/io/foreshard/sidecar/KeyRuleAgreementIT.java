@@ -267,7 +267,7 @@ class KeyRuleAgreementIT {
         PolicyRegister register = new PolicyRegister(etcd);
         StoredPolicies stored = register.read();
         PolicyVersion next = stored.versions().change(policy.getId(), PolicyJson.text(policy), Instant.now());
-        var unused = register.store(stored, stored.versions().with(List.of(next)), true);
+        var _ = register.store(stored, stored.versions().with(List.of(next)), true);
     }
 
     /** Does what the command does, which reaches the store and does not know of the sidecar. */

@@ -135,7 +135,7 @@ class PrefetchingTest {
 
     /** A write in another region, as the change log reports it. */
     private void write(String text) {
-        var unused = sidecar.plane.homes().write(key(text), new Mutation.Add(1)).join();
+        var _ = sidecar.plane.homes().write(key(text), new Mutation.Add(1)).join();
         onRequest.written(key(text));
     }
 

@@ -160,7 +160,7 @@ class RouteServerIT implements HomeMap {
     }
 
     private Client startAndConnect(Map<String, Object> options) throws IOException {
-        var unused = start(options);
+        var _ = start(options);
         return connect();
     }
 
@@ -340,7 +340,7 @@ class RouteServerIT implements HomeMap {
     void itHasTheCertificateOfTheSidecar(@TempDir Path folder) throws Exception {
         SelfSigned identity = SelfSigned.create(folder, "sidecar", "EC");
         identity.write(folder.resolve("server.pem"), folder.resolve("server.key"));
-        var unused = start(Map.of(
+        var _ = start(Map.of(
                 "sidecars.eu-west.tls.certificateFile", folder.resolve("server.pem"),
                 "sidecars.eu-west.tls.keyFile", folder.resolve("server.key")));
         KeyStore trusted = KeyStore.getInstance("PKCS12");

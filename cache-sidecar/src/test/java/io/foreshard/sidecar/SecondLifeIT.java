@@ -124,7 +124,7 @@ class SecondLifeIT {
         client.call("SET", "c:n", "10");
         nextCalls.add((store, writes) -> {
             if (isAppliedBefore) {
-                var unused = StoreWrites.direct(store, writes);
+                var _ = StoreWrites.direct(store, writes);
             }
             sidecar.move(ITEM, NEXT_HOME.epoch());
             throw new StoreException(StoreException.Code.OUTCOME_UNKNOWN, "the connection broke", null);

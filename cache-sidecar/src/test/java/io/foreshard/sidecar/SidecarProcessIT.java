@@ -363,7 +363,7 @@ class SidecarProcessIT {
             assertTrue(report.call("CLIENT", "INFO").contains(" flags=T "));
             useInEveryWay(report);
             ItemSnapshot snapshot = source.inspect(item).snapshot().orElseThrow();
-            var unused = target.execute(
+            var _ = target.execute(
                     item,
                     new StoreCommand.InstallShadow(new Fence(1_000_000, 1), snapshot, System.currentTimeMillis()));
             world.send(

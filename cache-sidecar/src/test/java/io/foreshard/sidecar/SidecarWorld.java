@@ -199,8 +199,7 @@ final class SidecarWorld implements AutoCloseable {
     <T extends SpecificRecord> void send(Topic topic, Class<T> type, String key, T value) throws Exception {
         byte[] name = key.getBytes(java.nio.charset.StandardCharsets.UTF_8);
         byte[] bytes = RecordCodec.of(type).encode(value);
-        var unused =
-                producer.send(new ProducerRecord<>(name(topic), name, bytes)).get(10, TimeUnit.SECONDS);
+        var _ = producer.send(new ProducerRecord<>(name(topic), name, bytes)).get(10, TimeUnit.SECONDS);
     }
 
     /** The first access of this customer in the log. */

@@ -122,7 +122,7 @@ class StalenessIT {
     private static void readOnce(List<SidecarChild> reading) throws IOException {
         for (SidecarChild one : reading) {
             try (RawConnection reader = one.connect()) {
-                String unused = reader.call("GET", "warm:up");
+                var _ = reader.call("GET", "warm:up");
             }
         }
     }

@@ -135,7 +135,7 @@ final class WireLane implements AutoCloseable {
             return StoreWrites.direct(store, writes);
         }
         if (!current.armed().getAndSet(true)) {
-            var unused = relay.holdNext(current.item().itemId()).thenAccept(current.held()::complete);
+            var _ = relay.holdNext(current.item().itemId()).thenAccept(current.held()::complete);
         }
         List<WriteOutcome> outcomes = StoreWrites.direct(store, writes);
         if (!outcomes.stream().allMatch(WriteOutcome.Failed.class::isInstance)) {

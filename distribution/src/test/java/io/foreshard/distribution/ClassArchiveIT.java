@@ -47,7 +47,7 @@ class ClassArchiveIT {
     void isUsedOnlyWhileItIsWholeAndPrivate() throws Exception {
         try (EtcdServer etcd = EtcdServer.start(folder.resolve("etcd"));
                 EtcdClient client = EtcdClient.connect(EtcdOptions.of(List.of(URI.create(etcd.endpoint()))))) {
-            var unused = new ShardMap(client).initializeRule(List.of(new PartitionId("eu-1")));
+            var _ = new ShardMap(client).initializeRule(List.of(new PartitionId("eu-1")));
             Files.writeString(
                     folder.resolve("foreshard.yaml"),
                     CONFIGURATION.formatted(URI.create(etcd.endpoint()).getAuthority()));

@@ -200,7 +200,7 @@ class AnalyzerIT {
             awaitHomes(topics, reports, List.of("us-east-1"));
             savepoint = flink.stop(job, folder.resolve("gap"));
 
-            var unused = send(topics, QueryKind.ERASE);
+            var _ = send(topics, QueryKind.ERASE);
             deleteRecords(admin, "gap.customer-queries");
             job = submit(savepoint, topics, Map.of());
             awaitHomes(topics, reports, List.of());

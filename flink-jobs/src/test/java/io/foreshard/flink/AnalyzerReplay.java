@@ -77,7 +77,7 @@ final class AnalyzerReplay {
     }
 
     private void expect(long windowEnd) {
-        var unused = core.closeWindows(item, windowEnd / HOUR, this::profile);
+        var _ = core.closeWindows(item, windowEnd / HOUR, this::profile);
         var home = new DefaultRule(configured.topology().partitions().keySet(), 1).homeOf("anna");
         expected.put(
                 windowEnd,

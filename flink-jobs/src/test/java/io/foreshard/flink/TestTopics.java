@@ -114,7 +114,7 @@ public final class TestTopics implements AutoCloseable {
     }
 
     private void send(ProducerRecord<byte[], byte[]> record) {
-        var unused = producer.send(record, (place, failed) -> {
+        var _ = producer.send(record, (place, failed) -> {
             if (failed != null) {
                 failure.compareAndSet(null, failed);
             }

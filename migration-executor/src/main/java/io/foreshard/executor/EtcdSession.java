@@ -143,7 +143,7 @@ final class EtcdSession {
         }));
         boolean listed = membership.awaitListing(LISTING_TIMEOUT);
         LOG.debug("members listed: {}", listed);
-        boolean unused = await(
+        boolean _ = await(
                 "the end of an executor of the same name, " + self.id()
                         + " (if another one runs, give this one another --id)",
                 () -> isNameFree(membership) ? Optional.of(true) : Optional.empty());

@@ -75,7 +75,7 @@ class EndedKeysIT {
         writeAtRuleHome(leaving, all, COUNT);
         writeAtRuleHome(leaving, all.subList(100, all.size()), DELETE);
         endRetryWindows();
-        var unused = resources.add(RunningExecutor.start(configuration));
+        var _ = resources.add(RunningExecutor.start(configuration));
 
         new ControlKeys(client.etcd()).evacuate(leaving, "test");
         TestClient.await(
@@ -129,7 +129,7 @@ class EndedKeysIT {
                 "the rule and two entries", PATIENCE, () -> topic.records().size() == 3);
         first.close();
         var etcd = client.etcd();
-        var unused = List.of(
+        var _ = List.of(
                 etcd.change(
                         "publish",
                         List.of(),

@@ -80,7 +80,7 @@ class ExecutorRecoveryIT {
             increments.start();
             for (ItemId item : items) {
                 boolean waits = Math.floorMod(item.hashCode(), 2) == 0;
-                var unused = client.send(client.request(item, target(item))
+                var _ = client.send(client.request(item, target(item))
                         .setVerdict(waits ? Verdict.PROBATION : Verdict.CONFIDENT)
                         .setTrigger(RequestTrigger.FORECAST)
                         .setReason("a forecast for " + item)

@@ -454,7 +454,7 @@ class ForeshardCommandIT {
         private final Thread thread = new Thread(() -> {
             CommandLine command =
                     Foreshard.commandLine().setOut(new PrintWriter(out)).setErr(new PrintWriter(out));
-            int unused = command.execute("migrations", "--watch", "--config", file.toString());
+            var _ = command.execute("migrations", "--watch", "--config", file.toString());
         });
 
         Watching() {

@@ -45,7 +45,7 @@ final class Increments {
     }
 
     private void add(ItemId item) {
-        var unused = client.write(item, new Mutation.Add(1));
+        var _ = client.write(item, new Mutation.Add(1));
         count(item).increment();
     }
 
@@ -61,7 +61,7 @@ final class Increments {
     void stop() throws Exception {
         stopped = true;
         for (Future<?> writer : running) {
-            Object unused = writer.get(1, TimeUnit.MINUTES);
+            var _ = writer.get(1, TimeUnit.MINUTES);
         }
         threads.shutdown();
     }

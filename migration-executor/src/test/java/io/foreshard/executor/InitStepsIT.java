@@ -458,7 +458,7 @@ class InitStepsIT {
                 Optional.empty(),
                 new Origin("RUN", "a run of 3"));
         try (SessionLease lease = new SessionLease(etcd, Duration.ofSeconds(10), Duration.ofSeconds(1)).start()) {
-            var unused = etcd.await(new MigrationRecordStore(etcd).create(move, new LockClaims(etcd, lease, "gone")));
+            var _ = etcd.await(new MigrationRecordStore(etcd).create(move, new LockClaims(etcd, lease, "gone")));
         }
     }
 

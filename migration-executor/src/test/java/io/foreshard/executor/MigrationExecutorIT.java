@@ -338,6 +338,6 @@ class MigrationExecutorIT {
         List<MigrationEvent> all = events.records().stream()
                 .filter(event -> event.getMigrationId().equals(migration))
                 .toList();
-        return all.get(all.size() - 1);
+        return all.getLast();
     }
 }

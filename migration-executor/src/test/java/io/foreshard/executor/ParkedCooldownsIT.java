@@ -96,7 +96,7 @@ class ParkedCooldownsIT {
     void a_move_back_of_a_deleted_item_is_aborted_and_leaves_no_old_copy() {
         ItemId item = new ItemId("holder", "lock");
         MigrationRequest there = moveAndPark(item);
-        var unused = client.write(item, new Mutation.Delete(false));
+        var _ = client.write(item, new Mutation.Delete(false));
 
         String back = client.send(client.request(item, sourceOf(there)).build());
 
@@ -156,7 +156,7 @@ class ParkedCooldownsIT {
 
         CustomerErasure erasure = CustomerErasure.begin(plan, client.etcd(), stores, Instant.now());
         erasure.closeStores();
-        var unused = erasure.eraseData();
+        var _ = erasure.eraseData();
         assertEquals(1, erasure.removeKeys().migrations());
         erasure.openStores();
         erasure.finish();
@@ -225,7 +225,7 @@ class ParkedCooldownsIT {
 
     private MigrationRequest moveAndPark(ItemId item) {
         MigrationRequest request = request(item);
-        var unused = client.send(request);
+        var _ = client.send(request);
         awaitParked(request);
         return request;
     }

@@ -25,7 +25,7 @@ record RawPolicyTopic(ForeshardConfiguration configuration) {
         String topic = configuration.kafka().name(Topic.PLACEMENT_POLICIES);
         byte[] value = RecordCodec.of(PlacementPolicy.class).encode(policy);
         try (var producer = new KafkaProducer<>(client, new ByteArraySerializer(), new ByteArraySerializer())) {
-            var unused = producer.send(new ProducerRecord<>(
+            var _ = producer.send(new ProducerRecord<>(
                             topic, 0, System.currentTimeMillis() - 60_000, RecordKeys.of(policy), value))
                     .get(30, TimeUnit.SECONDS);
         }

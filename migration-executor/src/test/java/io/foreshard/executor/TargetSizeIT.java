@@ -64,7 +64,7 @@ class TargetSizeIT {
                 new Mutation.Expiry.Never(),
                 Mutation.Condition.ALWAYS,
                 false);
-        var unused = client.store(TARGET)
+        var _ = client.store(TARGET)
                 .apply(IntStream.range(0, ITEMS_PER_CUSTOMER)
                         .mapToObj(number -> new ItemId(customer, "item" + number))
                         .map(item ->
@@ -88,6 +88,6 @@ class TargetSizeIT {
         var policies = new PolicyEnforcer.Policies(Optional::empty, item -> Optional.empty());
         var move = new Relocation.Wanted(
                 new ItemId("next", "cart"), new PartitionId("us-1"), TARGET, Trigger.EVACUATION, "us-1 is evacuated");
-        var unused = new Destinations(configuration, stores, () -> OperatorControls.NONE, policies).admit(move);
+        var _ = new Destinations(configuration, stores, () -> OperatorControls.NONE, policies).admit(move);
     }
 }

@@ -145,7 +145,7 @@ public final class TestClient implements AutoCloseable {
                 new Mutation.Expiry.Never(),
                 Mutation.Condition.ALWAYS,
                 false);
-        var unused = write(item, put);
+        var _ = write(item, put);
     }
 
     /** A strict read at the home. */

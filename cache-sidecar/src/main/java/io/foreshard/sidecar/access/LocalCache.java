@@ -108,7 +108,7 @@ public final class LocalCache {
             return false;
         }
         if (!off) {
-            boolean unused = put(copy, token, nowMillis);
+            var _ = put(copy, token, nowMillis);
         }
         floors.raise(copy.key().hash(), copy.itemVersion(), nowMillis);
         return true;
@@ -120,7 +120,7 @@ public final class LocalCache {
 
     private boolean put(ItemCopy copy, long token, long nowMillis) {
         boolean[] kept = {false};
-        ItemCopy unused = copies.asMap().compute(copy.key(), (key, held) -> {
+        ItemCopy _ = copies.asMap().compute(copy.key(), (key, held) -> {
             kept[0] = mayKeep(copy, token);
             if (kept[0] && (held == null || copy.isNewerThan(held) || isFromFuture(held, copy, nowMillis))) {
                 return copy;
@@ -159,7 +159,7 @@ public final class LocalCache {
 
     /** Drops an outdated copy. It also waits for a fill that has passed the floor and is not visible yet, which {@code computeIfPresent} would miss. */
     private void dropIf(Key key, Predicate<ItemCopy> outdated) {
-        ItemCopy unused = copies.asMap().compute(key, (k, held) -> {
+        ItemCopy _ = copies.asMap().compute(key, (k, held) -> {
             if (held == null || !outdated.test(held)) {
                 return held;
             }
@@ -169,7 +169,7 @@ public final class LocalCache {
     }
 
     private void change(Key key, Function<ItemCopy, @Nullable ItemCopy> changed) {
-        ItemCopy unused = copies.asMap().computeIfPresent(key, (k, held) -> changed.apply(held));
+        ItemCopy _ = copies.asMap().computeIfPresent(key, (k, held) -> changed.apply(held));
     }
 
     /** Records that a client has read the item from its home although a prefetched copy may be here. */

@@ -137,7 +137,7 @@ public final class LocalShadows implements TopicHandler<MigrationEvent>, AutoClo
         long now = ticker.nanos();
         long before = shadow.demandedAt().get();
         if (now - before >= DEMAND_NANOS && shadow.demandedAt().compareAndSet(before, now)) {
-            var unused = read(key, Long.MAX_VALUE);
+            var _ = read(key, Long.MAX_VALUE);
         }
     }
 

@@ -37,7 +37,7 @@ public final class StreamWatch implements Runnable {
         this.clock = clock;
         for (PartitionId partition : partitions) {
             silent.add(partition); // until its first heartbeat
-            var unused = Gauge.builder("foreshard.changes.lag.seconds", () -> lagSeconds(partition))
+            var _ = Gauge.builder("foreshard.changes.lag.seconds", () -> lagSeconds(partition))
                     .description("How far the change log of a partition, as followed here, is behind")
                     .tag("partition", partition.name())
                     .register(registry);

@@ -71,7 +71,7 @@ final class Hashes {
 
     /** A hash is read as a whole, so its first page is its last, as for a small hash in Redis. */
     static Plan hscan(Arguments arguments) throws CommandException {
-        long unused = Scans.cursor(arguments.text(2));
+        var _ = Scans.cursor(arguments.text(2));
         Scans.Options options = Scans.options(arguments, 3);
         if (options.type().isPresent()) {
             throw new CommandException(Arguments.SYNTAX);

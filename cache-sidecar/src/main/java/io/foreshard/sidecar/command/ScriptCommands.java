@@ -71,7 +71,7 @@ final class ScriptCommands {
     }
 
     Plan script(Arguments arguments) throws CommandException {
-        User unused = requireRight(arguments);
+        var _ = requireRight(arguments);
         String word = arguments.word(1);
         boolean complete = switch (word) {
             case "load" -> arguments.count() == 3;

@@ -34,7 +34,7 @@ final class TransactionCommands {
     }
 
     static Reply discard(Arguments arguments, ClientSession session) throws CommandException {
-        Transaction unused = end(arguments);
+        var _ = end(arguments);
         return Reply.OK;
     }
 

@@ -220,7 +220,7 @@ public final class AccessLogProducer implements AutoCloseable {
             TimeToLiveHeader.write(record.headers(), entry.timeToLiveMillis());
             entry.access().copy().write(record.headers());
             try {
-                var unused = producer.send(record, (metadata, failure) -> count(failure));
+                var _ = producer.send(record, (metadata, failure) -> count(failure));
             } catch (KafkaException e) {
                 count(e);
             }

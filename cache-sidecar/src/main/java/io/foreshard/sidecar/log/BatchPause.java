@@ -38,7 +38,7 @@ final class BatchPause {
     /** Waits for the minimum in any case, so that many travellers still share a batch. */
     void await(Duration maximum) throws InterruptedException {
         Thread.sleep(MINIMUM.toMillis());
-        boolean unused = shortened.await(maximum.minus(MINIMUM).toMillis(), TimeUnit.MILLISECONDS);
+        var _ = shortened.await(maximum.minus(MINIMUM).toMillis(), TimeUnit.MILLISECONDS);
     }
 
     private static boolean isFromAfar(AccessLogProducer.Access access) {

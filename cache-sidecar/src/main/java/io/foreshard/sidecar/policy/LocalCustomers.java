@@ -110,7 +110,7 @@ public final class LocalCustomers implements HomeAssigner, AutoCloseable {
         } else if (!pool.offer(request)) {
             fail(List.of(request), MAX_QUEUED + " customers wait for a home");
         } else {
-            var unused = request.home().orTimeout(timeoutMillis, TimeUnit.MILLISECONDS);
+            var _ = request.home().orTimeout(timeoutMillis, TimeUnit.MILLISECONDS);
         }
     }
 

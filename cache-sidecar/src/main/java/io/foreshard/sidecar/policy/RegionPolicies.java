@@ -102,7 +102,7 @@ public final class RegionPolicies {
     }
 
     public void awaitKnown(Duration timeout) throws InterruptedException {
-        boolean unused = known.await(timeout.toNanos(), TimeUnit.NANOSECONDS);
+        var _ = known.await(timeout.toNanos(), TimeUnit.NANOSECONDS);
     }
 
     /** Obeys these policies from now on. */

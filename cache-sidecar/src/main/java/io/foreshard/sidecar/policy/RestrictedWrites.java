@@ -14,6 +14,7 @@ import io.foreshard.core.store.Refusal;
 import io.foreshard.core.store.WriteOutcome;
 import io.foreshard.sidecar.routing.StoreWrites;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -45,7 +46,7 @@ record RestrictedWrites(RegionPolicies policies, AllowedHomes allowed, Consumer<
         List<Write> others = new ArrayList<>();
         for (Write write : writes) {
             Refusal refusal = refused.get(write.item());
-            if (write.follows() && withheld.get(withheld.size() - 1) != null) {
+            if (write.follows() && withheld.getLast() != null) {
                 withheld.add(WriteOutcome.notTried());
             } else if (refusal != null) {
                 withheld.add(new WriteOutcome.Refused(refusal));
@@ -101,7 +102,7 @@ record RestrictedWrites(RegionPolicies policies, AllowedHomes allowed, Consumer<
                 refusals.put(item, isFirst ? new Refusal.UnknownCustomer() : refuseNew(item, home, answered.version()));
             }
         });
-        return refusals;
+        return Collections.unmodifiableMap(refusals);
     }
 
     private Refusal refuseNew(ItemId item, Home home, long version) {

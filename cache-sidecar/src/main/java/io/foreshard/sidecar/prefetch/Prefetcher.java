@@ -394,7 +394,7 @@ public final class Prefetcher implements ReadPath.MissListener, AutoCloseable {
                 yielding.remove(home);
                 dispatch(home, clock.millis());
             };
-            var unused = own.schedule(again, YIELD_MILLIS, TimeUnit.MILLISECONDS);
+            var _ = own.schedule(again, YIELD_MILLIS, TimeUnit.MILLISECONDS);
         }
     }
 

@@ -98,11 +98,11 @@ final class PipelinedRedisConnection extends ChannelInboundHandlerAdapter implem
 
     private void probeRole() {
         secondsUntilProbe = IDLE_PROBE_SECONDS;
-        var unused = sendAhead(ROLE_PROBE);
+        var _ = sendAhead(ROLE_PROBE);
     }
 
     private void greet(List<byte[]> words) {
-        var unused = sendAhead(words).exceptionally(failure -> {
+        var _ = sendAhead(words).exceptionally(failure -> {
             close(String.valueOf(failure.getMessage()));
             return List.of();
         });
@@ -173,7 +173,7 @@ final class PipelinedRedisConnection extends ChannelInboundHandlerAdapter implem
         if (to != null) {
             ByteBuf out = to.alloc().ioBuffer(BUFFER_BYTES);
             command.write(out);
-            var unused = to.write(out, to.voidPromise());
+            var _ = to.write(out, to.voidPromise());
         }
     }
 
@@ -203,7 +203,7 @@ final class PipelinedRedisConnection extends ChannelInboundHandlerAdapter implem
     @Override
     public void channelActive(ChannelHandlerContext context) {
         if (closed) {
-            var unused = context.close();
+            var _ = context.close();
             return;
         }
         channel = context.channel();
@@ -262,7 +262,7 @@ final class PipelinedRedisConnection extends ChannelInboundHandlerAdapter implem
             keepAlive.cancel(false);
         }
         if (channel != null) {
-            var unused = channel.close();
+            var _ = channel.close();
         }
         fail(awaitingGreeting, reason);
         fail(pending, reason);

@@ -53,7 +53,7 @@ final class RedisCircuitBreaker {
 
     private void probeLater() {
         try {
-            var unused = timer.schedule(this::probe, PROBE_MILLIS, TimeUnit.MILLISECONDS);
+            var _ = timer.schedule(this::probe, PROBE_MILLIS, TimeUnit.MILLISECONDS);
         } catch (RejectedExecutionException e) {
             LOG.debug("no more probes of the region's Redis: this process is stopping");
         }
@@ -61,7 +61,7 @@ final class RedisCircuitBreaker {
 
     private void probe() {
         try {
-            var unused = redis.call(PipelinedRedisConnection.words("PING"));
+            var _ = redis.call(PipelinedRedisConnection.words("PING"));
         } catch (IOException e) {
             probeLater();
             return;

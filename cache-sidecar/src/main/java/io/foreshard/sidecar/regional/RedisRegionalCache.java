@@ -125,7 +125,7 @@ public final class RedisRegionalCache implements RegionalCache {
         this.purges = new RegionalPurges(this::call, metrics, timer);
         reads.forEach(own -> own.loop().execute(() -> {
             readsOfThisThread.set(own);
-            PipelinedRedisConnection unused = own.connection(); // ahead of the first read
+            var _ = own.connection(); // ahead of the first read
         }));
     }
 
@@ -169,7 +169,7 @@ public final class RedisRegionalCache implements RegionalCache {
         if (!use.isFar()) {
             index.localUses().add(use.key());
         } else if (use.isRead() || minorUses.take(1, clock.millis()) == 1) {
-            boolean unused = change(new Change.Usage(use));
+            var _ = change(new Change.Usage(use));
         }
     }
 
@@ -244,7 +244,7 @@ public final class RedisRegionalCache implements RegionalCache {
         boolean hasUses = index != null && index.localUses().hasUnsent();
         boolean hasReads = unreportedReads.values().stream().anyMatch(count -> count.get() > 0);
         if (hasUses || hasReads || !missed.isEmpty()) {
-            boolean unused = change(new Change.CatchUp());
+            var _ = change(new Change.CatchUp());
         }
     }
 
@@ -349,7 +349,7 @@ public final class RedisRegionalCache implements RegionalCache {
         AtomicLong unreported = unreportedReads.get(kind);
         long count = unreported == null ? 0 : unreported.getAndSet(0);
         if (count > 0) {
-            boolean unused = note(PipelinedRedisConnection.words(
+            boolean _ = note(PipelinedRedisConnection.words(
                     ReadCounts.adding(kind, count, clock.millis()).toArray(String[]::new)));
         }
     }
@@ -395,7 +395,7 @@ public final class RedisRegionalCache implements RegionalCache {
                 commands.add(new ArrayList<>());
                 bytes = 0;
             }
-            commands.get(commands.size() - 1).add(one);
+            commands.getLast().add(one);
             bytes += one.copy().size();
         }
         return commands;
@@ -460,7 +460,7 @@ public final class RedisRegionalCache implements RegionalCache {
     public void close() {
         // The next sidecar must not find copies whose changes have arrived here.
         catchUp();
-        var unused = flush().join();
+        var _ = flush().join();
         reads.forEach(own -> own.loop().execute(own::close));
         changes.close();
         purges.close();

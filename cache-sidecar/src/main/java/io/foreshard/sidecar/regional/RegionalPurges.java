@@ -48,7 +48,7 @@ final class RegionalPurges implements AutoCloseable {
         }
         if (!done) {
             try {
-                var unused = timer.schedule(
+                var _ = timer.schedule(
                         () -> purge(purge.globs(), purge.forbidden()), PURGE_AGAIN_MILLIS, TimeUnit.MILLISECONDS);
             } catch (RejectedExecutionException e) {
                 metrics.dropped.increment();

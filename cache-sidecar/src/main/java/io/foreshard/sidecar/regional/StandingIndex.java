@@ -97,7 +97,7 @@ public final class StandingIndex {
         List<Key> keys = localUses.takeUnsent().stream().filter(this::wants).toList();
         try {
             if (!keys.isEmpty()) {
-                var unused = redis.call(command("note", keys, List.of()));
+                var _ = redis.call(command("note", keys, List.of()));
             }
         } catch (IOException e) {
             keys.forEach(localUses::remove);
@@ -113,7 +113,7 @@ public final class StandingIndex {
     void use(List<RegionalCache.Use> uses) throws IOException {
         List<Key> keys = uses.stream().map(RegionalCache.Use::key).toList();
         Stream<String> flags = uses.stream().map(use -> flag(use.isRead()));
-        var unused = redis.call(command("use", keys, flags.toList()));
+        var _ = redis.call(command("use", keys, flags.toList()));
     }
 
     /** Returns the command for {@link RegionalCache#confirm}, which answers the key's value. */
@@ -195,12 +195,12 @@ public final class StandingIndex {
             if (copy != null && wants(one.key())) {
                 byte[] value =
                         CacheEntryCodec.encode(copy.keptUntil(0), one.fetched().token());
-                var unused = redis.call(RegionalScript.FILL.command(
+                var _ = redis.call(RegionalScript.FILL.command(
                         List.of(RegionalRedis.name(one.key())), List.of(value, RedisRegionalCache.MARKER_MILLIS)));
             }
             arguments.add(one.outcome());
         }
-        var unused = redis.call(command("settle", all.stream().map(Settled::key).toList(), arguments));
+        var _ = redis.call(command("settle", all.stream().map(Settled::key).toList(), arguments));
     }
 
     private List<byte[]> command(String operation, List<Key> items, List<?> arguments) {

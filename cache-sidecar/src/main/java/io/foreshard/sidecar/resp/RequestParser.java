@@ -84,6 +84,7 @@ public final class RequestParser {
     }
 
     /** Returns whether the request is a GET that arrived complete. */
+    @SuppressWarnings("ReferenceEquality") // the parser returns these very arrays
     public static boolean isGet(byte[][] request) {
         return request[0] == GET;
     }
@@ -157,6 +158,7 @@ public final class RequestParser {
         }
     }
 
+    @SuppressWarnings("ReferenceEquality") // the parser returns these very arrays
     public static boolean isDropped(byte[][] request) {
         return request == DROPPED;
     }

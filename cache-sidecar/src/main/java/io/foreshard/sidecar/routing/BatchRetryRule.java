@@ -28,7 +28,7 @@ public final class BatchRetryRule {
         if (batch.size() < 2) {
             return needed;
         }
-        Delivery last = batch.get(batch.size() - 1).delivery();
+        Delivery last = batch.getLast().delivery();
         Map<Key, Integer> nextOfKey = new HashMap<>();
         for (int i = batch.size() - 1; i >= 0; i--) {
             Mutation mutation = batch.get(i).mutation();

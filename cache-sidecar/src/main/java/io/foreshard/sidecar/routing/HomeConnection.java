@@ -290,7 +290,7 @@ final class HomeConnection implements AutoCloseable {
             warnings.warn("partition '{}' failed: {}", store.id(), e.getMessage());
             batch.forEach((write, attempts) -> {
                 write.failedCalls++;
-                var unused = end(attempts, () -> new WriteOutcome.Failed(e));
+                var _ = end(attempts, () -> new WriteOutcome.Failed(e));
                 homes.onFailure(write, e);
             });
         } catch (RuntimeException e) {

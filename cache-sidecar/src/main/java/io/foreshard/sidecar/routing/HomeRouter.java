@@ -289,7 +289,7 @@ public final class HomeRouter implements AutoCloseable {
             return;
         }
         try {
-            var unused = timer.schedule(next, pauseMillis, TimeUnit.MILLISECONDS);
+            var _ = timer.schedule(next, pauseMillis, TimeUnit.MILLISECONDS);
         } catch (RejectedExecutionException e) {
             giveUp(request, Routing.Reason.UNREACHABLE, "this sidecar is shutting down");
         }

@@ -39,15 +39,12 @@ record WriteStep(Delivery delivery, Mutation mutation, long size, CompletableFut
     }
 
     private static long bytesOf(Mutation mutation) {
-        if (mutation instanceof Mutation.Put put) {
-            return put.value().size();
-        } else if (mutation instanceof Mutation.Append append) {
-            return append.suffix().length();
-        } else if (mutation instanceof Mutation.HashPut put) {
-            return new ItemValue.HashValue(put.fields()).size();
-        } else if (mutation instanceof Mutation.IfVersion conditional) {
-            return bytesOf(conditional.change());
-        }
-        return 0;
+        return switch (mutation) {
+            case Mutation.Put put -> put.value().size();
+            case Mutation.Append append -> append.suffix().length();
+            case Mutation.HashPut put -> new ItemValue.HashValue(put.fields()).size();
+            case Mutation.IfVersion conditional -> bytesOf(conditional.change());
+            default -> 0;
+        };
     }
 }

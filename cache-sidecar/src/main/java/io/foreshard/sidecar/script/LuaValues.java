@@ -74,22 +74,20 @@ final class LuaValues {
     }
 
     private static void write(Reply reply, ByteBuf source) {
-        if (reply instanceof Reply.Bulk bulk) {
-            write(bulk.value(), source);
-        } else if (reply instanceof Reply.Amount amount) {
-            append(Long.toString(amount.value()), source);
-        } else if (reply instanceof Reply.Simple status) {
-            write(Bytes.utf8(status.text()), append("{ok=", source));
-            source.writeByte('}');
-        } else if (reply instanceof Reply.Failure failure) {
-            write(Bytes.utf8(failure.text()), append("{err=", source));
-            source.writeByte('}');
-        } else if (reply instanceof Reply.Array array) {
-            write(array.elements(), source);
-        } else if (reply instanceof Reply.Pairs pairs) {
-            write(pairs.keysAndValues(), source);
-        } else {
-            append("false", source);
+        switch (reply) {
+            case Reply.Bulk bulk -> write(bulk.value(), source);
+            case Reply.Amount amount -> append(Long.toString(amount.value()), source);
+            case Reply.Simple status -> {
+                write(Bytes.utf8(status.text()), append("{ok=", source));
+                source.writeByte('}');
+            }
+            case Reply.Failure failure -> {
+                write(Bytes.utf8(failure.text()), append("{err=", source));
+                source.writeByte('}');
+            }
+            case Reply.Array array -> write(array.elements(), source);
+            case Reply.Pairs pairs -> write(pairs.keysAndValues(), source);
+            default -> append("false", source);
         }
     }
 

@@ -325,7 +325,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
     }
 
     private void carryOut(List<PendingCommand> run) {
-        var unused = services.runner()
+        var _ = services.runner()
                 .run(run)
                 .thenAcceptAsync(
                         replies -> {

@@ -22,7 +22,7 @@ final class Disconnects {
         HTTP_WARNINGS.warn(
                 "connection of {} closed: it sent HTTP. A web page may be trying to write here through a browser",
                 channel.remoteAddress());
-        var unused = channel.close();
+        var _ = channel.close();
     }
 
     static void afterFailure(Channel channel, Throwable cause) {
@@ -31,6 +31,6 @@ final class Disconnects {
         } else if (!(cause instanceof IOException)) {
             LOG.error("connection of {} failed", channel.remoteAddress(), cause);
         }
-        var unused = channel.close();
+        var _ = channel.close();
     }
 }

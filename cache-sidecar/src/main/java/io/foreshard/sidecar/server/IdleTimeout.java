@@ -54,6 +54,6 @@ final class IdleTimeout implements Runnable {
             return;
         }
         LOG.debug("connection of {} closed: silent for {} ms", channel.remoteAddress(), limit.toMillis());
-        var unused = channel.close();
+        var _ = channel.close();
     }
 }

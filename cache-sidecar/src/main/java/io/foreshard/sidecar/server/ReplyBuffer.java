@@ -184,7 +184,7 @@ final class ReplyBuffer {
         ByteBuf buffer = collected;
         if (buffer != null) {
             collected = null;
-            var unused = channel.write(buffer, channel.voidPromise());
+            var _ = channel.write(buffer, channel.voidPromise());
         }
     }
 
@@ -204,7 +204,7 @@ final class ReplyBuffer {
         ended = true;
         flush();
         channel.config().setAutoRead(true);
-        var unused = channel.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(written -> leave());
+        var _ = channel.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(written -> leave());
     }
 
     boolean hasEnded() {
@@ -226,12 +226,12 @@ final class ReplyBuffer {
         }
         lingering = true;
         SslHandler tls = channel.pipeline().get(SslHandler.class);
-        var unused = tls == null ? duplex.shutdownOutput() : tls.closeOutbound();
+        var _ = tls == null ? duplex.shutdownOutput() : tls.closeOutbound();
         EventLoops.schedule(channel.eventLoop(), this::close, LINGER_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     private void close() {
-        var unused = channel.close();
+        var _ = channel.close();
     }
 
     void release() {

@@ -80,7 +80,7 @@ final class TlsHalfClosure extends ChannelInboundHandlerAdapter {
     @Override
     public void userEventTriggered(ChannelHandlerContext context, Object event) {
         if (event instanceof ChannelInputShutdownEvent && !tls.handshakeFuture().isSuccess()) {
-            var unused = context.close();
+            var _ = context.close();
         } else {
             context.fireUserEventTriggered(event);
         }

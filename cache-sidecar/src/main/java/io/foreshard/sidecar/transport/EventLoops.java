@@ -74,7 +74,7 @@ public final class EventLoops implements AutoCloseable {
 
     /** Runs a task after a delay. Netty's own method would hide its failure in a future that nothing reads. */
     public static void schedule(EventExecutor loop, Runnable task, long delay, TimeUnit unit) {
-        var unused = timeout(loop, task, delay, unit);
+        var _ = timeout(loop, task, delay, unit);
     }
 
     /** As {@link #schedule}, for a timeout that the caller cancels when it is no longer needed. */

@@ -84,7 +84,7 @@ class LocalShadowsTest {
         store.initialize(new DefaultRule(List.of(HOME), 1));
         ItemSnapshot snapshot = new ItemSnapshot(
                 Optional.of(new ItemValue.StringValue(Bytes.utf8("v"))), 7, OptionalLong.empty(), List.of());
-        var unused = store.execute(ITEM, new StoreCommand.InstallShadow(new Fence(ATTEMPT, 1), snapshot, 5000));
+        var _ = store.execute(ITEM, new StoreCommand.InstallShadow(new Fence(ATTEMPT, 1), snapshot, 5000));
     }
 
     @AfterEach
@@ -245,7 +245,7 @@ class LocalShadowsTest {
         assertTrue(shadows.isEmpty());
         located = new Home(HOME, 3);
         publish(MigrationState.SHADOWING, ATTEMPT, "us-1");
-        var unused = store.execute(ITEM, new StoreCommand.Drop(new Fence(ATTEMPT, 1)));
+        var _ = store.execute(ITEM, new StoreCommand.Drop(new Fence(ATTEMPT, 1)));
         assertEquals(Optional.empty(), shadows.read(KEY, 0).join());
         assertTrue(shadows.isEmpty());
     }

@@ -206,7 +206,7 @@ class ReadPathTest {
         try (var here = new HomeRouter(Map.of(HOME, withClockAtStart()), map, settings, watermarks, timer, clock)) {
             ReadPath reads = reads(here, Duration.ofSeconds(5));
             ahead = Duration.ofSeconds(8);
-            var unused = reads.read(List.of(KEY), false).get(0).join();
+            var _ = reads.read(List.of(KEY), false).get(0).join();
             if (isLeftBySet) {
                 set(here, "new", Mutation.Condition.ALWAYS);
             }
@@ -381,7 +381,7 @@ class ReadPathTest {
         try (HomeRouter here = localHomes(StoreWrites::direct)) {
             ReadPath reads = reads(here, Duration.ofSeconds(5));
             set(here, "old", Mutation.Condition.ALWAYS);
-            var unused = reads.read(List.of(KEY), false).get(0).join();
+            var _ = reads.read(List.of(KEY), false).get(0).join();
             set(here, "new", Mutation.Condition.ALWAYS);
 
             ReadResult peeked = reads.peek(List.of(KEY), false).get(0).join();
@@ -403,7 +403,7 @@ class ReadPathTest {
     void a_repeated_set_leaves_no_copy() throws Exception {
         assertEquals(Tier.REMOTE_HOME, read());
         try (HomeRouter twice = localHomes((to, writes) -> {
-            var unused = to.apply(writes);
+            var _ = to.apply(writes);
             return to.apply(writes);
         })) {
             set(twice, "new", Mutation.Condition.ALWAYS);

@@ -37,7 +37,7 @@ class PurgeTest {
         ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
         try (ServerSocket listening = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
                 EventLoops loops = new EventLoops(1)) {
-            Thread unused = DaemonThreads.start("redis", () -> accept(listening));
+            Thread _ = DaemonThreads.start("redis", () -> accept(listening));
             Map<String, Object> options =
                     Map.of("caches.eu-west.host", "127.0.0.1", "caches.eu-west.port", listening.getLocalPort());
             try (RedisRegionalCache cache = new RedisRegionalCache(
@@ -60,7 +60,7 @@ class PurgeTest {
         try {
             while (true) {
                 Socket client = listening.accept();
-                Thread unused = DaemonThreads.start("redis-client", () -> serve(client));
+                Thread _ = DaemonThreads.start("redis-client", () -> serve(client));
             }
         } catch (IOException e) {
             // the test is over
@@ -73,7 +73,7 @@ class PurgeTest {
             for (String head = in.readLine(); head != null; head = in.readLine()) {
                 String[] words = new String[Integer.parseInt(head.substring(1))];
                 for (int i = 0; i < words.length; i++) {
-                    String unused = in.readLine();
+                    var _ = in.readLine();
                     words[i] = in.readLine();
                 }
                 client.getOutputStream().write(reply(words).getBytes(US_ASCII));

@@ -78,7 +78,7 @@ class BatchRetryRuleTest {
             List<Write> batch = new ArrayList<>(List.of(write(item, any(random))));
             for (int i = 0; i < 30; i++) {
                 Mutation next = any(random);
-                if (BatchRetryRule.isSafe(batch.get(batch.size() - 1).mutation(), next)) {
+                if (BatchRetryRule.isSafe(batch.getLast().mutation(), next)) {
                     batch.add(write(item, next));
                 }
             }

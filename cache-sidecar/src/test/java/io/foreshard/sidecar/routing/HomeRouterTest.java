@@ -163,7 +163,7 @@ class HomeRouterTest {
     @Test
     void a_repetition_whose_reply_was_too_long_to_keep_is_unknown_and_not_applied_again() throws Exception {
         Bytes suffix = Bytes.wrap(new byte[(int) RememberedReplies.MAX_TEXT_BYTES + 1]);
-        var unused = homes.write(KEY, new Mutation.Append(suffix)).get(60, TimeUnit.SECONDS);
+        var _ = homes.write(KEY, new Mutation.Append(suffix)).get(60, TimeUnit.SECONDS);
         answers.add(failing(Code.OUTCOME_UNKNOWN));
 
         ExecutionException failure = assertThrows(
@@ -189,7 +189,7 @@ class HomeRouterTest {
         homes = homes(Map.of(PARTITION, store, guessed, dead), ROUTING, 100);
         outdated.add(new Home(guessed, 1));
 
-        var unused = homes.write(KEY, new Mutation.Add(1)).get(60, TimeUnit.SECONDS);
+        var _ = homes.write(KEY, new Mutation.Add(1)).get(60, TimeUnit.SECONDS);
 
         assertEquals(1, model.inspect(KEY.item()).snapshot().orElseThrow().version());
     }
@@ -202,7 +202,7 @@ class HomeRouterTest {
     void an_error_neither_leaves_its_write_unanswered_nor_ends_the_only_writer() throws Exception {
         answers.add(HomeRouterTest::outOfMemory);
         assertEquals(Routing.Reason.UNKNOWN, failureOfWrite().reason());
-        WriteResult unused = homes.write(KEY, new Mutation.Add(1)).get(60, TimeUnit.SECONDS);
+        var _ = homes.write(KEY, new Mutation.Add(1)).get(60, TimeUnit.SECONDS);
     }
 
     @Test
@@ -280,7 +280,7 @@ class HomeRouterTest {
             LockSupport.parkNanos(Duration.ofMillis(200).toNanos());
             return new WriteOutcome.Refused(new Refusal.AskMap());
         });
-        WriteResult unused = homes.write(KEY, new Mutation.Add(1)).get(60, TimeUnit.SECONDS);
+        var _ = homes.write(KEY, new Mutation.Add(1)).get(60, TimeUnit.SECONDS);
         assertTrue(looks.get() <= 16, () -> looks + " looks at the map");
     }
 
@@ -304,7 +304,7 @@ class HomeRouterTest {
         assertTrue(String.valueOf(reported.getMessage()).startsWith("OVERLOADED "), reported.toString());
         goOn.countDown();
         for (CompletableFuture<WriteResult> write : taken) {
-            WriteResult unused = write.get(60, TimeUnit.SECONDS);
+            var _ = write.get(60, TimeUnit.SECONDS);
         }
         assertEquals(
                 4,
@@ -374,7 +374,7 @@ class HomeRouterTest {
                 .get();
         goOn.countDown();
         for (CompletableFuture<WriteResult> write : taken) {
-            WriteResult unused = write.get(60, TimeUnit.SECONDS);
+            var _ = write.get(60, TimeUnit.SECONDS);
         }
         assertEquals(
                 5,
@@ -397,7 +397,7 @@ class HomeRouterTest {
         }
         goOn.countDown();
         for (CompletableFuture<WriteResult> write : writes) {
-            WriteResult unused = write.get(60, TimeUnit.SECONDS);
+            var _ = write.get(60, TimeUnit.SECONDS);
         }
         assertEquals(4, model.inspect(KEY.item()).snapshot().orElseThrow().version());
         assertTrue(batches.stream().anyMatch(batch -> batch.size() > 1), batches::toString);

@@ -167,7 +167,7 @@ class MovingItemTest {
     void a_write_to_an_item_that_stays_frozen_is_told_to_try_again_when_the_bound_is_reached() throws Exception {
         homes.close();
         homes = homes(FREEZE_WAIT);
-        WriteResult unused = increment().get(60, TimeUnit.SECONDS);
+        var _ = increment().get(60, TimeUnit.SECONDS);
         ItemSnapshot copy = freeze();
         long began = System.nanoTime();
         ExecutionException failure =
@@ -182,7 +182,7 @@ class MovingItemTest {
 
     @Test
     void who_goes_by_an_old_map_is_led_to_the_new_home() throws Exception {
-        WriteResult unused = increment().get(60, TimeUnit.SECONDS);
+        var _ = increment().get(60, TimeUnit.SECONDS);
         finish(freeze());
         entry.set(rule.homeOf(ITEM.customerId()));
         assertEquals(NEW, homeOf(increment()).partition());

@@ -83,7 +83,7 @@ final class AccessReports implements AutoCloseable {
         }
         for (int i = 0; i < batch.size(); i++) {
             try {
-                var unused = connection.reply();
+                var _ = connection.reply();
             } catch (SidecarConnection.ErrorReply e) {
                 refused.warn("the sidecar refuses reports of accesses: {}", e.getMessage());
             }

@@ -97,7 +97,7 @@ final class CustomerConnection implements Proxies.Handler {
     /** This setter may throw no other kind of {@link SQLException}. */
     private void setClientInfo(Call call) throws SQLClientInfoException {
         try {
-            var unused = set(call);
+            var _ = set(call);
         } catch (SQLClientInfoException e) {
             throw e;
         } catch (SQLException e) {
@@ -108,7 +108,7 @@ final class CustomerConnection implements Proxies.Handler {
     private boolean isAutoCommit() throws SQLException {
         sessions.checkOpen();
         if (sessions.autoCommit() == null) {
-            var unused = transactions.prepare(session -> null);
+            var _ = transactions.prepare(session -> null);
         }
         return Boolean.TRUE.equals(sessions.autoCommit());
     }
@@ -135,7 +135,7 @@ final class CustomerConnection implements Proxies.Handler {
         if (call.count() == 0) {
             end(false);
         } else {
-            var unused = savepoint(call);
+            var _ = savepoint(call);
             sessions.state().rolledBack();
         }
     }
@@ -177,7 +177,7 @@ final class CustomerConnection implements Proxies.Handler {
             throw new SQLException("timeout " + timeoutSeconds + ": expected 0 or more seconds", "22023");
         }
         try {
-            var unused = transactions.withoutEntering(transactions.newWait(timeoutSeconds), session -> {
+            var _ = transactions.withoutEntering(transactions.newWait(timeoutSeconds), session -> {
                 if (!session.driver().isValid(timeoutSeconds)) {
                     throw new SQLException("the partition does not answer", "08006");
                 }

@@ -52,7 +52,7 @@ final class CustomerResults implements Proxies.Handler {
     public @Nullable Object handle(Call call) throws SQLException {
         return switch (call.name()) {
             case "getStatement" -> {
-                var unused = call.on(rows); // fails if the result is closed
+                var _ = call.on(rows); // fails if the result is closed
                 yield statement;
             }
             case "insertRow", "updateRow", "deleteRow", "refreshRow" -> runAtSameHome(call);

@@ -70,7 +70,7 @@ final class CustomerStatement implements Proxies.Handler {
     static Statement create(Connection connection, OpenSessions sessions, TransactionControl transactions, Call factory)
             throws SQLException {
         CustomerStatement statement = new CustomerStatement(connection, sessions, transactions, factory.snapshot());
-        var unused = transactions.prepare(statement::at);
+        var _ = transactions.prepare(statement::at);
         return statement.proxy;
     }
 

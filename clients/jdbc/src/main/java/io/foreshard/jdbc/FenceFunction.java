@@ -43,7 +43,7 @@ final class FenceFunction {
             enter.setString(2, customer);
             wait.running(enter);
             if (!enter.execute()) {
-                boolean unused = enter.getMoreResults();
+                var _ = enter.getMoreResults();
             }
             ResultSet entered = enter.getResultSet();
             requirePrimary(session, entered);

@@ -87,7 +87,7 @@ final class HomeCache implements AutoCloseable {
     }
 
     private void askAboutServer(String partition, String incarnation) throws IOException {
-        var unused = call(new String[] {"FORESHARD.SERVER", partition, incarnation});
+        var _ = call(new String[] {"FORESHARD.SERVER", partition, incarnation});
     }
 
     /** Returns the certificates of the partition's private authority in PEM. There are none if it has none. */

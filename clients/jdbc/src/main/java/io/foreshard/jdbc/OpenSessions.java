@@ -95,9 +95,9 @@ final class OpenSessions {
             checkOpen();
             Call networkTimeout = settings.get("setNetworkTimeout");
             if (networkTimeout != null) {
-                var unused = session.call(networkTimeout); // first, since it is the timeout that the next line restores
+                var _ = session.call(networkTimeout); // first, since it is the timeout that the next line restores
             }
-            var unused = session.within(wait.answerMillis(), next -> configure(next, isBorrowedAnew));
+            var _ = session.within(wait.answerMillis(), next -> configure(next, isBorrowedAnew));
         } catch (SQLException | RuntimeException e) {
             release(session);
             throw e;
@@ -114,7 +114,7 @@ final class OpenSessions {
             state.borrowed(session);
         }
         for (Call setting : settings.values()) {
-            var unused = session.call(setting);
+            var _ = session.call(setting);
             session.end(true); // without autocommit, setSchema begins a transaction
         }
         session.setAutoCommit(autoCommit);

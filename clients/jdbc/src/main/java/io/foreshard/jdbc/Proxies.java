@@ -20,6 +20,7 @@ final class Proxies {
      * A proxy is equal to itself only. It unwraps to itself for every interface that it has, so that the application does not get past it
      * unless it asks for a class of the driver.
      */
+    @SuppressWarnings("ReferenceEquality") // a proxy equals only itself
     static <T> T create(Class<T> type, Handler handler, Class<?>... alsoImplements) {
         Class<?>[] interfaces = new Class<?>[alsoImplements.length + 1];
         interfaces[0] = type;

@@ -114,7 +114,7 @@ final class ServerVerdicts {
                 waitNanos = state == State.UNVERIFIED ? open.askedNanos() + QUICK_ANSWER_NANOS - now : Long.MAX_VALUE;
             }
             try {
-                boolean unused = open.answered().await(waitNanos, TimeUnit.NANOSECONDS);
+                var _ = open.answered().await(waitNanos, TimeUnit.NANOSECONDS);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
                 throw new SQLException("interrupted while the sidecar judged the server", "57014", e);

@@ -122,7 +122,7 @@ final class SessionState {
             return;
         }
         try {
-            var unused = former.within(PartitionSession.ANSWER_MILLIS, session -> {
+            var _ = former.within(PartitionSession.ANSWER_MILLIS, session -> {
                 readSettings(session);
                 if (changes.hasTemporaryTables() && lostTables == LostTables.NONE) {
                     lostTables = temporaryTablesOf(session);
@@ -176,7 +176,7 @@ final class SessionState {
         List<String> settings = Stream.concat(unseen.prepare(next).stream(), saved.stream())
                 .sorted(Comparator.comparing(setting -> setting.startsWith("role=")))
                 .toList();
-        var unused = ArrayQuery.run(next.driver(), WRITE, settings);
+        var _ = ArrayQuery.run(next.driver(), WRITE, settings);
         next.end(true);
     }
 

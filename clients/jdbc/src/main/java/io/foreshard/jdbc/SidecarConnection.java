@@ -62,7 +62,7 @@ final class SidecarConnection implements Closeable {
             out = new BufferedOutputStream(socket.getOutputStream());
             if (sidecar.getUserInfo() != null) {
                 String[] login = sidecar.getUserInfo().split(":", 2);
-                var unused = call("AUTH", login[0].isEmpty() ? "default" : login[0], login.length > 1 ? login[1] : "");
+                var _ = call("AUTH", login[0].isEmpty() ? "default" : login[0], login.length > 1 ? login[1] : "");
             }
         } catch (IOException | RuntimeException e) {
             plain.close();

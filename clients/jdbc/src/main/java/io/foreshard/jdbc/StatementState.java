@@ -76,7 +76,7 @@ final class StatementState {
         repeat(options.values(), statement);
         for (BatchEntry entry : batch) {
             repeat(entry.parameters(), statement);
-            var unused = entry.addBatch().on(statement);
+            var _ = entry.addBatch().on(statement);
             if (statement instanceof PreparedStatement prepared) {
                 prepared.clearParameters();
             }
@@ -86,7 +86,7 @@ final class StatementState {
 
     private static void repeat(Iterable<Call> calls, Statement statement) throws SQLException {
         for (Call call : calls) {
-            var unused = call.on(statement);
+            var _ = call.on(statement);
         }
     }
 }

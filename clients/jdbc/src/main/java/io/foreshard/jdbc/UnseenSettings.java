@@ -66,7 +66,7 @@ final class UnseenSettings {
     /** An extension may hide some of its settings from the application's role. Only a failed attempt to read one shows that. */
     private static Set<String> readable(PartitionSession session, Set<String> names) throws SQLException {
         try {
-            var unused = ArrayQuery.run(session.driver(), READ, names);
+            var _ = ArrayQuery.run(session.driver(), READ, names);
             return names;
         } catch (SQLException e) {
             if (!NOT_ALLOWED.equals(e.getSQLState())) {
@@ -112,7 +112,7 @@ final class UnseenSettings {
         }
         Set<String> unwanted = new HashSet<>(changedAt(next).keySet());
         unwanted.removeAll(wanted.keySet());
-        var unused = ArrayQuery.run(next.driver(), RESET, unwanted);
+        var _ = ArrayQuery.run(next.driver(), RESET, unwanted);
         return wanted.entrySet().stream()
                 .map(setting -> setting.getKey() + "=" + setting.getValue())
                 .toList();
@@ -122,7 +122,7 @@ final class UnseenSettings {
         if (!ofPools.containsKey(location.server())) {
             PartitionSession session = pools.borrowUnused(location);
             try {
-                var unused = session.within(
+                var _ = session.within(
                         PartitionSession.ANSWER_MILLIS, same -> ofPools.put(location.server(), changedAt(same)));
             } finally {
                 session.release();

@@ -72,7 +72,7 @@ final class HomeServer implements AutoCloseable {
             for (String line = in.readLine(); line != null && !server.isClosed(); line = in.readLine()) {
                 List<String> command = new ArrayList<>();
                 for (int i = Integer.parseInt(line.substring(1)); i > 0; i--) {
-                    var unused = in.readLine();
+                    var _ = in.readLine();
                     command.add(in.readLine());
                 }
                 client.getOutputStream().write(answer(command).getBytes(UTF_8));

@@ -84,7 +84,7 @@ final class Movers implements AutoCloseable {
 
     static void execute(Connection connection, String sql) throws SQLException {
         try (Statement statement = connection.createStatement()) {
-            boolean unused = statement.execute(sql);
+            var _ = statement.execute(sql);
         }
     }
 

@@ -136,7 +136,7 @@ final class RandomClient {
 
     private Object setRow() throws SQLException {
         for (int column = 1; column <= COLUMNS; column++) {
-            var unused = setColumn(column);
+            var _ = setColumn(column);
         }
         boolean batch = random.nextBoolean();
         action = batch ? "set a row and add it to the batch" : "set a row";

@@ -41,7 +41,7 @@ class ScopesIT {
             try (Statement plain = connection.createStatement();
                     PreparedStatement prepared = connection.prepareStatement(CREDIT + "?")) {
                 prepared.setLong(1, Long.parseLong(id));
-                Object unused = switch (this) {
+                var _ = switch (this) {
                     case UPDATE -> plain.executeUpdate(CREDIT + id);
                     case LARGE_UPDATE -> plain.executeLargeUpdate(CREDIT + id);
                     case EXECUTE -> plain.execute(CREDIT + id);

@@ -172,7 +172,7 @@ class SessionStateIT {
     void a_session_that_was_kept_for_its_results_gets_the_later_settings() throws SQLException {
         try (Connection connection = connect();
                 Statement open = connection.createStatement()) {
-            boolean unused = open.execute("SELECT tenancy.log_in('5')");
+            var _ = open.execute("SELECT tenancy.log_in('5')");
             partitions.movers.move(customer);
             execute(connection, "SET app.tenant = 6");
             partitions.movers.move(customer);
@@ -250,7 +250,7 @@ class SessionStateIT {
             set.setString(1, "app.tenant");
             set.setString(2, "5");
             set.setBoolean(3, isLocal);
-            boolean unused = set.execute();
+            var _ = set.execute();
             if (isLocal) {
                 breakSession(connection);
             }

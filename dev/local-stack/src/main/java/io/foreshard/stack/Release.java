@@ -150,7 +150,7 @@ public record Release(Path project) {
     Path jobsJar() {
         Path folder = project.resolve(Launcher.sandbox().isPresent() ? "flink" : "flink-jobs/target");
         return Disk.list(folder, JOBS_JAR).stream()
-                .max(Comparator.comparing(jar -> jar.toFile().lastModified()))
+                .max(Comparator.comparingLong(jar -> jar.toFile().lastModified()))
                 .orElseThrow(() -> new StackException(
                         "the jar of the Flink jobs is not there (" + folder + "/" + JOBS_JAR + "); " + BUILD));
     }

@@ -39,7 +39,7 @@ final class Supervision implements AutoCloseable {
         synchronized (this) {
             lives.put(component, life);
         }
-        var unused = life.thenRun(() -> onEnd(component, life));
+        var _ = life.thenRun(() -> onEnd(component, life));
     }
 
     /** Restarts a component on request, whether it lives or not. */

@@ -44,7 +44,7 @@ public final class Tasks implements AutoCloseable {
 
     /** For one that {@link #awaitAll} waits for. */
     public void start(Task task) {
-        var unused = ended.submit(() -> perform(task));
+        var _ = ended.submit(() -> perform(task));
         pending.incrementAndGet();
     }
 

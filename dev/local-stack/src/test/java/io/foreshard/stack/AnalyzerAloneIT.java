@@ -116,7 +116,7 @@ class AnalyzerAloneIT {
                 producer(Map.of("bootstrap.servers", brokers, "transactional.id", prefix))) {
             producer.initTransactions();
             producer.beginTransaction();
-            var unused = producer.send(new ProducerRecord<>(prefix + "access-logs", "{}".getBytes(UTF_8)));
+            var _ = producer.send(new ProducerRecord<>(prefix + "access-logs", "{}".getBytes(UTF_8)));
             producer.commitTransaction();
         }
         assertEquals("{}", succeed("tail", "access-logs").out().strip());
@@ -161,8 +161,7 @@ class AnalyzerAloneIT {
                 Map.of("customerId", customer, "itemId", "cart", "region", region, "timestamp", time.toEpochMilli()));
         try (KafkaProducer<byte[], byte[]> producer = producer(Map.of("bootstrap.servers", brokers))) {
             for (int i = 0; i < count; i++) {
-                var unused =
-                        producer.send(new ProducerRecord<>(prefix + "access-logs", customer.getBytes(UTF_8), access));
+                var _ = producer.send(new ProducerRecord<>(prefix + "access-logs", customer.getBytes(UTF_8), access));
             }
         }
     }

@@ -43,7 +43,7 @@ class ArrivalIT {
             List<String> customers = customersOf(home);
             awaitChangesUntil(System.currentTimeMillis(), stack);
             awaitCopies(elsewhere);
-            long unused = arrive(elsewhere, customers.get(0)); // the first one finds cold connections
+            var _ = arrive(elsewhere, customers.get(0)); // the first one finds cold connections
             List<Long> waits = new ArrayList<>();
             for (String customer : customers.subList(1, customers.size())) {
                 waits.add(arrive(elsewhere, customer));
@@ -69,7 +69,7 @@ class ArrivalIT {
     /** Until copies may be kept here, which they may not before the policies were read. */
     private static void awaitCopies(Jedis client) throws InterruptedException {
         Await.atMost(Duration.ofMinutes(1)).everyMillis(50).until("a copy is kept", () -> {
-            String unused = client.get("somebody:else");
+            var _ = client.get("somebody:else");
             return count(client, "reads_local_cache") > 0;
         });
     }

@@ -146,7 +146,7 @@ class FlinkClusterIT {
             String customer = "customer-" + i;
             String event = "{\"customerId\":\"" + customer + "\",\"itemId\":\"cart\",\"timestamp\":"
                     + System.currentTimeMillis() + ",\"region\":\"" + (i % 2 == 0 ? NEAR : FAR) + "\"}";
-            var unused = producer.send(new ProducerRecord<>(
+            var _ = producer.send(new ProducerRecord<>(
                     KafkaRights.PREFIX + Topic.ACCESS_LOGS.topicName(),
                     customer.getBytes(UTF_8),
                     event.getBytes(UTF_8)));

@@ -35,7 +35,7 @@ public final class RedisSwitchover implements AutoCloseable {
     public void moveAddress() {
         order(address, "CONFIG SET port " + retired.port());
         order(successor.port(), "CONFIG SET port " + address);
-        String unused = ask(address, "CLIENT KILL TYPE replica");
+        var _ = ask(address, "CLIENT KILL TYPE replica");
     }
 
     /** Returns the connections of the old server, once the address has moved. */

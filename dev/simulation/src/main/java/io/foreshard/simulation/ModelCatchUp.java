@@ -22,7 +22,7 @@ record ModelCatchUp(Cluster cluster, StoreServer server) {
                     .all().stream()
                             .filter(evidence -> evidence.map().group().isEmpty())
                             .forEach(evidence -> forgetMissed(evidence, head.completedUpTo()));
-            var unused = removal.raiseHorizon(new Horizon(0, head.completedUpTo(), 0));
+            var _ = removal.raiseHorizon(new Horizon(0, head.completedUpTo(), 0));
         }
         Retirement open = Retirement.ofOpenOne(Retirement.Goal.REPEAT);
         while (!open.hasEnded()) {
@@ -48,7 +48,7 @@ record ModelCatchUp(Cluster cluster, StoreServer server) {
 
     private RetirementSignal perform(RetirementEffect effect) {
         if (effect instanceof RetirementEffect.Forget forget) {
-            var unused = RetirementRun.forget(server, forget);
+            var _ = RetirementRun.forget(server, forget);
             return RetirementSignal.Answered.DONE;
         }
         return cluster.retirements.perform(effect);

@@ -27,9 +27,7 @@ final class ModelChangeLog {
     ChangeLogPage since(long sequence, int limit, long nowMillis) {
         List<Entry> page =
                 entries.tailMap(sequence, true).values().stream().limit(limit).toList();
-        long next = page.isEmpty()
-                ? Math.max(sequence, end)
-                : page.get(page.size() - 1).sequence() + 1;
+        long next = page.isEmpty() ? Math.max(sequence, end) : page.getLast().sequence() + 1;
         return new ChangeLogPage(page, next, nowMillis, next < end, oldest);
     }
 

@@ -253,7 +253,7 @@ public final class ModelPartitionStore implements PartitionStore {
             customers.put(customerId, home);
         } else if (item(obstacle.get(0)).own().role() == Role.INHERIT
                 && !rules.has(Bug.REFUSED_ASSIGNMENT_PINS_NOTHING)) {
-            var unused = pinItems(obstacle);
+            var _ = pinItems(obstacle);
         }
         return obstacle.isEmpty();
     }

@@ -60,7 +60,7 @@ final class ModelPolicyFollower {
         reachesEtcd ^= dice.chance(reachesEtcd ? 0.03 : 0.003);
         reachesTopic ^= dice.chance(reachesTopic ? 0.01 : 0.002);
         // The store is near, so it answers more often than the other servers.
-        (dice.chance(0.5) ? tasks.get(tasks.size() - 1) : dice.pick(tasks)).step();
+        (dice.chance(0.5) ? tasks.getLast() : dice.pick(tasks)).step();
     }
 
     /** Returns the policies by which the process places data at present. */

@@ -103,23 +103,21 @@ final class ModelRecords {
 
     void apply(Correction correction) {
         cluster.world.log(correction::toString);
-        if (correction instanceof Correction.Replace step) {
-            cluster.store(step.store()).store.item(step.item()).becomeOwnedBy(step.next());
-        } else if (correction instanceof Correction.Delete step) {
-            cluster.store(step.store()).store.item(step.item()).delete();
-        } else if (correction instanceof Correction.SetHome step) {
-            cluster.store(step.store()).store.setCustomer(step.customerId(), step.home());
-        } else if (correction instanceof Correction.EnterItem step) {
-            write(ShardMapView.itemKey(step.item()), step.home());
-        } else if (correction instanceof Correction.EnterCustomer step) {
-            write(
-                    ShardMapView.customerKey(new ItemId(step.customerId(), ItemId.WHOLE_CUSTOMER)),
-                    Optional.of(step.home()));
-        } else {
-            forgetMigration(((Correction.RemoveMigration) correction)
-                    .migration()
-                    .record()
-                    .item());
+        switch (correction) {
+            case Correction.Replace step ->
+                cluster.store(step.store()).store.item(step.item()).becomeOwnedBy(step.next());
+            case Correction.Delete step ->
+                cluster.store(step.store()).store.item(step.item()).delete();
+            case Correction.SetHome step ->
+                cluster.store(step.store()).store.setCustomer(step.customerId(), step.home());
+            case Correction.EnterItem step -> write(ShardMapView.itemKey(step.item()), step.home());
+            case Correction.EnterCustomer step ->
+                write(
+                        ShardMapView.customerKey(new ItemId(step.customerId(), ItemId.WHOLE_CUSTOMER)),
+                        Optional.of(step.home()));
+            case Correction.RemoveMigration step ->
+                forgetMigration(step.migration().record().item());
+            case Correction.Erase _ -> throw new IllegalStateException("the model repairs no erasure: " + correction);
         }
     }
 

@@ -92,7 +92,7 @@ final class ModelSnapshots {
         PolicyVersions after = before.with(List.of(next));
         servers.publish(published.lacking(after));
         if (dice.chance(0.9)) {
-            StoredPolicies unused = servers.store(after, true);
+            var _ = servers.store(after, true);
         }
     }
 

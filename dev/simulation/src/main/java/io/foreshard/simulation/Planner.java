@@ -43,7 +43,7 @@ final class Planner extends Actor {
         ItemId item = dice.pick(cluster.items());
         List<Home> known = cluster.truth(item).homes();
         boolean stale = dice.chance(world.profile().staleMap() / 3);
-        Home source = stale ? dice.pick(known) : known.get(known.size() - 1);
+        Home source = stale ? dice.pick(known) : known.getLast();
         List<PartitionId> others = cluster.stores.stream()
                 .map(StoreServer::id)
                 .filter(id -> !id.equals(source.partition()))

@@ -44,22 +44,24 @@ final class RetirementRun extends Actor {
 
     void perform() {
         RetirementEffect effect = retirement.effect();
-        if (effect instanceof RetirementEffect.Raise raise) {
-            Horizon wanted = raise.atLeast();
-            Horizon sent = world.has(Bug.RETIREMENT_RAISES_NO_FLOOR) ? new Horizon(0, wanted.homes(), 0) : wanted;
-            gather(atEachStore(server -> server.store.raiseHorizon(sent)), RetirementSignal.Horizons::new);
-        } else if (effect instanceof RetirementEffect.Send send) {
-            gather(
-                    commands(send),
-                    all -> new RetirementSignal.Outcomes(
-                            all.stream().collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue))));
-        } else if (effect instanceof RetirementEffect.Forget forget) {
-            gather(atEachStore(server -> forget(server, forget)), all -> Answered.DONE);
-        } else {
-            askEtcd(
-                    retirement.phase().name(),
-                    () -> cluster.retirements.perform(effect),
-                    signal -> answered(asRead(signal)));
+        switch (effect) {
+            case RetirementEffect.Raise raise -> {
+                Horizon wanted = raise.atLeast();
+                Horizon sent = world.has(Bug.RETIREMENT_RAISES_NO_FLOOR) ? new Horizon(0, wanted.homes(), 0) : wanted;
+                gather(atEachStore(server -> server.store.raiseHorizon(sent)), RetirementSignal.Horizons::new);
+            }
+            case RetirementEffect.Send send ->
+                gather(
+                        commands(send),
+                        all -> new RetirementSignal.Outcomes(
+                                all.stream().collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue))));
+            case RetirementEffect.Forget forget ->
+                gather(atEachStore(server -> forget(server, forget)), all -> Answered.DONE);
+            default ->
+                askEtcd(
+                        retirement.phase().name(),
+                        () -> cluster.retirements.perform(effect),
+                        signal -> answered(asRead(signal)));
         }
     }
 

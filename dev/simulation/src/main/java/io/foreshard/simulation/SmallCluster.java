@@ -247,16 +247,13 @@ final class SmallCluster {
     }
 
     private static Effect plain(Effect effect) {
-        if (effect instanceof Effect.PersistRecord persist) {
-            return new Effect.PersistRecord(plain(persist.record()), persist.revision());
-        } else if (effect instanceof Effect.Commit commit) {
-            return new Effect.Commit(plain(commit.record()), commit.revision(), commit.newHome());
-        } else if (effect instanceof Effect.CutOver both) {
-            return new Effect.CutOver((Effect.Commit) plain(both.commit()), both.prepare());
-        } else if (effect instanceof Effect.RemoveRecord remove) {
-            return new Effect.RemoveRecord(plain(remove.record()), remove.revision());
-        }
-        return effect;
+        return switch (effect) {
+            case Effect.PersistRecord persist -> new Effect.PersistRecord(plain(persist.record()), persist.revision());
+            case Effect.Commit commit -> new Effect.Commit(plain(commit.record()), commit.revision(), commit.newHome());
+            case Effect.CutOver both -> new Effect.CutOver((Effect.Commit) plain(both.commit()), both.prepare());
+            case Effect.RemoveRecord remove -> new Effect.RemoveRecord(plain(remove.record()), remove.revision());
+            default -> effect;
+        };
     }
 
     private void deliver(SmallState state, List<Next> all) {

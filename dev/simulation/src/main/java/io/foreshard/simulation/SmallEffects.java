@@ -41,23 +41,22 @@ record SmallEffects(StoreRules rules) {
     Done perform(SmallState state, Effect effect, long epoch, long ticket) {
         Etcd etcd = state.etcd();
         long revision = etcd.record().map(StoredRecord::revision).orElse(0L);
-        if (effect instanceof Effect.CreateRecord create && revision == 0) {
-            return create(state, create.record(), ticket);
-        } else if (effect instanceof Effect.PersistRecord persist && persist.revision() == revision) {
-            return write(state, etcd.home(), persist.record(), epoch, ticket);
-        } else if (effect instanceof Effect.Commit commit && commit.revision() == revision) {
-            return commit(state, commit.record(), commit.newHome(), ticket);
-        } else if (effect instanceof Effect.RemoveRecord remove && remove.revision() == revision) {
-            Etcd after = new Etcd(etcd.home(), Optional.empty(), etcd.changes(), etcd.attempts());
-            return new Done(state.with(after), new Signal.Removed(ticket));
-        } else if (effect instanceof Effect.Inspect inspect) {
-            return inspect(state, inspect, ticket);
-        } else if (effect instanceof Effect.Delete deletion) {
-            return delete(state, deletion, epoch, ticket);
-        } else if (effect instanceof Effect.Send send) {
-            return command(state, send.partition(), send.command(), ticket);
-        }
-        return new Done(state, new Signal.Seen(ticket, etcd.record()));
+        return switch (effect) {
+            case Effect.CreateRecord create when revision == 0 -> create(state, create.record(), ticket);
+            case Effect.PersistRecord persist
+            when persist.revision() == revision -> write(state, etcd.home(), persist.record(), epoch, ticket);
+            case Effect.Commit commit
+            when commit.revision() == revision -> commit(state, commit.record(), commit.newHome(), ticket);
+            case Effect.RemoveRecord remove
+            when remove.revision() == revision -> {
+                Etcd after = new Etcd(etcd.home(), Optional.empty(), etcd.changes(), etcd.attempts());
+                yield new Done(state.with(after), new Signal.Removed(ticket));
+            }
+            case Effect.Inspect inspect -> inspect(state, inspect, ticket);
+            case Effect.Delete deletion -> delete(state, deletion, epoch, ticket);
+            case Effect.Send send -> command(state, send.partition(), send.command(), ticket);
+            default -> new Done(state, new Signal.Seen(ticket, etcd.record()));
+        };
     }
 
     private static Done create(SmallState state, MigrationRecord record, long ticket) {

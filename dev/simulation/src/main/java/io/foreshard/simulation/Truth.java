@@ -78,11 +78,11 @@ final class Truth {
 
     /** The version that the home has to hold; 0 if the item was never written, or is forgotten. */
     long version() {
-        return versions.size() > forgotten ? versions.get(versions.size() - 1).number() : 0;
+        return versions.size() > forgotten ? versions.getLast().number() : 0;
     }
 
     Optional<Version> latestWrite() {
-        return versions.isEmpty() ? Optional.empty() : Optional.of(versions.get(versions.size() - 1));
+        return versions.isEmpty() ? Optional.empty() : Optional.of(versions.getLast());
     }
 
     ItemContent content() {

@@ -73,8 +73,7 @@ class ProtocolSimulationTest {
             assertEquals(quiet.violation(), logged.violation());
             assertFalse(logged.story().isEmpty());
             quiet.violation()
-                    .ifPresent(what -> assertTrue(
-                            logged.story().get(logged.story().size() - 1).contains(what), what));
+                    .ifPresent(what -> assertTrue(logged.story().getLast().contains(what), what));
         }
     }
 

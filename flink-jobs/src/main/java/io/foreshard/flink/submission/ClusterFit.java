@@ -64,6 +64,7 @@ final class ClusterFit {
     }
 
     /** Files of the cluster from which classes come that the job's jar has too. */
+    @SuppressWarnings("ReferenceEquality") // class loaders have no other equality
     private static Set<String> foreignLibraries() {
         Set<String> files = new LinkedHashSet<>();
         for (Class<?> used : List.of(KafkaConsumer.class, Schema.class, Yaml.class)) {

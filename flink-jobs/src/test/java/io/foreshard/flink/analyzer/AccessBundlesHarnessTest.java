@@ -122,7 +122,7 @@ class AccessBundlesHarnessTest {
         List<MobilityScore> scores = analysis.scores().stream()
                 .filter(score -> score.getId().contains("SCHEDULED|w"))
                 .toList();
-        return scores.get(scores.size() - 1);
+        return scores.getLast();
     }
 
     private static List<String> anomalies(AnalysisHarness analysis) {

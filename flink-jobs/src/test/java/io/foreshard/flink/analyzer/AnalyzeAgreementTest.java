@@ -54,7 +54,7 @@ class AnalyzeAgreementTest {
 
     /** The command's windows begin at the end of the log, and those of an explanation on the hour. So the last access is repeated at the next full hour. */
     private static List<String> endingOnTheHour(List<String> lines) {
-        String[] timeAndRest = lines.get(lines.size() - 1).split(",", 2);
+        String[] timeAndRest = lines.getLast().split(",", 2);
         Instant hour =
                 Instant.parse(timeAndRest[0]).truncatedTo(ChronoUnit.HOURS).plus(Duration.ofHours(1));
         return Stream.concat(lines.stream(), Stream.of(hour + "," + timeAndRest[1]))

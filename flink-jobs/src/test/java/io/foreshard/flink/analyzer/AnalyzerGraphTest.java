@@ -21,7 +21,7 @@ class AnalyzerGraphTest {
         Configuration cluster = new Configuration();
         cluster.set(PipelineOptions.OPERATOR_CHAINING, false);
         StreamExecutionEnvironment environment = StreamExecutionEnvironment.getExecutionEnvironment(cluster);
-        var unused = JobSubmission.assemble(
+        var _ = JobSubmission.assemble(
                 AccessPatternAnalyzer.JOB,
                 TestConfiguration.with(Map.of("analyzer.parallelism", 3)),
                 DeliveryGuarantee.AT_LEAST_ONCE,

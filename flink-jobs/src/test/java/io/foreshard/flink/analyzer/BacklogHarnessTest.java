@@ -214,6 +214,6 @@ class BacklogHarnessTest {
     }
 
     private static <T> T last(List<T> records) {
-        return records.get(records.size() - 1);
+        return records.getLast();
     }
 }

@@ -91,7 +91,7 @@ class CatchUpHarnessTest {
     }
 
     private static MobilityScore last(List<MobilityScore> scores) {
-        return scores.get(scores.size() - 1);
+        return scores.getLast();
     }
 
     /** The item's Kafka partition has been read up to the present, while another one holds event time back. */

@@ -58,7 +58,7 @@ class DeadKeysHarnessTest {
 
             assertEquals(0, analyzer.stateEntries());
             assertEquals(0, analyzer.timers());
-            MobilityScore last = analyzer.scores().get(analyzer.scores().size() - 1);
+            MobilityScore last = analyzer.scores().getLast();
             assertEquals(List.of(), last.getForecasts());
             assertEquals(0, last.getAccesses());
             assertEquals(START + 2 * HOUR, last.getWindowEnd());

@@ -43,7 +43,7 @@ class DirectiveStateHarnessTest {
         List<MobilityScore> scores = analysis.scores().stream()
                 .filter(score -> score.getCustomerId().equals(customer))
                 .toList();
-        return scores.get(scores.size() - 1).getDemandPerHour();
+        return scores.getLast().getDemandPerHour();
     }
 
     @Test

@@ -96,7 +96,7 @@ class ItemAnalysisHarnessTest {
             analysis.access("anna", "cart", ASIA, START + 4).access("anna", "cart", ASIA, START + 5);
 
             List<MobilityScore> scores = analysis.scores();
-            MobilityScore latest = scores.get(scores.size() - 1);
+            MobilityScore latest = scores.getLast();
             assertEquals(io.foreshard.schemas.ScoreTrigger.REMOTE_RUN, latest.getTrigger());
             assertEquals(3 / 5.0, latest.getScore(), 1e-9);
             assertEquals(START + 5, latest.getWindowEnd());
@@ -289,7 +289,7 @@ class ItemAnalysisHarnessTest {
                     analysis.scores().subList(before, analysis.scores().size());
             assertTrue(silent.size() >= 3, "a forecast that fades is published: " + silent.size());
             assertTrue(silent.size() <= 44 * 24 / 8, "and not every hour: " + silent.size());
-            assertEquals(0, silent.get(silent.size() - 1).getScore());
+            assertEquals(0, silent.getLast().getScore());
             assertTrue(
                     analysis.anomalies().stream().anyMatch(a -> a.getKind() == AnomalyKind.DROP),
                     "a drop is published");
@@ -362,8 +362,7 @@ class ItemAnalysisHarnessTest {
             int before = analysis.scores().size();
             analysis.access("anna", "cart", ASIA, START + 29 * HOUR + MINUTE);
 
-            AccessAnomaly anomaly =
-                    analysis.anomalies().get(analysis.anomalies().size() - 1);
+            AccessAnomaly anomaly = analysis.anomalies().getLast();
             assertEquals(AnomalyKind.NEW_REGION, anomaly.getKind());
             assertEquals("anna:cart|NEW_REGION|ap-south|r" + (START + 29 * HOUR + MINUTE) + ".30", anomaly.getId());
             assertEquals(
@@ -466,7 +465,7 @@ class ItemAnalysisHarnessTest {
             try (AnalysisHarness after = AnalysisHarness.restore(ON_TIME, before.snapshot(), 1, START + HOUR)) {
                 after.access("anna", "cart", EUROPE, START + HOUR).reach(START + 2 * HOUR);
                 after.access("anna", "cart", EUROPE, START + 2 * HOUR).reach(START + 30 * HOUR);
-                assertEquals(2, after.scores().get(after.scores().size() - 1).getAccesses());
+                assertEquals(2, after.scores().getLast().getAccesses());
             }
         }
     }

@@ -94,7 +94,7 @@ class ItemHomesHarnessTest {
             analysis.access("ben", "cart", ASIA, START);
             analysis.map(MapScope.CUSTOMER, "ben", null, null, 9);
 
-            MobilityScore last = analysis.scores().get(analysis.scores().size() - 1);
+            MobilityScore last = analysis.scores().getLast();
             assertEquals(List.of(0L, List.of()), List.of(last.getAccesses(), last.getForecasts()));
             assertEquals(0, analysis.stateEntries());
         }

@@ -159,7 +159,7 @@ class QueriesHarnessTest {
     void aLogThatIsWeeksLateDoesNotBringAnErasedCustomerBack() throws Exception {
         try (AnalysisHarness harness = used(AnalysisHarness.open(DEFAULTS))) {
             harness.ask(ERASE, "alice");
-            var unused = harness.reach(START + 40 * 24 * HOUR).snapshot();
+            var _ = harness.reach(START + 40 * 24 * HOUR).snapshot();
 
             harness.access("alice", "doc", "eu-west", START + HOUR);
 

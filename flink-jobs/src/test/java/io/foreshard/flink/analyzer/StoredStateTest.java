@@ -160,7 +160,7 @@ class StoredStateTest {
                         .map(MobilityScore::getDemandPerHour)
                         .toList();
                 assertTrue(demands.size() > 2, customer);
-                assertTrue(demands.get(demands.size() - 1) < demands.get(0) / 10, customer + " " + demands);
+                assertTrue(demands.getLast() < demands.get(0) / 10, customer + " " + demands);
             }
             assertEquals(2, analysis.stateEntries(), "an entry of the map, and that there is one");
             assertEquals(0, analysis.timers());
@@ -175,7 +175,7 @@ class StoredStateTest {
                 List<MobilityScore> scores = analysis.scores();
                 published
                         .withObject("/" + customer + "~1" + itemId)
-                        .put("accesses", scores.get(scores.size() - 1).getAccesses());
+                        .put("accesses", scores.getLast().getAccesses());
             }
         }
     }
@@ -208,7 +208,7 @@ class StoredStateTest {
             for (int i = 0; i < 30; i++) {
                 boolean same = ITEMS.get(random.nextInt(ITEMS.size())).equals(itemId);
                 accesses += same && CUSTOMERS.get(i % CUSTOMERS.size()).equals(customer) ? 1 : 0;
-                var unused = random.nextInt(10);
+                var _ = random.nextInt(10);
             }
         }
         return accesses;

@@ -122,7 +122,7 @@ class AlignedForecastHarnessTest {
 
     private static MobilityScore latest(AnalysisHarness analyzer) {
         List<MobilityScore> scores = analyzer.scores();
-        return scores.get(scores.size() - 1);
+        return scores.getLast();
     }
 
     /** Returns what the planner expects from America in the hour from a time on, after the score has passed between its operators. */

@@ -237,7 +237,7 @@ class PlacementFunctionHarnessTest {
         Map<String, Object> patient = Map.of("planner.requestDeadline", "30d");
         try (PlacementHarness answered = taught(patient, DOC);
                 PlacementHarness ignored = taught(patient, DOC)) {
-            MigrationRequest last = answered.requests().get(answered.requests().size() - 1);
+            MigrationRequest last = answered.requests().getLast();
             answered.give(PlannerRecord.of(TestCustomers.event(last, MigrationState.REFUSED, 0, MIDNIGHT)));
             ignored.give(PlannerRecord.of(TestCustomers.event(
                     MigrationRequest.newBuilder(last).setId("another").build(), MigrationState.REFUSED, 0, MIDNIGHT)));

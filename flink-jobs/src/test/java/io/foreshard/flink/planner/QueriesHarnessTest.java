@@ -433,7 +433,7 @@ class QueriesHarnessTest {
                 harness.give(entryInAmerica(item)).give(PlannerRecord.of(event));
 
                 List<LedgerEntry> open = openStaysInAmerica(harness);
-                assertEquals(imposed, open.get(open.size() - 1).getImposed(), "started at " + start);
+                assertEquals(imposed, open.getLast().getImposed(), "started at " + start);
                 assertEquals(
                         List.of(event), harness.ask(EXPLAIN, item.customerId()).getMoves());
             }

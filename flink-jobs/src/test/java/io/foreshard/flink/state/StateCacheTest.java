@@ -62,7 +62,7 @@ class StateCacheTest {
         for (int step = 0; step < 2_000; step++) {
             String customer = "customer" + random.nextInt(3);
             select(customer);
-            Map<Integer, int[]> plain = expected.computeIfAbsent(customer, unused -> new HashMap<>());
+            Map<Integer, int[]> plain = expected.computeIfAbsent(customer, _ -> new HashMap<>());
             changeBoth(plain, random);
             int key = random.nextInt(CAPACITY);
             assertArrayEquals(plain.get(key), map.get(key), "step " + step);

@@ -45,7 +45,7 @@ class BatchedSourceTest {
             fetched.add("x");
         }
         assertEquals(InputStatus.MORE_AVAILABLE, reader.pollNext(output));
-        assertEquals("end", emitted.get(emitted.size() - 1));
+        assertEquals("end", emitted.getLast());
         assertFalse(fetched.isEmpty());
     }
 

@@ -146,7 +146,7 @@ class WatermarkStrategiesTest {
         assertFalse(reported.contains("idle"), reported.toString());
         passedMillis = 70_000;
         alone.onPeriodicEmit(output);
-        assertEquals("idle", reported.get(reported.size() - 1));
+        assertEquals("idle", reported.getLast());
     }
 
     @Test
@@ -160,7 +160,7 @@ class WatermarkStrategiesTest {
         }
         passedMillis = 101_000;
         alone.onPeriodicEmit(output);
-        assertEquals("idle", reported.get(reported.size() - 1));
+        assertEquals("idle", reported.getLast());
     }
 
     @Test
@@ -214,7 +214,7 @@ class WatermarkStrategiesTest {
         for (int waited = 0; waited <= 100; waited++) {
             pass(waited, source, first, second, third);
         }
-        assertEquals("idle", reported.get(reported.size() - 1));
+        assertEquals("idle", reported.getLast());
         reported.clear();
         first.onEvent(access(old), old, source.getImmediateOutput("0"));
         first.onEvent(access(old + 9 * HOUR), old + 9 * HOUR, source.getImmediateOutput("0"));

@@ -388,7 +388,7 @@ public final class ItemEvaluation {
             onSegment(item, segment, runs);
         }
         runs.publish();
-        return anomalies;
+        return List.copyOf(anomalies);
     }
 
     /** Returns the anomalies that were published. */

@@ -148,10 +148,10 @@ final class HabitTrace {
         for (Request request : requests) {
             if (request.millis() < now) {
                 var unusedAlarms = analyzer.closeWindows(state, request.millis() / HOUR, any -> profile);
-                var unused = analyzer.onAccess(state, request.region(), request.millis(), 1, 0, profile);
+                var _ = analyzer.onAccess(state, request.region(), request.millis(), 1, 0, profile);
             }
         }
-        var unused = analyzer.closeWindows(state, now / HOUR, any -> profile);
+        var _ = analyzer.closeWindows(state, now / HOUR, any -> profile);
         Assessment assessment = analyzer.assess(state, new Home(HOME, 1), BOTH_REGIONS, now, ScoreTrigger.SCHEDULED);
         return assessment.forecasts().stream()
                 .filter(each -> each.region().equals(region))

@@ -110,7 +110,7 @@ final class Api implements AutoCloseable {
     private CompletableFuture<HttpReply> ask(Route route, Call call) {
         return answers.get(
                 new Question(route.name(), call.values()),
-                (question, unused) -> CompletableFuture.supplyAsync(() -> run(route, call), questions));
+                (question, _) -> CompletableFuture.supplyAsync(() -> run(route, call), questions));
     }
 
     private CompletableFuture<HttpReply> act(Route route, Call call) {

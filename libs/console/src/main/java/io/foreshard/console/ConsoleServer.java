@@ -57,7 +57,7 @@ public final class ConsoleServer implements AutoCloseable {
      */
     public static ConsoleServer start(ForeshardConfiguration configuration, String executor, Region region) {
         ConsoleServer server = new ConsoleServer(configuration.console(), executor);
-        Thread unused = server.resources.thread("console-start", () -> server.run(configuration, region));
+        Thread _ = server.resources.thread("console-start", () -> server.run(configuration, region));
         return server;
     }
 

@@ -106,7 +106,7 @@ class RegionNamesTest {
         RegionNames areas = RegionNames.of(Places.areas(), Map.of());
         for (String code : Locale.getISOCountries()) {
             assertEquals(
-                    areas.find(code), areas.find(new Locale("", code).getISO3Country(), Places.Kind.COUNTRIES), code);
+                    areas.find(code), areas.find(Locale.of("", code).getISO3Country(), Places.Kind.COUNTRIES), code);
         }
     }
 

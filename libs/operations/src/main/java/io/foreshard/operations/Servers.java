@@ -185,12 +185,12 @@ public final class Servers implements AutoCloseable {
      * @throws OperationException if the configuration has no such partition
      */
     public AsyncPartitionStore store(PartitionId id) {
-        return stores.computeIfAbsent(id, unused -> keepOpen(options(id)));
+        return stores.computeIfAbsent(id, _ -> keepOpen(options(id)));
     }
 
     /** Returns whatever answers at the partition's address, for a caller that examines it itself. */
     public AsyncPartitionStore openUnverified(PartitionId id) {
-        return unverifiedStores.computeIfAbsent(id, unused -> keepOpen(optionsUnverified(id)));
+        return unverifiedStores.computeIfAbsent(id, _ -> keepOpen(optionsUnverified(id)));
     }
 
     private AsyncPartitionStore keepOpen(PartitionOptions options) {
@@ -273,7 +273,7 @@ public final class Servers implements AutoCloseable {
         Supplier<EtcdClient> client = tolerance == Tolerance.NEVER ? this::etcd : this::etcdUnlessFailed;
         return guards.computeIfAbsent(
                         new GuardKey(id, tolerance),
-                        unused -> resources.add(new OnDemandGuard(
+                        _ -> resources.add(new OnDemandGuard(
                                 partition(id), optionsUnverified(id), client, tolerance, warnings::add)))
                 .options();
     }
@@ -298,7 +298,7 @@ public final class Servers implements AutoCloseable {
             throw earlier;
         }
         try {
-            long unused = etcd().revision();
+            var _ = etcd().revision();
             return etcd();
         } catch (ControlPlaneException e) {
             etcdFailure = e;
@@ -316,7 +316,7 @@ public final class Servers implements AutoCloseable {
     }
 
     public void scan(Topic topic, Consumer<TopicReading> work) {
-        boolean unused = read(topic, reading -> {
+        boolean _ = read(topic, reading -> {
             work.accept(reading);
             return true;
         });
@@ -326,7 +326,7 @@ public final class Servers implements AutoCloseable {
     public <T> T read(Topic topic, Function<TopicReading, T> work) {
         brokers.requireListening();
         Readers pool = readers.computeIfAbsent(
-                topic, unused -> new Readers(new Semaphore(MAX_READERS_PER_TOPIC), new ConcurrentLinkedQueue<>()));
+                topic, _ -> new Readers(new Semaphore(MAX_READERS_PER_TOPIC), new ConcurrentLinkedQueue<>()));
         if (!pool.permits().tryAcquire()) {
             throw OperationException.unavailable(
                     MAX_READERS_PER_TOPIC + " others are reading " + topic.topicName() + " now; try again", null);
@@ -352,7 +352,7 @@ public final class Servers implements AutoCloseable {
     public <T extends SpecificRecord> void publish(Topic topic, byte[] key, Class<T> type, List<T> values) {
         RecordCodec<T> codec = RecordCodec.of(type);
         String name = configuration.kafka().name(topic);
-        ReliableProducer producer = producers.computeIfAbsent(topic, unused -> openProducer(name));
+        ReliableProducer producer = producers.computeIfAbsent(topic, _ -> openProducer(name));
         try {
             if (!producer.awaitOpen(TIMEOUT)) {
                 throw OperationException.unavailable(producer.obstacle(), null);

@@ -151,7 +151,7 @@ class OperationsIT {
         for (MigrationState state : EnumSet.range(MigrationState.FROZEN, MigrationState.COOLDOWN)) {
             byte[] value = codec.encode(
                     Samples.event(customer, state, time).setBytes(100).build());
-            var unused = producer.send(new ProducerRecord<>(
+            var _ = producer.send(new ProducerRecord<>(
                     name(Topic.MIGRATION_EVENTS), null, time.toEpochMilli(), RecordKeys.ofCustomer(customer), value));
         }
     }
@@ -191,7 +191,7 @@ class OperationsIT {
                         .setOutcome(outcome)
                         .setRedundant(outcome == MoveOutcome.REFUSED)
                         .build());
-        var unused = producer.send(new ProducerRecord<>(
+        var _ = producer.send(new ProducerRecord<>(
                 name(Topic.MIGRATION_EVENTS), null, time.toEpochMilli(), RecordKeys.ofCustomer("glancer"), value));
     }
 
@@ -327,7 +327,7 @@ class OperationsIT {
                 new Mutation.Expiry.Never(),
                 Mutation.Condition.ALWAYS,
                 false);
-        var unused = servers.store(Samples.EU).apply(stored, epoch, OperationId.of(UUID.randomUUID()), put);
+        var _ = servers.store(Samples.EU).apply(stored, epoch, OperationId.of(UUID.randomUUID()), put);
         publishAdvice("ida:cart", "eu", 1);
         publishAdvice("ida:*", "eu", 20);
         publishAdvice("ida:unwritten", "eu", 300);

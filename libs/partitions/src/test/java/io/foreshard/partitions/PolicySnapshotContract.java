@@ -42,7 +42,7 @@ public interface PolicySnapshotContract {
         assertEquals(proof, store.stamps().prove(), "a snapshot is no stamp");
 
         assertTrue(store.stamps().write(proof, new StoreStamp("d", 1, Instant.EPOCH, proof.server())));
-        var unused = store.sweep(PartitionStore.ItemPage.START, 10, Duration.ofHours(1));
+        var _ = store.sweep(PartitionStore.ItemPage.START, 10, Duration.ofHours(1));
         assertEquals(Optional.of(second), slot.head());
         assertEquals(Optional.of(Bytes.wrap(large)), slot.body(second));
         assertEquals(Optional.empty(), slot.body(first));

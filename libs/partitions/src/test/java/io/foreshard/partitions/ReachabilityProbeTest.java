@@ -64,7 +64,7 @@ class ReachabilityProbeTest {
 
     @Test
     void a_request_is_late_at_the_second_look_unless_the_partition_has_answered() {
-        var unused = reachability.whileUp(CompletableFuture::new);
+        var _ = reachability.whileUp(CompletableFuture::new);
         assertFalse(reachability.lookForLateRequest());
         assertTrue(reachability.lookForLateRequest());
         assertFalse(reachability.lookForLateRequest());
@@ -83,7 +83,7 @@ class ReachabilityProbeTest {
             soon.until("the pause has grown to 1.6 s", () -> pingNanos.size() >= 4);
 
             soon.until("a shorter pause", () -> {
-                var unused = reachability.whileUp(CompletableFuture::new);
+                var _ = reachability.whileUp(CompletableFuture::new);
                 int last = pingNanos.size() - 1;
                 return pingNanos.get(last) - pingNanos.get(last - 1) < TimeUnit.SECONDS.toNanos(1);
             });

@@ -68,6 +68,6 @@ public record AccessLog(List<Access> accesses, SkippedRows skipped, boolean hasR
     }
 
     public long endMillis() {
-        return accesses.get(accesses.size() - 1).timestampMillis();
+        return accesses.getLast().timestampMillis();
     }
 }

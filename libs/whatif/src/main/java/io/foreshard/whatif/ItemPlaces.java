@@ -52,7 +52,7 @@ public abstract class ItemPlaces {
             for (; made < moves.size() && moves.get(made).timeMillis() < access.timestampMillis(); made++) {
                 move(moves.get(made));
             }
-            var unused = serve(access);
+            var _ = serve(access);
         }
         moves.subList(made, moves.size()).forEach(this::move);
         places.clear();

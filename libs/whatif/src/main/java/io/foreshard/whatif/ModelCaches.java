@@ -43,7 +43,7 @@ final class ModelCaches {
             copy.standing.use(now, false);
             copies.byRegion().forEach((region, each) -> {
                 each.keptUntil = Long.MIN_VALUE;
-                boolean unused = each.standing.changed(now, roundTripMillis(region, home), () -> true);
+                boolean _ = each.standing.changed(now, roundTripMillis(region, home), () -> true);
             });
             return new AnswerCounts(0, 0, 1 - far, far, 0);
         }

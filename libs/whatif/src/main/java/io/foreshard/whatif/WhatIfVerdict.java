@@ -56,7 +56,7 @@ public record WhatIfVerdict(boolean worthIt, String sentence, Means recommendati
 
     private static WhatIfVerdict ofSteps(WhatIfResult result, List<Step> steps) {
         Step today = steps.get(0);
-        Step product = steps.get(steps.size() - 1);
+        Step product = steps.getLast();
         if (today.waitingShare() < MIN_REMOTE_SHARE_SAVED) {
             return new WhatIfVerdict(
                     Means.NOTHING,
@@ -94,7 +94,7 @@ public record WhatIfVerdict(boolean worthIt, String sentence, Means recommendati
     private static String reasonFor(Step simplest, List<Step> steps, WhatIfResult result) {
         Step today = steps.get(0);
         Step once = steps.get(1);
-        Step product = steps.get(steps.size() - 1);
+        Step product = steps.getLast();
         String placed = once.waitingMs() < today.waitingMs() ? ", with each customer placed once," : "";
         String effect = " would have cut the accesses that wait " + change(today, simplest) + ". Foreshard with its "
                 + count(product.moves(), "move") + " leaves " + percent(product.waitingShare()) + ".";

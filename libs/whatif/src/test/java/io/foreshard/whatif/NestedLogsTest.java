@@ -87,7 +87,7 @@ class NestedLogsTest {
     private void assertRead(List<String> expected, String log, AccessLogConfiguration given) throws IOException {
         assertEquals(expected, read(log, given), log);
         List<String> ofJob = new ArrayList<>();
-        new AccessRecords(mappings.get(mappings.size() - 1), REGIONS, new AccessEventDecoder(SchemaSource.NONE))
+        new AccessRecords(mappings.getLast(), REGIONS, new AccessEventDecoder(SchemaSource.NONE))
                 .read("access-logs", log.getBytes(UTF_8), access -> ofJob.add(describe(access.orElseThrow())));
         assertEquals(expected, ofJob, log);
     }

@@ -117,7 +117,7 @@ public final class CustomerMover implements AutoCloseable {
         Events events = new Events();
         var follower = eventSource.follower(events);
         try (Resources resources = new Resources()) {
-            Thread unused = resources.thread("customer-move-events", follower, follower::stop);
+            Thread _ = resources.thread("customer-move-events", follower, follower::stop);
             long busyAtNanos = ticker.nanos();
             while (election.term().isPresent() && ticker.nanos() - busyAtNanos < LINGER.toNanos()) {
                 Map<String, Move> recorded = records.current().values();

@@ -102,7 +102,7 @@ public final class CustomerRequests implements AutoCloseable {
             return StartResult.inProgress(
                     "migration " + recorded.id() + " is moving the customer to " + recorded.target());
         }
-        var unused = reporter.customerAccepted(recorded);
+        var _ = reporter.customerAccepted(recorded);
         return StartResult.REGISTERED;
     }
 

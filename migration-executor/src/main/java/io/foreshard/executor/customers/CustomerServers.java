@@ -69,8 +69,7 @@ record CustomerServers(Move move, CustomerHomes homes, Outbox outbox, MigrationR
 
     @Override
     public void request(MigrationRequest request) {
-        var unused =
-                outbox.send(Topic.MIGRATION_REQUESTS, RecordKeys.ofCustomer(move.customerId()), CODEC.encode(request));
+        var _ = outbox.send(Topic.MIGRATION_REQUESTS, RecordKeys.ofCustomer(move.customerId()), CODEC.encode(request));
     }
 
     @Override

@@ -34,6 +34,7 @@ public final class DeadLetterPublisher {
     }
 
     /** Completes when Kafka has it. */
+    @SuppressWarnings("ReferenceEquality") // only a value that was cut is a new array
     public CompletableFuture<Void> add(ConsumerRecord<byte[], byte[]> record, RejectionReason reason, String detail) {
         LOG.warn("{}-{} offset {}: {}, {}", record.topic(), record.partition(), record.offset(), reason, detail);
         metrics.deadLetter(reason.name());

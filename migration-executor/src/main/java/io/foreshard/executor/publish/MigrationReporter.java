@@ -66,7 +66,7 @@ public final class MigrationReporter implements MigrationObserver {
         // now.
         boolean ended = transition.to().map(MigrationState::isTerminal).orElse(true);
         if (!ended) {
-            var unused = send(events.of(migration, transition, cost));
+            var _ = send(events.of(migration, transition, cost));
         }
     }
 
@@ -111,7 +111,7 @@ public final class MigrationReporter implements MigrationObserver {
                 VisibleText.of(migration.record().item().key()),
                 migration.state(),
                 VisibleText.of(obstacle));
-        var unused = send(events.cleanUpBlocked(migration, obstacle, failures, clock.instant()));
+        var _ = send(events.cleanUpBlocked(migration, obstacle, failures, clock.instant()));
     }
 
     @Override

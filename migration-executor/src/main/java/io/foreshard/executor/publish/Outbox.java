@@ -168,7 +168,7 @@ public final class Outbox implements AutoCloseable {
         Thread thread = Thread.currentThread();
         AtomicBoolean again = new AtomicBoolean();
         try {
-            var unused = producer.send(letter.content(), (metadata, failure) -> {
+            var _ = producer.send(letter.content(), (metadata, failure) -> {
                 if (failure != null
                         && Thread.currentThread() == thread
                         && !closing

@@ -117,7 +117,7 @@ public final class ShardMapPublisher {
         CompletableFuture<?>[] sent =
                 changes.stream().map(ShardMapRecords::of).map(this::send).toArray(CompletableFuture[]::new);
         try {
-            Object unused = CompletableFuture.allOf(sent).get(SEND_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+            var _ = CompletableFuture.allOf(sent).get(SEND_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new CompletionException("interrupted while waiting for Kafka", e);

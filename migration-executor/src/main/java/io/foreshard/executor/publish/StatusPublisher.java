@@ -64,6 +64,6 @@ public final class StatusPublisher {
                 .setLatencyMicros(status.latencyMicros())
                 .setDraining(takesNothing)
                 .build();
-        var unused = outbox.send(Topic.PARTITION_STATUS, RecordKeys.of(record), codec.encode(record));
+        var _ = outbox.send(Topic.PARTITION_STATUS, RecordKeys.of(record), codec.encode(record));
     }
 }

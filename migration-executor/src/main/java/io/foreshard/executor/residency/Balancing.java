@@ -27,6 +27,7 @@ import io.foreshard.runtime.Ticker;
 import io.foreshard.runtime.VisibleText;
 import io.foreshard.workflows.residency.RelocationTargets;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -215,7 +216,7 @@ final class Balancing {
                                 rows, copy.value().map(ItemValue::size).orElse(0L)));
             }
         }
-        return sizes;
+        return Collections.unmodifiableMap(sizes);
     }
 
     private void move(CapacityMoves plan) throws InterruptedException {

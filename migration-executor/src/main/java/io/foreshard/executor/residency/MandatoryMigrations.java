@@ -98,7 +98,7 @@ public final class MandatoryMigrations implements TopicHandler<MigrationEvent>, 
     /** Waits until all have committed or failed, for as long as the caller continues. */
     @Override
     public void awaitAll(BooleanSupplier continues) throws InterruptedException {
-        boolean unused = await(1, continues);
+        var _ = await(1, continues);
     }
 
     private boolean await(int fewerThan, BooleanSupplier continues) throws InterruptedException {

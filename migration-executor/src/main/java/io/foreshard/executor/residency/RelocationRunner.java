@@ -107,7 +107,7 @@ final class RelocationRunner implements AutoCloseable {
             return;
         }
         for (T item : items) {
-            boolean unused = request(Optional.of(relocationOf.apply(item)));
+            var _ = request(Optional.of(relocationOf.apply(item)));
             CurrentTask.reportProgress();
         }
         migrations.awaitAll(continues);

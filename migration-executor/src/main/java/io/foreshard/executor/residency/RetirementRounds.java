@@ -165,7 +165,7 @@ public final class RetirementRounds {
                 // PostgreSQL forgets an expired value in the pass after the one that has erased it.
                 sweep(store(leaving));
                 sweep(store(leaving));
-                var unused = pass(Duration.ZERO).run(List.of(store(leaving)), this::isWanted);
+                var _ = pass(Duration.ZERO).run(List.of(store(leaving)), this::isWanted);
             }
         } finally {
             running.unlock();

@@ -3,7 +3,6 @@ package io.foreshard.executor.residency;
 import io.foreshard.controlplane.client.EtcdClient;
 import io.foreshard.controlplane.shardmap.ShardMap;
 import io.foreshard.controlplane.shardmap.ShardMapChange;
-import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.relocation.Relocation;
@@ -50,6 +49,6 @@ record StoredCustomers(EtcdClient etcd, Map<PartitionId, AsyncPartitionStore> st
     @Override
     public void handOver(Relocation.Wanted move) {
         String id = move.trigger().idPrefix() + move.source();
-        Home unused = new CustomerAssignments(etcd, stores).handOver(move.item().customerId(), move.target(), id);
+        var _ = new CustomerAssignments(etcd, stores).handOver(move.item().customerId(), move.target(), id);
     }
 }

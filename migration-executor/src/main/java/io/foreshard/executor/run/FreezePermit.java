@@ -54,7 +54,7 @@ final class FreezePermit {
         Optional<MigrationThrottle.Hold> hold = byOperator.or(context.throttle()::tryFreeze);
         hold.ifPresent(held -> {
             onHold.accept(held);
-            var unused = context.after(held.delay(), again);
+            var _ = context.after(held.delay(), again);
         });
         frozen = hold.isEmpty();
         return frozen;

@@ -279,7 +279,7 @@ public final class MigrationRunner implements AutoCloseable {
         }
         Optional<StoredRecord> stored = plane.records().getActive(item);
         if (stored.isEmpty()) {
-            var unused = plane.claims().release(item);
+            var _ = plane.claims().release(item);
             return;
         }
         MigrationRecord record = stored.get().record();

@@ -153,7 +153,7 @@ public final class MigrationTakeover implements AutoCloseable {
                 .toList();
         try {
             for (Future<Object> takeover : takeoverThreads.invokeAll(takeovers)) {
-                Object unused = takeover.get();
+                var _ = takeover.get();
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -315,7 +315,7 @@ final class RunningMigration {
         if (delay.isZero()) {
             pass(effect, at);
         } else {
-            var unused = context.after(delay, () -> pass(effect, at));
+            var _ = context.after(delay, () -> pass(effect, at));
         }
     }
 
@@ -338,7 +338,7 @@ final class RunningMigration {
             return;
         }
         if (isDeletionPaused()) {
-            var unused = context.after(PAUSED_DELETION_POLL, () -> pass(effect, at));
+            var _ = context.after(PAUSED_DELETION_POLL, () -> pass(effect, at));
         } else if (effect instanceof Effect.RemoveRecord remove) {
             announceEnd(remove, at);
         } else {

@@ -149,7 +149,7 @@ class CustomerMoveTest {
     }
 
     private void answerLastRequest(MigrationState state, String cause) {
-        MigrationRequest request = servers.requests.get(servers.requests.size() - 1);
+        MigrationRequest request = servers.requests.getLast();
         if (state == MigrationState.COOLDOWN) {
             servers.items.put(new ItemId("ann", request.getItemId()), TARGET);
         }

@@ -36,7 +36,7 @@ class StorePaceTest {
                 went += rate;
                 queued = Math.max(0, queued + rate - capacity / SLICES);
                 for (owed += rate; owed >= 1; owed--) {
-                    long unused = pace.reserve(now);
+                    var _ = pace.reserve(now);
                 }
                 StorePace.Change change = pace.answered(latency + (long) (queued / capacity * 1e9), now);
                 last = change == StorePace.Change.NONE ? last : change;
@@ -89,7 +89,7 @@ class StorePaceTest {
         pass(10, 100, 1_000, USUAL);
         for (int i = 0; i < 2_000; i++) {
             now += TimeUnit.SECONDS.toNanos(1) / SLICES;
-            long unused = pace.reserve(now);
+            var _ = pace.reserve(now);
             assertEquals(StorePace.Change.NONE, pace.answered(i % 3 == 0 ? 5_000 * MILLI : USUAL, now));
         }
     }

@@ -9,6 +9,7 @@ import io.foreshard.schemas.RegionLog;
 import java.net.URLDecoder;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -74,7 +75,7 @@ final class StoredReports {
         } catch (IllegalArgumentException malformed) {
             return Map.of();
         }
-        return options;
+        return Collections.unmodifiableMap(options);
     }
 
     private static Optional<Long> millis(String time) {

@@ -31,9 +31,7 @@ final class ExampleRecords {
             case DOUBLE -> name.length() + 0.25;
             case BOOLEAN -> true;
             case ENUM ->
-                new GenericData.EnumSymbol(
-                        schema,
-                        schema.getEnumSymbols().get(schema.getEnumSymbols().size() - 1));
+                new GenericData.EnumSymbol(schema, schema.getEnumSymbols().getLast());
             case ARRAY ->
                 new GenericData.Array<>(
                         schema,

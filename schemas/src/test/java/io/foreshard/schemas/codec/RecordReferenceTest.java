@@ -116,6 +116,7 @@ class RecordReferenceTest {
                 .findFirst();
     }
 
+    @SuppressWarnings("ReferenceEquality") // Avro's null is a singleton
     private static String defaultOf(Schema.Field field) {
         if (!field.hasDefaultValue()) {
             return "required";

@@ -26,7 +26,7 @@ record StoredVersion(int version, Path folder, String recordName) {
         try (Stream<Path> files = Files.walk(ROOT)) {
             return files.filter(file -> file.toString().endsWith(".avsc"))
                     .map(StoredVersion::at)
-                    .sorted(Comparator.comparing(StoredVersion::version).thenComparing(StoredVersion::recordName))
+                    .sorted(Comparator.comparingInt(StoredVersion::version).thenComparing(StoredVersion::recordName))
                     .toList();
         } catch (IOException e) {
             throw new UncheckedIOException(e);

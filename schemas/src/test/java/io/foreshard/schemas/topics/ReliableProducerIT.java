@@ -95,7 +95,7 @@ class ReliableProducerIT {
     }
 
     private static void send(ReliableProducer producer) throws Exception {
-        var unused = producer.send(new ProducerRecord<>(TOPIC, new byte[] {1}, new byte[] {2}))
+        var _ = producer.send(new ProducerRecord<>(TOPIC, new byte[] {1}, new byte[] {2}))
                 .get(30, TimeUnit.SECONDS);
     }
 

@@ -35,7 +35,7 @@ class TopicCreationIT {
         AtomicInteger requests = new AtomicInteger();
         var settings = TopicCreation.onceKnown(() -> {
             if (requests.incrementAndGet() == 3) {
-                var unused = admin.createTopics(List.of(new NewTopic("late", 1, (short) 1)));
+                var _ = admin.createTopics(List.of(new NewTopic("late", 1, (short) 1)));
             }
             return admin.describeConfigs(List.of(late)).all();
         });

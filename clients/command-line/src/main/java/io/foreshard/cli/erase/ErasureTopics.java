@@ -113,7 +113,7 @@ record ErasureTopics(Deployment deployment, Admin admin, Duration timeout) {
                         }
                     }),
                     unreadable -> {});
-            boolean unused = changes.pollUntil(() -> published.size() == sequences.size(), timeout, reader);
+            boolean _ = changes.pollUntil(() -> published.size() == sequences.size(), timeout, reader);
         }
         return published;
     }

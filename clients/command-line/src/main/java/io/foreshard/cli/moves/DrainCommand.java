@@ -122,7 +122,7 @@ public final class DrainCommand extends DeploymentCommand {
     /** The store is not needed before the evacuation ends, which may take hours. A refusal should not wait for that, but an outage may be over by then. */
     private void requireNotRefused(AsyncPartitionStore store) {
         try {
-            var unused = store.stamps().prove();
+            var _ = store.stamps().prove();
         } catch (StoreException e) {
             if (e.getCause() instanceof StoreGate.Closed) {
                 throw e;

@@ -59,7 +59,7 @@ public final class MigrateCommand extends RequestCommand {
         if (dryRun && waits()) {
             throw wrongUse("--dry-run moves nothing, so there is nothing to --wait for");
         }
-        var unused = MoveTarget.named(deployment, to);
+        var _ = MoveTarget.named(deployment, to);
     }
 
     @Override

@@ -42,7 +42,7 @@ public final class SignUpCommand extends RequestCommand {
 
     @Override
     void checkArguments() {
-        Region unused = deployment.knownRegion(region);
+        var _ = deployment.knownRegion(region);
         Set<String> groups = deployment.configuration().tables().keySet();
         if (!customer.contains(":") || !groups.contains(ItemId.parse(customer).itemId())) {
             throw wrongUse("'" + customer + "': expected CUSTOMER:GROUP with one of the table groups " + groups);

@@ -92,7 +92,7 @@ public final class PolicyCommand extends CommandGroup {
             Change change = change(name, false, before -> {
                 // Only foreshard init knows the names of lost policies, and fails until each is set or removed.
                 if (!before.known().lacksStep()) {
-                    var unused = before.require(name);
+                    var _ = before.require(name);
                 }
                 return Optional.empty();
             });

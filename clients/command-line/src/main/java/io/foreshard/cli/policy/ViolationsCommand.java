@@ -73,7 +73,7 @@ final class ViolationsCommand extends DeploymentCommand {
         ForeshardConfiguration configuration = deployment.configuration();
         PolicyRecords.Content content = new PolicyRecords(deployment).read();
         if (!name.isEmpty()) {
-            var unused = content.require(name);
+            var _ = content.require(name);
         }
         PolicySet policies = content.toPolicySet();
         Function<ItemId, Optional<OperatorPolicy>> policyOf = item -> policies.of(item)

@@ -28,7 +28,7 @@ public final class MapRestore {
             repairRun.raiseEpochs();
             ReconcileReport report = ReconcileReport.silent(err);
             repairRun.repair(Set.of(Discrepancy.Kind.MAP_BEHIND), report);
-            var unused = repairRun.confirmEtcd();
+            var _ = repairRun.confirmEtcd();
             partitions.forEach(partition ->
                     out.println(partition + ": " + report.repairsIn(partition) + " entries were missing or outdated"));
             out.println("the lowest epoch to come is " + new EpochFloor(servers.etcd()).next());

@@ -41,14 +41,14 @@ record RestartNotes(ForeshardConfiguration configuration) {
             return List.of("No " + kind + " is registered in etcd, so none was compared.");
         }
         Map<Optional<StartOptions>, List<String>> names = new LinkedHashMap<>();
-        running.forEach(service -> names.computeIfAbsent(service.options(), unused -> new ArrayList<>())
-                .add(service.name()));
+        running.forEach(service ->
+                names.computeIfAbsent(service.options(), _ -> new ArrayList<>()).add(service.name()));
         List<String> lines = new ArrayList<>();
         names.forEach((options, alike) -> {
             String subject = names.size() == 1 ? "the " + kind + "s" : kind + " " + String.join(", ", alike);
             lines.addAll(compare(subject, wanted, options));
         });
-        return lines;
+        return List.copyOf(lines);
     }
 
     private static List<String> compare(String subject, StartOptions wanted, Optional<StartOptions> running) {
@@ -61,7 +61,7 @@ record RestartNotes(ForeshardConfiguration configuration) {
         }
         List<String> lines = new ArrayList<>(List.of("Restart " + subject + " to apply:"));
         changed.forEach(path -> lines.addAll(describe(path, wanted, running.get())));
-        return lines;
+        return List.copyOf(lines);
     }
 
     private static List<String> describe(String path, StartOptions wanted, StartOptions running) {

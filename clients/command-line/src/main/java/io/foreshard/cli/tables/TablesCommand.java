@@ -181,7 +181,7 @@ public final class TablesCommand extends CommandGroup {
         }
     }
 
-    private abstract static class Installing extends OwnerCommand {
+    abstract static class Installing extends OwnerCommand {
         void installEverywhere(boolean dryRun) {
             if (!dryRun && !check()) {
                 throw new CommandFailure("nothing was installed: first correct what BLOCKS");
@@ -271,7 +271,7 @@ public final class TablesCommand extends CommandGroup {
     /** A second run of the command would lock the partitions again that are done, and need all of them to be free. So a busy one is tried again here. */
     private static void install(TableGroupInstallation installation, Optional<PartitionId> home) {
         try {
-            boolean unused = new BusyRetry(INSTALL_ATTEMPTS, Backoff.constant(INSTALL_PAUSE)).get(() -> {
+            boolean _ = new BusyRetry(INSTALL_ATTEMPTS, Backoff.constant(INSTALL_PAUSE)).get(() -> {
                 installation.install(home);
                 return true;
             });

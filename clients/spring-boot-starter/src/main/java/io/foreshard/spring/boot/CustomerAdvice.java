@@ -144,7 +144,7 @@ final class CustomerAdvice extends StaticMethodMatcherPointcut implements Method
     /** While a sign-up waits, the first rows can go to the present home: the sign-up moves them along, or the fence refuses them. */
     private String signUp(String customer) {
         try {
-            var unused = source.get().signUp(customer);
+            var _ = source.get().signUp(customer);
         } catch (SQLTransientException e) {
             LOG.warn("a new customer may start in the adopted partition, because its sign-up has not finished", e);
         } catch (SQLException e) {

@@ -61,7 +61,7 @@ final class StackKafka implements AutoCloseable {
                 (long) CostPlan.VALUE_BYTES,
                 null,
                 null);
-        var unused = producer.send(
+        var _ = producer.send(
                 new ProducerRecord<>(
                         kafka.name(Topic.ACCESS_LOGS), RecordKeys.ofCustomer(id.customerId()), codec.encode(event)),
                 (written, problem) -> failure.compareAndSet(null, problem));

@@ -73,7 +73,7 @@ final class MoveCounter implements AutoCloseable {
                 new ByteArraySerializer(),
                 new ByteArraySerializer())) {
             for (MigrationRequest request : requests) {
-                var unused = producer.send(new ProducerRecord<>(
+                var _ = producer.send(new ProducerRecord<>(
                         topic, RecordKeys.ofCustomer(request.getCustomerId()), codec.encode(request)));
             }
         }

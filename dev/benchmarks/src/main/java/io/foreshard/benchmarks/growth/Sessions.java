@@ -80,7 +80,7 @@ final class Sessions {
                 null,
                 null);
         String topic = configuration.kafka().name(Topic.ACCESS_LOGS);
-        var unused = producer.send(
+        var _ = producer.send(
                 new ProducerRecord<>(topic, RecordKeys.ofCustomer(item.customerId()), codec.encode(event)),
                 (written, problem) -> failure.compareAndSet(null, problem));
         sent.incrementAndGet();

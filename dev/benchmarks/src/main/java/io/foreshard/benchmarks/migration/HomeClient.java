@@ -140,14 +140,13 @@ final class HomeClient implements AutoCloseable {
             return true;
         }
         Routing.Step step = ROUTING.afterRefusal(refusal, asked, attempt, millisSince(beginNanos));
-        if (step instanceof Routing.Step.AskHome named) {
-            homes.put(item, named.home());
-        } else if (step instanceof Routing.Step.AskMap look) {
-            homes.put(item, homeAfter(item, asked, look.pauseMillis(), beginNanos, askedNanos));
-        } else if (step instanceof Routing.Step.Repeat again) {
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(again.pauseMillis()));
-        } else {
-            throw new IllegalStateException("no home of " + item + " answered within " + MAX + ": " + refusal);
+        switch (step) {
+            case Routing.Step.AskHome named -> homes.put(item, named.home());
+            case Routing.Step.AskMap look ->
+                homes.put(item, homeAfter(item, asked, look.pauseMillis(), beginNanos, askedNanos));
+            case Routing.Step.Repeat again -> LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(again.pauseMillis()));
+            default ->
+                throw new IllegalStateException("no home of " + item + " answered within " + MAX + ": " + refusal);
         }
         return false;
     }

@@ -151,7 +151,7 @@ final class MigrationRun {
     private List<Move> watched(List<ItemId> items) {
         List<Double> megabytes = new CopyOnWriteArrayList<>();
         ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
-        var unused = timer.scheduleWithFixedDelay(() -> readHeap(megabytes), 0, HEAP_PERIOD_SECONDS, TimeUnit.SECONDS);
+        var _ = timer.scheduleWithFixedDelay(() -> readHeap(megabytes), 0, HEAP_PERIOD_SECONDS, TimeUnit.SECONDS);
         try {
             return moveAll(items);
         } finally {
@@ -236,7 +236,7 @@ final class MigrationRun {
             settle(warmUp);
             Period before = quiet(traffic);
             CpuUse cpu = deployment.cpu();
-            var unused = traffic.next();
+            var _ = traffic.next();
             Asked asked = ask(items);
             Period during = new Period(traffic.next(), deployment.cpu().coresSince(cpu));
             await(asked.moves());
@@ -265,14 +265,14 @@ final class MigrationRun {
 
     private Period quiet(Traffic traffic) throws InterruptedException {
         CpuUse cpu = deployment.cpu();
-        var unused = traffic.next();
+        var _ = traffic.next();
         TimeUnit.SECONDS.sleep(QUIET_SECONDS);
         return new Period(traffic.next(), deployment.cpu().coresSince(cpu));
     }
 
     private void control(Traffic traffic, Period before, Period during) {
         progress.log("control: the same CPU time without moves");
-        var unused = traffic.next();
+        var _ = traffic.next();
         double cores = CpuBurner.burn(
                 during.coresOfMoves() - before.coresOfMoves(), plan.movesPerSecond, Duration.ofSeconds(QUIET_SECONDS));
         report.put(

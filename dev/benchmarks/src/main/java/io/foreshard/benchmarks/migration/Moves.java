@@ -103,7 +103,7 @@ final class Moves implements AutoCloseable {
                 .setCreatedAt(configuration.timeScale().toEventMillis(now))
                 .setDeadline(configuration.timeScale().toEventMillis(now + DEADLINE.toMillis()))
                 .build();
-        var unused = producer.send(new ProducerRecord<>(
+        var _ = producer.send(new ProducerRecord<>(
                 configuration.kafka().name(Topic.MIGRATION_REQUESTS),
                 RecordKeys.ofCustomer(item.customerId()),
                 requests.encode(request)));

@@ -80,7 +80,7 @@ final class Cluster implements AutoCloseable {
     static StreamExecutionEnvironment assembled(JobDescription job, ForeshardConfiguration configuration) {
         // One for this machine would bring its own parallelism.
         StreamExecutionEnvironment environment = new StreamExecutionEnvironment(new Configuration());
-        var unused = JobSubmission.assemble(job, configuration, DeliveryGuarantee.AT_LEAST_ONCE, environment);
+        var _ = JobSubmission.assemble(job, configuration, DeliveryGuarantee.AT_LEAST_ONCE, environment);
         return environment;
     }
 
@@ -105,7 +105,7 @@ final class Cluster implements AutoCloseable {
 
     /** Takes a checkpoint and returns its statistics. */
     CompletedCheckpointStats checkpoint(JobID id) throws Exception {
-        var unused = mini.triggerCheckpoint(id, CheckpointType.CONFIGURED).get();
+        var _ = mini.triggerCheckpoint(id, CheckpointType.CONFIGURED).get();
         return mini.getExecutionGraph(id)
                 .get()
                 .getCheckpointStatsSnapshot()

@@ -50,7 +50,7 @@ public final class JobMetrics implements MetricReporter, MetricReporterFactory {
 
     @Override
     public void notifyOfAddedMetric(Metric metric, String name, MetricGroup group) {
-        METRICS.computeIfAbsent(key(name, group), unused -> new ConcurrentHashMap<>())
+        METRICS.computeIfAbsent(key(name, group), _ -> new ConcurrentHashMap<>())
                 .put(metric, group.getAllVariables().getOrDefault("<operator_name>", ""));
     }
 

@@ -84,7 +84,7 @@ final class PacedRun {
         long lastMark = arrivals.lastReached();
         cluster.await(job, () -> JobMetrics.watermark(job) >= lastMark - lateness - 1);
         // A checkpoint ends when all output is in its topic, so no late score is missed.
-        var unused = cluster.checkpoint(job);
+        var _ = cluster.checkpoint(job);
         Map<String, Object> report = latencies(topics, arrivals, measuredFrom);
         report.put("kept_up", keptUp);
         report.put("paced_events_per_s", achieved);

@@ -179,7 +179,7 @@ public final class TaskManagersBenchmark extends BenchmarkCommand {
 
     /** A checkpoint completes only when Kafka has everything that the sinks have written. */
     private static void flushAndCancel(Cluster cluster, JobID job) throws Exception {
-        var unused = cluster.checkpoint(job);
+        var _ = cluster.checkpoint(job);
         cluster.cancel(job);
     }
 }

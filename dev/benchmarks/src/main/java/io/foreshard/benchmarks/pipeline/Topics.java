@@ -40,7 +40,7 @@ final class Topics implements AutoCloseable {
     private final String bootstrapServers;
     private final KafkaProducer<byte[], byte[]> producer;
     private final AtomicReference<Exception> failure = new AtomicReference<>();
-    private final Callback written = (unused, problem) -> {
+    private final Callback written = (_, problem) -> {
         if (problem != null) {
             failure.set(problem);
         }
@@ -85,12 +85,12 @@ final class Topics implements AutoCloseable {
 
     /** Writes one access without waiting. */
     void send(AccessEvent event) {
-        var unused = producer.send(record(event), written);
+        var _ = producer.send(record(event), written);
     }
 
     /** Writes one access without waiting; {@code appended} is called by a thread of Kafka's client. */
     void send(AccessEvent event, Consumer<RecordMetadata> appended) {
-        var unused = producer.send(record(event), (metadata, problem) -> {
+        var _ = producer.send(record(event), (metadata, problem) -> {
             written.onCompletion(metadata, problem);
             if (problem == null) {
                 appended.accept(metadata);
@@ -110,7 +110,7 @@ final class Topics implements AutoCloseable {
     }
 
     void sendTo(int partition, AccessEvent event) {
-        var unused = producer.send(new ProducerRecord<>(accessLogs, partition, null, encoding.encode(event)), written);
+        var _ = producer.send(new ProducerRecord<>(accessLogs, partition, null, encoding.encode(event)), written);
     }
 
     /** Asks the jobs about a customer, whose id is also that of the query. */
@@ -118,7 +118,7 @@ final class Topics implements AutoCloseable {
         CustomerQuery query =
                 new CustomerQuery(customer, QueryKind.EXPLAIN, customer, AccessLoad.ITEM, System.currentTimeMillis());
         byte[] value = RecordCodec.of(CustomerQuery.class).encode(query);
-        var unused = producer.send(new ProducerRecord<>(name(Topic.CUSTOMER_QUERIES), value), written);
+        var _ = producer.send(new ProducerRecord<>(name(Topic.CUSTOMER_QUERIES), value), written);
     }
 
     /** Waits until Kafka has all that was written. */

@@ -44,14 +44,14 @@ record Rounds(List<Way> ways, Load load, int requests, ProgressLog progress) {
             way.proxies().forEach(id -> Cores.pin(id, Cores.SERVER));
         }
         for (Stopwatch since = new Stopwatch(); since.seconds() < seconds; ) {
-            var unused = take();
+            var _ = take();
         }
     }
 
     private void awaitQuietCompiler(Way way) throws IOException, InterruptedException {
         for (Stopwatch since = new Stopwatch(); since.seconds() < MAX_COMPILING_SECONDS; ) {
             Way.Cpu before = way.cpu();
-            var unused = way.clients().send(load, requests);
+            var _ = way.clients().send(load, requests);
             Way.Cpu cpu = way.cpu().since(before);
             if (cpu.compiler() <= QUIET_COMPILER * (cpu.proxy() + cpu.compiler())) {
                 return;

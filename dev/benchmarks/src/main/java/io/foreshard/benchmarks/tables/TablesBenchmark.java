@@ -179,7 +179,7 @@ public final class TablesBenchmark extends BenchmarkCommand {
         int home = 0;
         do {
             awaitPurchases(writer, thread);
-            var unused = takePause(writer);
+            var _ = takePause(writer);
             if (move(shops.get(home), shops.get(1 - home), item)) {
                 awaitPurchases(writer, thread);
                 Pause pause = takePause(writer);

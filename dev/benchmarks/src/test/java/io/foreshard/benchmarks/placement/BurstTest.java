@@ -59,7 +59,7 @@ class BurstTest {
                     moves.stream().filter(move -> move.startsWith(prefix)).toList();
             // An access at home in the middle of the burst may cause a second round.
             assertTrue(own.size() == 2 || own.size() == 4, own::toString);
-            assertTrue(own.get(own.size() - 1).contains(" to " + HOME), own::toString);
+            assertTrue(own.getLast().contains(" to " + HOME), own::toString);
         }
         assertTrue(moves.size() <= 4 * BURSTS, moves::toString);
     }

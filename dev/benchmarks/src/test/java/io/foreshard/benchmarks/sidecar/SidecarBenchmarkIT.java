@@ -87,7 +87,7 @@ class SidecarBenchmarkIT {
     }
 
     private static void ping(SocketChannel channel) throws IOException {
-        int unused = channel.write(ByteBuffer.wrap("PING\r\n".getBytes(US_ASCII)));
+        var _ = channel.write(ByteBuffer.wrap("PING\r\n".getBytes(US_ASCII)));
         ByteBuffer reply = ByteBuffer.allocate(7);
         while (reply.hasRemaining() && channel.read(reply) >= 0) {}
         assertEquals("+PONG\r\n", new String(reply.array(), US_ASCII));

@@ -61,7 +61,7 @@ final class AccessHistory implements AutoCloseable {
                 send(timed);
             } else {
                 long waitMillis = Duration.between(Instant.now(), due).toMillis();
-                var unused = timer.schedule(() -> send(timed), waitMillis, TimeUnit.MILLISECONDS);
+                var _ = timer.schedule(() -> send(timed), waitMillis, TimeUnit.MILLISECONDS);
             }
         }
         producer.flush();
@@ -76,7 +76,7 @@ final class AccessHistory implements AutoCloseable {
                 .setOperation(access.isWrite() ? Operation.WRITE : Operation.READ)
                 .build();
         byte[] key = RecordKeys.ofCustomer(access.item().customerId());
-        var unused = producer.send(new ProducerRecord<>(topic, key, codec.encode(event)));
+        var _ = producer.send(new ProducerRecord<>(topic, key, codec.encode(event)));
     }
 
     @Override

@@ -197,7 +197,7 @@ final class DemoRun {
         out.println("Replaying, and watching the customer " + example.customerId()
                 + ". Minutes are compressed, and milliseconds are real.");
         try {
-            var unused = timer.scheduleAtFixedRate(progress, PROGRESS_SECONDS, PROGRESS_SECONDS, TimeUnit.SECONDS);
+            var _ = timer.scheduleAtFixedRate(progress, PROGRESS_SECONDS, PROGRESS_SECONDS, TimeUnit.SECONDS);
             return replayer.replay(accesses, start, seen -> {
                 sent.increment();
                 narrator.observe(seen);

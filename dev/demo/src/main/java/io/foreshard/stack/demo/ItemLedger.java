@@ -85,7 +85,7 @@ final class ItemLedger {
         if (acknowledged.isEmpty()) {
             return found(0, 0);
         }
-        String last = acknowledged.get(acknowledged.size() - 1);
+        String last = acknowledged.getLast();
         boolean kept = stored.isPresent() && (stored.get().equals(last) || unanswered.contains(stored.get()));
         return found(kept ? 0 : 1, 0);
     }

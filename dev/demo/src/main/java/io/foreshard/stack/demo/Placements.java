@@ -153,7 +153,7 @@ final class Placements {
                 traffic.move(
                         move.committedEventMillis(), move.item(), new Region(move.targetRegion()), pauseMillis(move));
             }
-            var unused = traffic.serve(access);
+            var _ = traffic.serve(access);
         }
         return traffic;
     }
@@ -274,7 +274,7 @@ final class Placements {
                 if (!cached.contains(access)) {
                     traffic.move(access.timestampMillis(), access.item(), way.next());
                 }
-                var unused = traffic.serve(access);
+                var _ = traffic.serve(access);
             }
         });
         return traffic.sum(0, 0, 0);

@@ -28,7 +28,7 @@ final class PrefetchSampler implements AutoCloseable {
 
     PrefetchSampler(ForeshardConfiguration configuration) {
         this.configuration = configuration;
-        var unused = timer.scheduleWithFixedDelay(this::sample, 0, 1, TimeUnit.SECONDS);
+        var _ = timer.scheduleWithFixedDelay(this::sample, 0, 1, TimeUnit.SECONDS);
     }
 
     /** By event time. */

@@ -61,7 +61,7 @@ final class TraceWorkload {
                 .limit(maxAccesses)
                 .toList();
         boolean knowsWrites = log.accesses().stream().anyMatch(Access::isWrite);
-        long end = taken.get(taken.size() - 1).timestampMillis();
+        long end = taken.getLast().timestampMillis();
         UnaryOperator<Access> shifted = access -> new Access(
                 access.timestampMillis() - start,
                 access.item(),
@@ -120,7 +120,7 @@ final class TraceWorkload {
                 .distinct()
                 .count();
         return "trace " + file.getFileName() + ": " + taken.size() + " of " + all
-                + " accesses, the busiest stretch from " + day(taken.get(0)) + " to " + day(taken.get(taken.size() - 1))
+                + " accesses, the busiest stretch from " + day(taken.get(0)) + " to " + day(taken.getLast())
                 + ", " + customers + " customers, regions "
                 + regions.stream().sorted().map(Region::name).collect(Collectors.joining(", "));
     }

@@ -62,7 +62,7 @@ class WorkloadTest {
         assertEquals(54_000, workload.past().size(), 54_000 * 0.1);
         assertEquals(18_000, workload.accesses().size(), 18_000 * 0.1);
         double first = workload.past().get(0).timestampMillis();
-        long last = workload.past().get(workload.past().size() - 1).timestampMillis();
+        long last = workload.past().getLast().timestampMillis();
         assertEquals(-6 * 86_400_000.0, first, 3_600_000);
         assertTrue(last < 0);
     }

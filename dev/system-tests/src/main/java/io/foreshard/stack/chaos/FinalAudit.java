@@ -90,7 +90,7 @@ final class FinalAudit {
                         && move.state() == MigrationState.SHADOWING
                         && move.predictedArrival().isPresent();
                 if (waitsForArrival && move.deadline().isAfter(latestDeadline)) {
-                    var unused = controls.cancel(move.item(), move.migrationId(), "the run is over");
+                    var _ = controls.cancel(move.item(), move.migrationId(), "the run is over");
                 }
             }
         } catch (ControlPlaneException away) {

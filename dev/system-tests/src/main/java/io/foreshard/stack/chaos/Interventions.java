@@ -82,7 +82,7 @@ final class Interventions implements AutoCloseable {
 
     private void eraseAndReconcile() throws InterruptedException {
         erasures.eraseOne();
-        boolean unused = operator.requireNoAlarm();
+        var _ = operator.requireNoAlarm();
     }
 
     private void repeat(Tasks.Task round, BooleanSupplier mayEnd) throws InterruptedException {

@@ -22,7 +22,7 @@ final class JumpingClock implements InstantSource {
     JumpingClock(Path file) {
         this.file = file;
         read();
-        var unused = Executors.newSingleThreadScheduledExecutor(DaemonThreads.named("jumping-clock"))
+        var _ = Executors.newSingleThreadScheduledExecutor(DaemonThreads.named("jumping-clock"))
                 .scheduleWithFixedDelay(this::read, POLL_MILLIS, POLL_MILLIS, TimeUnit.MILLISECONDS);
     }
 

@@ -128,7 +128,7 @@ final class MigrationPressure implements AutoCloseable {
         try {
             MigrationRequest request =
                     changes.apply(request(item, map.locate(item).home())).build();
-            var unused = producer.send(new ProducerRecord<>(
+            var _ = producer.send(new ProducerRecord<>(
                     configuration.kafka().name(Topic.MIGRATION_REQUESTS),
                     RecordKeys.ofCustomer(item.customerId()),
                     codec.encode(request)));

@@ -5,7 +5,6 @@ import io.foreshard.core.ItemId;
 import io.foreshard.core.Region;
 import io.foreshard.runtime.DaemonThreads;
 import io.foreshard.stack.LocalStack;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -94,7 +93,7 @@ public final class Residency implements AutoCloseable {
                     "'foreshard policy violations' does not find that it is observed"));
         }
         note(places.findInAll(resident(), ForbiddenPlaces.ANY_CONTENT));
-        return new ArrayList<>(violations.values());
+        return List.copyOf(violations.values());
     }
 
     private void run() {

@@ -41,7 +41,7 @@ public final class Cores {
         pin(processId, core);
         for (ProcessHandle child :
                 ProcessHandle.of(processId).orElseThrow().descendants().toList()) {
-            var unused = Programs.run(pinning(child.pid(), core)); // it may have ended since the listing
+            var _ = Programs.run(pinning(child.pid(), core)); // it may have ended since the listing
         }
     }
 
@@ -61,7 +61,7 @@ public final class Cores {
     public static void putBehind(long processId) throws IOException {
         run(List.of("renice", "-n", "15", "-p", Long.toString(processId)));
         // This fails for a thread that has ended since the listing, and still changes all others.
-        var unused = Programs.run(List.of("/bin/sh", "-c", "renice -n 15 -p $(ls /proc/" + processId + "/task)"));
+        var _ = Programs.run(List.of("/bin/sh", "-c", "renice -n 15 -p $(ls /proc/" + processId + "/task)"));
         Path group = Path.of("/proc/" + processId + "/autogroup");
         if (Files.exists(group)) {
             Files.writeString(group, "15");

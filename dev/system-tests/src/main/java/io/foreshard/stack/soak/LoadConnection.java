@@ -32,7 +32,7 @@ final class LoadConnection {
         channel = SocketChannel.open(server);
         channel.setOption(StandardSocketOptions.TCP_NODELAY, true);
         channel.configureBlocking(false);
-        SelectionKey unused = channel.register(selector, SelectionKey.OP_READ, this);
+        var _ = channel.register(selector, SelectionKey.OP_READ, this);
     }
 
     boolean isWaiting() {
@@ -45,7 +45,7 @@ final class LoadConnection {
         out.clear();
         out.put(request).flip();
         while (out.hasRemaining()) {
-            int unused = channel.write(
+            var _ = channel.write(
                     out); // small against the socket's buffer: it is sent immediately unless the server stalls
         }
     }

@@ -93,7 +93,7 @@ public final class SidecarSoak implements Callable<Integer> {
         progress.log("writing " + KEYS + " keys");
         new Keys(port, KEYS).write();
         RedisBenchmark client = new RedisBenchmark(KEYS, CONNECTIONS);
-        double unused = client.get(port, 1, WARM_UP_REQUESTS);
+        var _ = client.get(port, 1, WARM_UP_REQUESTS);
         double half = client.get(port, 1, WARM_UP_REQUESTS) / 2;
         progress.log("%.0f requests per second for %d minutes", half, minutes);
         OpenLoop openLoop = new OpenLoop(folder, KEYS, CONNECTIONS, half, 60 * minutes);
@@ -111,10 +111,10 @@ public final class SidecarSoak implements Callable<Integer> {
         List<Footprint> footprints = new ArrayList<>();
         while (!load.isDone()) {
             try {
-                Object unused = load.get(1, TimeUnit.MINUTES);
+                var _ = load.get(1, TimeUnit.MINUTES);
             } catch (TimeoutException oneMinuteOn) {
                 footprints.add(Footprint.of(process));
-                progress.log(footprints.get(footprints.size() - 1).toString());
+                progress.log(footprints.getLast().toString());
             }
         }
         return footprints;

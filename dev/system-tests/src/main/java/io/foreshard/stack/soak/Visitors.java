@@ -73,7 +73,7 @@ final class Visitors implements AutoCloseable {
             String[] items = new String[ITEMS];
             for (int i = 0; i < ITEMS; i++) {
                 items[i] = customer + ":item" + i;
-                String unused = jedis.get(items[i]);
+                var _ = jedis.get(items[i]);
             }
             Object unused = jedis.mget(items);
             unused = jedis.set(items[random.nextInt(ITEMS)], "v".repeat(random.nextInt(2_000)));

@@ -24,7 +24,7 @@ final class Forgetting {
         ArrayNode partitions = rule.putArray("partitions");
         stack.configuration().partitions().keySet().stream().sorted().forEach(id -> partitions.add(id.name()));
         try (EtcdClient etcd = connect(stack.configuration())) {
-            var unused = etcd.change(
+            var _ = etcd.change(
                     "write the default rule", List.of(), Ops.put(etcd.keys().rule(), Json.bytes(rule)));
         }
     }

@@ -106,7 +106,7 @@ class ConsoleLoginIT {
                         mode, method: 'POST', headers: {'Content-Type': 'application/json'},
                         body: JSON.stringify({by: 'another page', reason: 'a test'})})))).map(one => one.status)""", deployment.address() + "api/v1/pause");
             assertEquals(List.of("rejected", "rejected"), outcomes);
-            var unused = chromium.closePages(); // the browser has logged these refusals
+            var _ = chromium.closePages(); // the browser has logged these refusals
             assertEquals(0, deployment.api("status").path("controls").size());
         } finally {
             other.stop(0);

@@ -118,7 +118,7 @@ class AdviceIT {
     }
 
     private void awaitMode(String mode) throws Exception {
-        JsonNode unused = operator.status(
+        JsonNode _ = operator.status(
                 status -> status.path("parts").findValuesAsText("mode").contains(mode));
     }
 

@@ -35,7 +35,7 @@ public final class LoggedAccesses implements AutoCloseable {
         for (int i = 0; i <= HABIT; i++) {
             byte[] line = line(customer, "cart", i < HABIT ? usual : unusual, Instant.now())
                     .getBytes(UTF_8);
-            var unused = producer.send(new ProducerRecord<>(topic, RecordKeys.ofCustomer(customer), line));
+            var _ = producer.send(new ProducerRecord<>(topic, RecordKeys.ofCustomer(customer), line));
         }
         producer.flush();
     }
@@ -49,7 +49,7 @@ public final class LoggedAccesses implements AutoCloseable {
     }
 
     void send(String line) {
-        var unused = producer.send(new ProducerRecord<>(topic, line.getBytes(UTF_8)));
+        var _ = producer.send(new ProducerRecord<>(topic, line.getBytes(UTF_8)));
         producer.flush();
     }
 

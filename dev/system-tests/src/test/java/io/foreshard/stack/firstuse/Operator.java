@@ -78,7 +78,7 @@ final class Operator {
 
     /** Both answers must warn that the jobs are silent. The API waits ten seconds for them. */
     void explainWithoutJobs(String customer, Predicate<JsonNode> expected) throws Exception {
-        JsonNode unused = ask(
+        JsonNode _ = ask(
                 "explain?customer=" + customer,
                 List.of("explain", customer, "--timeout", "1"),
                 () -> {},
@@ -105,7 +105,7 @@ final class Operator {
         String[] words = Stream.concat(command.stream(), Stream.of("--json")).toArray(String[]::new);
         HttpRequest request =
                 HttpRequest.newBuilder(api.resolve(path)).timeout(SOON).build();
-        JsonNode unused = await(
+        JsonNode _ = await(
                 () -> http.send(request, HttpResponse.BodyHandlers.ofString()).body(), traffic, expected);
         return await(() -> foreshard(words).output(), traffic, expected);
     }

@@ -191,7 +191,7 @@ class OperatorQuestionsIT {
         operator.run(0, "policy", "set", "choosy", "--customers", "carla", "--threshold", "1");
         operator.run(0, "policy", "set", "calm", "--customers", "dario", "--cooldown", "1h");
         create("carla");
-        IntStream.range(0, 10).forEach(unused -> access("carla", HOME)); // these keep its score below 1
+        IntStream.range(0, 10).forEach(_ -> access("carla", HOME)); // these keep its score below 1
         awaitKnownToPlanner("carla");
         operator.awaitStay("carla", "SCORE", "below the threshold 1", () -> access("carla", FAR));
 
@@ -364,7 +364,7 @@ class OperatorQuestionsIT {
                     new Mutation.Expiry.Never(),
                     Mutation.Condition.ALWAYS,
                     false);
-            var unused = requireNonNull(direct.byPartition().get(home.partition()))
+            var _ = requireNonNull(direct.byPartition().get(home.partition()))
                     .apply(imported, home.epoch(), OperationId.of(UUID.randomUUID()), put);
         }
         accesses.send("lena", ItemId.WHOLE_CUSTOMER, HOME);
@@ -380,7 +380,7 @@ class OperatorQuestionsIT {
         operator.run(0, "limit", "max-migrations", "0");
         create("mia");
         awaitKnownToPlanner("mia");
-        IntStream.range(0, 25).forEach(unused -> access("mia", FAR)); // enough for the most patient rule
+        IntStream.range(0, 25).forEach(_ -> access("mia", FAR)); // enough for the most patient rule
         operator.awaitStay("mia", "MOVING", "the planner has asked for the move", () -> {});
 
         // A move is due only until the next record about the item arrives, and one may still be on its way.
@@ -393,7 +393,7 @@ class OperatorQuestionsIT {
         awaitKnownToPlanner(customer);
         send(customer, FAR);
         operator.awaitStay(customer, "POLICY", "does not allow", () -> {}); // so the planner knows the policy
-        IntStream.range(0, 25).forEach(unused -> access(customer, FAR));
+        IntStream.range(0, 25).forEach(_ -> access(customer, FAR));
         operator.explain(
                 customer, answer -> answer.at("/items/0/sentences").toString().contains(" 201 from eu-west"));
         operator.run(0, "policy", "remove", "home");
@@ -415,17 +415,17 @@ class OperatorQuestionsIT {
         }
         // A visit of less than an hour would count as contention, which teaches the planner nothing.
         Instant visit = Instant.now().minus(Duration.ofMinutes(61));
-        IntStream.range(0, 8).forEach(unused -> accesses.send("tom", "cart", HOME, visit.minusSeconds(10)));
+        IntStream.range(0, 8).forEach(_ -> accesses.send("tom", "cart", HOME, visit.minusSeconds(10)));
         awaitKnownToPlanner("tom");
         accesses.send("tom", "cart", FAR, visit);
         operator.awaitStay("tom", "POLICY", "does not allow", () -> {});
-        IntStream.range(0, 4).forEach(unused -> send("tom", FAR));
+        IntStream.range(0, 4).forEach(_ -> send("tom", FAR));
         operator.explain(
                 "tom", answer -> answer.at("/items/0/sentences").toString().contains(" 5 from eu-west"));
         send("tom", HOME);
         awaitKnownToPlanner("tom");
 
-        IntStream.range(0, 4).forEach(unused -> send("elena", FAR));
+        IntStream.range(0, 4).forEach(_ -> send("elena", FAR));
         operator.awaitStay("elena", "BENEFIT", "is not expected to save that much", () -> {});
     }
 
@@ -493,7 +493,7 @@ class OperatorQuestionsIT {
 
     /** Sends a few accesses. */
     private void access(String customer, Region from) {
-        IntStream.range(0, 8).forEach(unused -> send(customer, from));
+        IntStream.range(0, 8).forEach(_ -> send(customer, from));
     }
 
     private void send(String customer, Region from) {

@@ -144,7 +144,7 @@ class RealTrafficIT {
                         run -> analyzed.add(run.getCustomerId()))) {
             await("the first write", () -> increment(america));
             String target = foreshard("map", "get", COUNTER).contains("eu-west-1") ? "us-east-1" : "eu-west-1";
-            String unused = foreshard("migrate", COUNTER, "--to", target);
+            var _ = foreshard("migrate", COUNTER, "--to", target);
             // These writes can make the planner move the item back before the map is read again.
             await("the move", () -> increment(america) && reached.contains(target));
             await("a write after the move", () -> increment(europe));

@@ -53,8 +53,7 @@ final class ShippedTraffic {
     /** Waits until {@code foreshard explain} shows for each region exactly as many accesses as its nginx has written lines. */
     void awaitAllCounted(Operator operator) throws Exception {
         for (String customer : places.keySet()) {
-            JsonNode unused =
-                    operator.explain(customer, answer -> counted(answer).equals(logged(customer)));
+            JsonNode _ = operator.explain(customer, answer -> counted(answer).equals(logged(customer)));
             System.out.println("the lines of " + customer + " are counted: " + logged(customer));
         }
     }

@@ -104,7 +104,7 @@ class TutorialIT {
             try {
                 return shell(folder, commands);
             } finally {
-                String unused = shell(folder, "scripts/stack down || true");
+                var _ = shell(folder, "scripts/stack down || true");
             }
         }
     }

@@ -165,7 +165,7 @@ final class ReleasedDeployment implements AutoCloseable {
         }
         var options = ConfiguredEtcd.options(configuration().etcd(), new Region("us-east"));
         try (EtcdClient client = EtcdClient.connect(options)) {
-            var unused = new EpochFloor(client).raise(RELEASED_EPOCHS);
+            var _ = new EpochFloor(client).raise(RELEASED_EPOCHS);
         }
     }
 

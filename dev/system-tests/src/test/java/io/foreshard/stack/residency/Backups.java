@@ -31,7 +31,7 @@ final class Backups {
     /** Keeps owners and rights, which PostgreSQL checks. */
     private static void copy(Path from, Path to) {
         TemporaryFolder.delete(to);
-        String unused = shell("cp -a '%s' '%s'".formatted(from, to));
+        var _ = shell("cp -a '%s' '%s'".formatted(from, to));
     }
 
     /** Runs a command that must succeed, and returns its output. */

@@ -228,7 +228,7 @@ class RecoveryIT {
             assertContains(failing("erase", "real", "--yes"), "nothing was changed");
             assertCommandsRefuseTheCopy();
             deployment.restart("eu");
-            String unused = failing("migrate", "real:cart", "--to", US, "--wait", "--timeout", "20");
+            var _ = failing("migrate", "real:cart", "--to", US, "--wait", "--timeout", "20");
             assertContains(customers.get("point:cart"), "partition us-1 has a copy of its store");
             customers.expect("real", "production");
             assertContains(
@@ -286,7 +286,7 @@ class RecoveryIT {
         customers.move("commuter", US);
         deployment.run("pause", "--reason", "backup");
         dump(EU, "side");
-        String unused = failing("migrate", "commuter:shop", "--to", EU, "--wait", "--timeout", "2");
+        var _ = failing("migrate", "commuter:shop", "--to", EU, "--wait", "--timeout", "2");
         dump(US, "side");
         deployment.run("resume");
         customers.write("commuter", "spoilt");
@@ -345,8 +345,8 @@ class RecoveryIT {
         deployment.postgresOf(US).execute("CREATE DATABASE plain;");
         deployment.sql(
                 "plain", "CREATE TABLE accounts (id text PRIMARY KEY, balance bigint, note text, number bigint)");
-        String unused = Backups.shell(Backups.tool("psql", deployment.postgresOf(US), "plain")
-                + " -v ON_ERROR_STOP=1 -1 -f " + folder + "/shop.sql");
+        var _ = Backups.shell(Backups.tool("psql", deployment.postgresOf(US), "plain") + " -v ON_ERROR_STOP=1 -1 -f "
+                + folder + "/shop.sql");
         assertEquals(
                 List.of("after", odd),
                 deployment.sql("plain", "SELECT note FROM accounts WHERE id IN ('leaves', 'odd') ORDER BY id"));
@@ -431,7 +431,7 @@ class RecoveryIT {
     private void dump(String partition, String database) {
         PostgresServer server = deployment.postgresOf(partition);
         server.execute("CREATE DATABASE " + database + ";");
-        String unused = Backups.shell(Backups.tool("pg_dump", server, partition.replace('-', '_')) + " | "
+        var _ = Backups.shell(Backups.tool("pg_dump", server, partition.replace('-', '_')) + " | "
                 + Backups.tool("psql", server, database) + " -q -v ON_ERROR_STOP=1");
     }
 

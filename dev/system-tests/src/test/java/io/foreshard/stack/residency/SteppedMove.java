@@ -102,7 +102,7 @@ final class SteppedMove {
                 },
                 () -> {
                     obey(source, new StoreCommand.DeleteReleased(fence()));
-                    var unused = records.end(item, stored().revision(), claims).join();
+                    var _ = records.end(item, stored().revision(), claims).join();
                 });
         all.subList(0, steps).forEach(Runnable::run);
     }

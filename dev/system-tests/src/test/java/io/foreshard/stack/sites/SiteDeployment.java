@@ -186,7 +186,7 @@ final class SiteDeployment implements AutoCloseable {
 
     private int port(String purpose, String copy) {
         return ports.computeIfAbsent(
-                purpose + " " + copy, unused -> open(PortLease.take()).port());
+                purpose + " " + copy, _ -> open(PortLease.take()).port());
     }
 
     private <T extends AutoCloseable> T open(T resource) {

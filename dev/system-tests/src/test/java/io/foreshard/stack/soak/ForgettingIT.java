@@ -112,7 +112,7 @@ class ForgettingIT {
         for (int first = 0; first < KEYS_OF_EACH_KIND; first += KEYS_PER_PIPELINE) {
             try (Pipeline pipeline = client.pipelined()) {
                 for (int i = first; i < first + KEYS_PER_PIPELINE; i++) {
-                    var unused = List.of(
+                    var _ = List.of(
                             pipeline.set(
                                     "session" + i,
                                     "secret",
@@ -126,7 +126,7 @@ class ForgettingIT {
                 }
                 pipeline.sync();
                 for (int i = first; i < first + KEYS_PER_PIPELINE; i++) {
-                    var unused = List.of(
+                    var _ = List.of(
                             pipeline.del("lock" + i),
                             pipeline.expire("window" + i, 1),
                             pipeline.hdel("cart" + i + ":key", "pen"));

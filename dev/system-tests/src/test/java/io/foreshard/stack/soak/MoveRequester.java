@@ -59,7 +59,7 @@ public final class MoveRequester implements AutoCloseable {
                 .setDeadline(System.currentTimeMillis() + DEADLINE.toMillis())
                 .setReason("test")
                 .build();
-        var unused = producer.send(new ProducerRecord<>(
+        var _ = producer.send(new ProducerRecord<>(
                 configuration.kafka().name(Topic.MIGRATION_REQUESTS),
                 RecordKeys.ofCustomer(item.customerId()),
                 RecordCodec.of(MigrationRequest.class).encode(request)));

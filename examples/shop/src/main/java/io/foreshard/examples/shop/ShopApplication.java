@@ -17,7 +17,7 @@ public class ShopApplication {
     private static final int REDIS_TIMEOUT_MILLIS = 10_000;
 
     public static void main(String[] arguments) {
-        var unused = SpringApplication.run(ShopApplication.class, arguments);
+        var _ = SpringApplication.run(ShopApplication.class, arguments);
     }
 
     /** The sidecar may have to ask another region, so calls take longer and overlap more than those to a local Redis. */

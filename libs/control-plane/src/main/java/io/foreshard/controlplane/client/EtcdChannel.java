@@ -70,6 +70,7 @@ final class EtcdChannel implements AutoCloseable {
      *
      * @return whether the call was refused for a password that has been replaced, so that it may succeed now
      */
+    @SuppressWarnings("ReferenceEquality") // it asks whether the client was replaced
     boolean failed(Client used, ControlPlaneException failure) {
         boolean denied = failure.code() == Code.DENIED;
         if (denied
@@ -94,6 +95,7 @@ final class EtcdChannel implements AutoCloseable {
         replace(client);
     }
 
+    @SuppressWarnings("ReferenceEquality") // it asks whether the client was replaced
     private void replace(Client used) {
         synchronized (this) {
             if (closed || used != client) {

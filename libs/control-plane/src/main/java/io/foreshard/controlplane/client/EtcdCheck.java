@@ -139,7 +139,7 @@ public final class EtcdCheck {
             return false;
         }
         try {
-            var unused = client.await(client.get(
+            var _ = client.await(client.get(
                     client.keys().rule(),
                     GetOption.builder().withRevision(1).withCountOnly(true).build()));
             return true;

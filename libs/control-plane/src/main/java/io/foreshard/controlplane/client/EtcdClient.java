@@ -236,7 +236,7 @@ public final class EtcdClient implements AutoCloseable {
     /** Runs a task on a thread of this client; false if the client is closed. */
     public boolean later(Duration delay, Runnable task) {
         try {
-            var unused = executor.schedule(task, delay.toMillis(), TimeUnit.MILLISECONDS);
+            var _ = executor.schedule(task, delay.toMillis(), TimeUnit.MILLISECONDS);
             return true;
         } catch (RejectedExecutionException closed) {
             return false;

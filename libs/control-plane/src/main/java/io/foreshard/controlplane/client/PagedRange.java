@@ -66,7 +66,7 @@ public record PagedRange(ByteSequence from, ByteSequence end, long revision) {
 
     /** The rest at the same revision, from the smallest key above the last one of the page. */
     public PagedRange after(GetResponse page) {
-        byte[] last = page.getKvs().get(page.getKvs().size() - 1).getKey().getBytes();
+        byte[] last = page.getKvs().getLast().getKey().getBytes();
         return new PagedRange(ByteSequence.from(Arrays.copyOf(last, last.length + 1)), end, revisionOf(page));
     }
 }

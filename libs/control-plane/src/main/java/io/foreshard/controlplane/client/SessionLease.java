@@ -132,7 +132,7 @@ public final class SessionLease implements AutoCloseable {
     private void granted(LeaseGrantResponse answer, long sentAt) {
         synchronized (this) {
             if (closed || held != null) {
-                var unused = client.revokeLease(answer.getID());
+                var _ = client.revokeLease(answer.getID());
                 return;
             }
             held = new Held(answer.getID(), validUntil(sentAt, answer.getTTL()));

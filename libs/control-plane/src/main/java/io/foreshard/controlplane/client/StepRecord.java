@@ -46,7 +46,7 @@ public record StepRecord(EtcdClient client) {
     public void record(int step) {
         String key = client.keys().initStep();
         for (Optional<KeyValue> held = client.find(key); number(held) < step; held = client.find(key)) {
-            var unused = client.change(
+            var _ = client.change(
                     "record step " + step,
                     List.of(Ops.unchanged(
                             key, held.map(KeyValue::getModRevision).orElse(0L))),

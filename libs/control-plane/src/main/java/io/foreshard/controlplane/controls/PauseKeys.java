@@ -91,7 +91,7 @@ final class PauseKeys {
         for (KeyValue pause : client.list(prefix + "pause/")) {
             if (ControlEntry.meets(pause, node -> node.path(STAND_IN).asBoolean())) {
                 String key = EtcdKeys.text(pause.getKey());
-                var unused = client.change(
+                var _ = client.change(
                         "delete " + key, List.of(Ops.unchanged(key, pause.getModRevision())), Ops.delete(key));
             }
         }

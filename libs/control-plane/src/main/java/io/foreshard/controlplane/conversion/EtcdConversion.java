@@ -101,7 +101,7 @@ public record EtcdConversion(EtcdClient client) {
             if (ControlEntry.meets(pause, node -> node.has("reason") && !node.has("since"))) {
                 String key = EtcdKeys.text(pause.getKey());
                 ObjectNode dated = Json.read(pause, JsonNode::deepCopy);
-                var unused = client.change(
+                var _ = client.change(
                         "date " + key,
                         List.of(Ops.unchanged(key, pause.getModRevision())),
                         Ops.put(key, Json.bytes(dated.put("since", since.toEpochMilli()))));

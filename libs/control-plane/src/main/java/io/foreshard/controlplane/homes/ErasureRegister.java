@@ -178,7 +178,7 @@ public final class ErasureRegister {
                                 keys.oldCopy(record))
                         .forEach(key -> changes.add(Ops.delete(key)));
             }
-            long unused = change(closure.scope().customerId(), unchanged(closure.scope(), closure.revision()), changes);
+            var _ = change(closure.scope().customerId(), unchanged(closure.scope(), closure.revision()), changes);
         }
     }
 
@@ -205,7 +205,7 @@ public final class ErasureRegister {
                 .forEach(group -> changes.add(Ops.put(keys.erased(scope.customerId(), Optional.of(group)), mark)));
         // A handover that was reserved meanwhile starts from the closed home, and has reached no store.
         scope.items().ifPresent(home -> changes.add(Ops.delete(keys.assignment(scope.customerId()))));
-        long unused = change(scope.customerId(), compares, changes);
+        var _ = change(scope.customerId(), compares, changes);
     }
 
     /** The keys of the map that the erasure writes, with their homes afterwards. */
@@ -235,7 +235,7 @@ public final class ErasureRegister {
 
     private void delete(Scope scope, long revision, List<String> all) {
         for (List<String> page : Lists.partition(all, KEYS_PER_TRANSACTION)) {
-            long unused = change(
+            long _ = change(
                     scope.customerId(),
                     unchanged(scope, revision),
                     page.stream().map(Ops::delete).toList());

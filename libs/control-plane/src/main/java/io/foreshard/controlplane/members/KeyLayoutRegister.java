@@ -30,8 +30,7 @@ public record KeyLayoutRegister(EtcdClient client) {
 
     /** Lets the sidecars use the former items, unless a conversion has ever begun. */
     public void keepFormer() {
-        var unused =
-                client.change("keep the former items of keys", List.of(Ops.unchanged(key(), 0)), put(KeyLayout.FORMER));
+        var _ = client.change("keep the former items of keys", List.of(Ops.unchanged(key(), 0)), put(KeyLayout.FORMER));
     }
 
     /** Has the sidecars refuse the keys. Returns empty if a sidecar has joined since {@code seen} was read, or the layout has changed. */
@@ -83,7 +82,7 @@ public record KeyLayoutRegister(EtcdClient client) {
     }
 
     public void releasePermit(long leaseId) {
-        var unused = client.change("stop using the former items of keys", List.of(), Ops.delete(permit(leaseId)));
+        var _ = client.change("stop using the former items of keys", List.of(), Ops.delete(permit(leaseId)));
     }
 
     public int permits() {

@@ -111,7 +111,7 @@ public final class MigrationRecordStore {
                 return CompletableFuture.completedFuture(obstacle.get());
             }
             Cmp free = claims.isStillFree(item, Ops.found(before, 6))
-                    .filter(unused -> Ops.found(before, 7).isEmpty()
+                    .filter(_ -> Ops.found(before, 7).isEmpty()
                             && Ops.found(before, 8).isEmpty())
                     .orElseThrow(() -> notNow(item));
             return replacedBy(record, before)

@@ -43,7 +43,7 @@ public final class MigrationRecordWatch implements AutoCloseable {
      * @throws ControlPlaneException while changes may have been missed
      */
     public List<StoredRecord> current() {
-        boolean unused = client.await(firstAnswer);
+        var _ = client.await(firstAnswer);
         synchronized (records) {
             if (doubt != null) {
                 throw new ControlPlaneException(doubt.code(), String.valueOf(doubt.getMessage()), doubt);

@@ -73,7 +73,7 @@ public final class ShardMap {
         if (present.isPresent() && MapCodec.rule(present.get()).epoch() >= held.epoch()) {
             return MapCodec.rule(present.get());
         }
-        var unused = new EpochFloor(client).raise(held.epoch());
+        var _ = new EpochFloor(client).raise(held.epoch());
         long base = held.epoch() - (client.revision() + 1);
         client.change(
                 "restore the default rule",

@@ -99,7 +99,7 @@ class EtcdAuthIT {
     }
 
     private static void done(CompletableFuture<?> call) throws Exception {
-        var unused = call.get(10, TimeUnit.SECONDS);
+        var _ = call.get(10, TimeUnit.SECONDS);
     }
 
     private static Credentials user(String name, Secret password) {
@@ -115,7 +115,7 @@ class EtcdAuthIT {
             ShardMap map = new ShardMap(client);
             assertEquals(map.initializeRule(Fixtures.PARTITIONS), map.rule().orElseThrow());
             assertEquals(Optional.empty(), reader.peek(ITEM));
-            var unused = Fixtures.now(reader.locate(ITEM));
+            var _ = Fixtures.now(reader.locate(ITEM));
             Home moved = Fixtures.move(client, ITEM);
             Fixtures.await(
                     "the move is seen",

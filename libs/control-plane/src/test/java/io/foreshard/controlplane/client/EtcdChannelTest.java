@@ -26,6 +26,7 @@ class EtcdChannelTest {
 
     /** Refusals arrive one after the other, so that some of them meet the thread that builds the new client. No call is really sent. */
     @Test
+    @SuppressWarnings("ReferenceEquality") // it waits until the client is replaced
     void everyCallThatWasRefusedForTheOldPasswordMayBeRepeatedAlsoWhileTheClientIsBeingReplaced(@TempDir Path folder)
             throws Exception {
         Path password = Files.writeString(folder.resolve("password"), "first");

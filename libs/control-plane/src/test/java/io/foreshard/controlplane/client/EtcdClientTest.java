@@ -27,7 +27,7 @@ class EtcdClientTest {
         try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
                 EtcdClient client = withoutTimeouts(silent)) {
             for (int i = 0; i < EtcdClient.MAX_IN_FLIGHT; i++) {
-                var unused = client.get("/key", GetOption.DEFAULT);
+                var _ = client.get("/key", GetOption.DEFAULT);
             }
             assertEquals(Code.OVERLOADED, failure(client.get("/key", GetOption.DEFAULT)));
             assertFalse(client.keepAlive(1).isDone(), "it is sent, and waits for its answer");
@@ -42,7 +42,7 @@ class EtcdClientTest {
                 EtcdClient client = withoutTimeouts(silent, other)) {
             // If this loop is slow, its first reads are rightly repeated, which takes up to a third of the places.
             for (int i = 0; i < EtcdClient.MAX_IN_FLIGHT * 5 / 8; i++) {
-                var unused = client.get("/key", GetOption.DEFAULT);
+                var _ = client.get("/key", GetOption.DEFAULT);
             }
             TimeUnit.SECONDS.sleep(2); // others are asked after 0.5 and 1.5 s
             assertFalse(client.get("/key", GetOption.DEFAULT).isDone());

@@ -97,6 +97,7 @@ class MigrationRecordStoreIT {
     }
 
     @Test
+    @SuppressWarnings("ReferenceEquality") // the winner is one of these very outcomes
     void ofManyCreatorsOneWins() throws Exception {
         Home source = map.locate(ITEM).home();
         ConcurrentLinkedQueue<Creation> outcomes = new ConcurrentLinkedQueue<>();
@@ -116,7 +117,7 @@ class MigrationRecordStoreIT {
         ItemId ended = new ItemId(ITEM.customerId(), "ended");
         ItemId ofEmptyCustomer = new ItemId("c2", "new");
         var candidates = new RetirementCandidates(List.of(ended), List.of("c2"), 0);
-        var unused = new RetirementRegister(client)
+        var _ = new RetirementRegister(client)
                 .mark(RetirementHead.NONE, candidates.concerned(), candidates.immovable());
 
         for (ItemId item : List.of(ended, ofEmptyCustomer)) {

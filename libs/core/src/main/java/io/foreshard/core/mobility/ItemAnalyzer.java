@@ -198,7 +198,7 @@ public final class ItemAnalyzer {
                     region -> outlook(state, region),
                     populations.of(state.series.whole().firstKey()).alarms());
         }
-        return anomalies;
+        return List.copyOf(anomalies);
     }
 
     private void close(

@@ -65,7 +65,7 @@ final class RunTracker {
         if (waiting.isOver(nowMillis)) {
             buffer = null;
         }
-        return changes;
+        return List.copyOf(changes);
     }
 
     private void noteOverlap(Run arrived) {

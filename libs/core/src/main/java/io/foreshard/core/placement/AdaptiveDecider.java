@@ -183,7 +183,7 @@ final class AdaptiveDecider implements PlacementDecider {
         List<PlacementDecision> decisions = new ArrayList<>(2);
         proposer.decide(item, plan, prices, trigger, now).ifPresent(decisions::add);
         prefetches.decide(item, plan.slotStart(0), now.toEpochMilli()).ifPresent(decisions::add);
-        return decisions;
+        return List.copyOf(decisions);
     }
 
     /** Plans from the time at which a move that starts now would be over, lets the rules with foresight act on the plan, and sets the next tick. */

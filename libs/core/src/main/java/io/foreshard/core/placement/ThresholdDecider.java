@@ -154,6 +154,6 @@ final class ThresholdDecider implements PlacementDecider {
         if (item.pendingTarget(now).isEmpty()) {
             prefetches.decide(item, now.toEpochMilli(), now.toEpochMilli()).ifPresent(decisions::add);
         }
-        return decisions;
+        return List.copyOf(decisions);
     }
 }

@@ -39,7 +39,7 @@ record ItemRepairPlanner(RepairEvidence evidence, ItemId item, Home inherited, l
         othersThan(home.partition())
                 .forEach(other -> (needsRelease(other) ? Optional.of(release(other, own)) : leftOver(other, home))
                         .ifPresent(found::add));
-        return found;
+        return List.copyOf(found);
     }
 
     private Optional<Home> latestHome() {

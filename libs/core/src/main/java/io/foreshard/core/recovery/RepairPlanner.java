@@ -106,7 +106,7 @@ public record RepairPlanner(RepairEvidence evidence, long freshEpoch) {
                     "enter it",
                     List.of(entering(home))));
         }
-        return found;
+        return List.copyOf(found);
     }
 
     private Optional<Discrepancy> secondHome(PartitionId partition, Home home) {

@@ -39,7 +39,7 @@ class LogDelayTest {
                 return false;
             });
             if (accessesIn(hour) > 0) {
-                var unused = series.add(START + hour, accessesIn(hour), 0);
+                var _ = series.add(START + hour, accessesIn(hour), 0);
             }
             series = restored(series);
         }
@@ -63,7 +63,7 @@ class LogDelayTest {
         DemandSeries series = deliver(2, new ArrayList<>());
         for (int hour = 75; hour <= 96; hour++) {
             forecaster.closeReported(series, START + hour, closed -> false);
-            var unused = series.add(START + hour, 1, 0);
+            var _ = series.add(START + hour, 1, 0);
         }
         assertEquals(START + 96, series.nextWindow());
     }
@@ -71,7 +71,7 @@ class LogDelayTest {
     @Test
     void oldLogsKeepNoWindowOpen() {
         DemandSeries series = deliver(0, new ArrayList<>());
-        var unused = series.add(START + 50, 1, 0);
+        var _ = series.add(START + 50, 1, 0);
         forecaster.closeReported(series, START + 73, closed -> false);
         assertEquals(START + 73, series.nextWindow());
     }

@@ -68,7 +68,7 @@ class AdaptiveDeciderTest {
         ExpectedDemand demand =
                 new ExpectedDemand(START.toEpochMilli(), 3_600_000, List.of(EU, US), means, new float[2]);
         ScoreObservation score = new ScoreObservation(at(0, 0, 3), 1, 1, demand, false);
-        var unused = fixture.decider.onScore(fixture.item, score, at(0, 0, 3));
+        var _ = fixture.decider.onScore(fixture.item, score, at(0, 0, 3));
         List<PlacementDecision> ahead = fixture.tickUntil(at(0, 3, 0));
         Move move = (Move) ahead.get(0);
         assertEquals(US, move.target());

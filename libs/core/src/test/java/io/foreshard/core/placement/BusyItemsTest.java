@@ -173,7 +173,7 @@ class BusyItemsTest {
         Arrays.fill(means[0], 1, 48, perHour);
         ExpectedDemand doubtful =
                 new ExpectedDemand(START.toEpochMilli(), 3_600_000, List.of(US), means, new float[] {20});
-        var unused = fixture.decider.onScore(fixture.item, new ScoreObservation(now, 1, 1, doubtful, false), now);
+        var _ = fixture.decider.onScore(fixture.item, new ScoreObservation(now, 1, 1, doubtful, false), now);
         now = START.plus(Duration.ofHours(1));
     }
 

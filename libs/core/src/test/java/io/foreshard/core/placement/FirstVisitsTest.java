@@ -73,7 +73,7 @@ class FirstVisitsTest {
     void newItemsFollowTheFirstAccessAgainOnceSuchKeysHaveStopped() {
         useOnce(1000);
         for (int session = 0; session < 50; session++) {
-            int unused = accessesUntilMove(newItem(), 3);
+            var _ = accessesUntilMove(newItem(), 3);
         }
         assertEquals(1, accessesUntilMove(newItem(), 3));
     }
@@ -83,7 +83,7 @@ class FirstVisitsTest {
         useOnce(1000);
         ItemPlacement traveller = newItem();
         Instant start = now;
-        boolean unused = moves(traveller, EU, start, 1, null);
+        var _ = moves(traveller, EU, start, 1, null);
         var atHome = new RunObservation.PreviousRun(EU, start, now, 1);
         assertTrue(moves(traveller, US, now.plusMillis(10), 1, atHome));
     }
@@ -108,7 +108,7 @@ class FirstVisitsTest {
             Instant start = now;
             item.virtual.foresee(true);
             planner.roundTripsPerAccess = 1;
-            boolean unused = moves(item, US, start, 1, null);
+            var _ = moves(item, US, start, 1, null);
             item.virtual.moveAhead(Rule.PLAN_OR_5, item.run.region(), now.toEpochMilli(), intake.prices(item));
             planner.roundTripsPerAccess = roundTripsOfSecondAccess;
             boolean unusedToo = moves(item, US, start, 2, null);
@@ -128,7 +128,7 @@ class FirstVisitsTest {
 
     private void useOnce(int keys) {
         for (int key = 0; key < keys; key++) {
-            int unused = accessesUntilMove(newItem(), 1);
+            var _ = accessesUntilMove(newItem(), 1);
         }
     }
 

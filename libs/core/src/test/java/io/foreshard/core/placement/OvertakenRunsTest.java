@@ -53,7 +53,7 @@ class OvertakenRunsTest {
             Region region = turn % 2 == 0 ? Fixture.EU : Fixture.US;
             Instant start = Fixture.START.plus(Duration.ofHours(12L * turn));
             Instant end = start.plus(Duration.ofHours(10));
-            var unused = planner.decider.onRun(
+            var _ = planner.decider.onRun(
                     planner.item, new RunObservation(region, start, end, 20, previous), readAt.apply(end));
             planner.item.withdrawMove();
             previous = new RunObservation.PreviousRun(region, start, end, 20);

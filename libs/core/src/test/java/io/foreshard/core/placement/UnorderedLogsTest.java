@@ -221,7 +221,7 @@ class UnorderedLogsTest {
         for (long seed = 1; seed <= CUSTOMERS; seed++) {
             SplittableRandom random = new SplittableRandom(seed);
             List<Line> lines = new ArrayList<>(travels(random));
-            long settledMillis = lines.get(lines.size() - 1).millis() + 1;
+            long settledMillis = lines.getLast().millis() + 1;
             Region last = REGIONS.get(random.nextInt(REGIONS.size()));
             lines.addAll(every(250, last, settledMillis, settledMillis + 120_000));
             Map<Region, Shipper> shippers = new HashMap<>();

@@ -83,7 +83,7 @@ class RequestPrefetchTest {
     void memory_is_bounded_whoever_comes() {
         RequestPrefetch prefetch = prefetch(1000, 1_000_000, 1 << 20);
         for (int i = 0; i < 20_000; i++) {
-            var unused = prefetch.used(new ItemId("customer" + i, "item" + i % 7), i);
+            var _ = prefetch.used(new ItemId("customer" + i, "item" + i % 7), i);
             assertTrue(prefetch.habitBytes() <= 1 << 20);
         }
         assertTrue(prefetch.customers() > 100);
@@ -132,7 +132,7 @@ class RequestPrefetchTest {
             }
         }
         ItemId profile = new ItemId("newcomer", "profile");
-        var unused = prefetch.used(profile, 0);
+        var _ = prefetch.used(profile, 0);
 
         assertTrue(listings < 500, listings + " listings");
         assertTrue(prefetch.beginListing(profile, home, 0));

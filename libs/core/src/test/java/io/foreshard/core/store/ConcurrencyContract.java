@@ -275,6 +275,7 @@ interface ConcurrencyContract extends StoreFixture {
     }
 
     /** The executor's part: to the other store, or up to the commit and back. */
+    @SuppressWarnings("ReferenceEquality") // there are only these two stores
     private void moveOrAbort(ShardMap map, ItemId item, AtomicLong acknowledged, boolean aborts) {
         long epoch = map.home.epoch();
         PartitionStore source = map.home.store();

@@ -242,7 +242,7 @@ interface CustomerContract extends StoreFixture {
         for (int page = 0; page < 4; page++) {
             List<Listed> listed = here().list(customer, after, 3);
             listed.forEach(entry -> seen.add(entry.item().itemId()));
-            after = seen.isEmpty() ? after : Optional.of(seen.get(seen.size() - 1));
+            after = seen.isEmpty() ? after : Optional.of(seen.getLast());
         }
         assertEquals(keys, seen);
         assertEquals(

@@ -29,7 +29,7 @@ public abstract class RemovalContractTest extends ForgettingContractTest {
         write(here(), alive, 1, put("stays"));
         move(here(), there(), alive, new Fence(attempt(), 1));
         ItemId pinned = deletedAt(there());
-        var unused = there().pinItems(List.of(pinned));
+        var _ = there().pinItems(List.of(pinned));
         ItemId unbound = deletedAt(there());
         List<ItemId> all = List.of(moved, alive, pinned, unbound);
 
@@ -51,7 +51,7 @@ public abstract class RemovalContractTest extends ForgettingContractTest {
         ItemId item = movedThereAndDeleted();
         long epoch = attempt();
         long floor = here().removal().raiseHorizon(Horizon.NONE).versionFloor() + ForgettingRules.FLOOR_STEP;
-        var unused = here().removal().raiseHorizon(new Horizon(0, 0, floor));
+        var _ = here().removal().raiseHorizon(new Horizon(0, 0, floor));
         done(there(), item, new StoreCommand.Freeze(ForgettingRules.fenceOf(epoch)));
 
         here().removal().forgetItems(List.of(item), epoch);
@@ -97,7 +97,7 @@ public abstract class RemovalContractTest extends ForgettingContractTest {
     void theHorizonStopsLateChangesOfAHome() {
         ItemId item = itemAt(HERE);
         Home late = new Home(THERE, attempt());
-        var unused = here().removal().raiseHorizon(new Horizon(0, late.epoch(), 0));
+        var _ = here().removal().raiseHorizon(new Horizon(0, late.epoch(), 0));
 
         assertFalse(here().assignCustomer(item.customerId(), late));
         assertFalse(here().handOverCustomer(item.customerId(), late));

@@ -241,7 +241,7 @@ interface WriteBatchContract extends StoreFixture {
         for (int i = 0; i < 30; i++) {
             batch.add(write(items.get(i % 3), i % 5 == 4 ? new Delete(false) : put("v")));
         }
-        List<WriteOutcome> unused = here().apply(batch);
+        var _ = here().apply(batch);
         List<Entry> seen = new ArrayList<>();
         long next = start;
         ChangeLogPage page;

@@ -167,7 +167,7 @@ public final class KnownPolicies {
     /** Gives each server what only the other one has, and returns what that was. */
     public Gaps repair() {
         Copies copies = readBoth();
-        long unused = write(copies, copies.newest());
+        var _ = write(copies, copies.newest());
         return copies.gaps();
     }
 

@@ -102,7 +102,7 @@ public final class PolicyConfirmation {
                 missing.addAll(write(fences));
             }
             missing.addAll(stores);
-            return missing;
+            return List.copyOf(missing);
         } catch (ControlPlaneException e) {
             return List.of("what the processes obey is not known: " + e.getMessage());
         }
@@ -213,6 +213,6 @@ public final class PolicyConfirmation {
         if (register.revision() != stored.revision()) {
             missing.add("the policies changed again while the fences of table groups were written");
         }
-        return missing;
+        return List.copyOf(missing);
     }
 }

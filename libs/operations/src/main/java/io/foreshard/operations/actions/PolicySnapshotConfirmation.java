@@ -38,7 +38,7 @@ final class PolicySnapshotConfirmation {
         Map<PartitionId, String> failures = new HashMap<>();
         for (SnapshotAck ack : behind(revision)) {
             try {
-                boolean unused = writer.update(servers.store(ack.partition()), PolicySnapshotWriter.IfAbsent.SKIP);
+                var _ = writer.update(servers.store(ack.partition()), PolicySnapshotWriter.IfAbsent.SKIP);
             } catch (StoreException e) {
                 failures.put(ack.partition(), " (" + e.getMessage() + ")");
             }
@@ -56,7 +56,7 @@ final class PolicySnapshotConfirmation {
         SnapshotAcks acks = new SnapshotAcks(servers.etcd());
         for (PartitionId partition : servers.configuration().partitions().keySet()) {
             try {
-                boolean unused = acks.of(partition).isPresent()
+                var _ = acks.of(partition).isPresent()
                         || writer.update(servers.store(partition), PolicySnapshotWriter.IfAbsent.SKIP);
             } catch (StoreException e) {
                 LOG.debug("partition {} cannot be searched for a snapshot", partition, e);

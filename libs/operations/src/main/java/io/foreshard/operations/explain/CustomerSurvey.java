@@ -65,7 +65,7 @@ public final class CustomerSurvey {
 
     /** @param item absent for all items */
     public CustomerSurvey(Servers servers, Executor threads, String customer, @Nullable String item) {
-        ItemId unused = new ItemId(customer, item == null ? ItemId.WHOLE_CUSTOMER : item);
+        var _ = new ItemId(customer, item == null ? ItemId.WHOLE_CUSTOMER : item);
         this.servers = servers;
         this.threads = threads;
         this.map = new ShardMap(servers.etcd());
@@ -259,8 +259,7 @@ public final class CustomerSurvey {
                 && !reports.lacksMoveOfCustomer()
                 && items.stream().flatMap(item -> item.movedBy().stream()).allMatch(reported::contains);
         if (!complete) {
-            var unused = PendingAnswer.ask(
-                            threads, () -> new HistorySearch(servers).search(filter, moves, MAX_EVENTS, now))
+            var _ = PendingAnswer.ask(threads, () -> new HistorySearch(servers).search(filter, moves, MAX_EVENTS, now))
                     .await(why -> warn("The past moves cannot be read", why));
         }
         return moves.list();

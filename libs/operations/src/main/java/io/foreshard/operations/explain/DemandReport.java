@@ -105,7 +105,7 @@ record DemandReport(ItemDemand reported, TimeScale scale) {
             sentences.add(
                     (models.size() == 1 ? "Forecast model: " : "Forecast models: ") + String.join(", ", models) + ".");
         }
-        return sentences;
+        return List.copyOf(sentences);
     }
 
     private String span(List<Window> windows) {

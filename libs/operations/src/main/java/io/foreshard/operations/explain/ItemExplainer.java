@@ -239,7 +239,7 @@ final class ItemExplainer {
         Optional<Stay> stopped =
                 underWay.controls().stopping(facts.item(), regions).map(ItemExplainer::stay);
         if (isMoving(facts)) {
-            return stopped.filter(unused -> facts.migration()
+            return stopped.filter(_ -> facts.migration()
                     .filter(record -> record.state().compareTo(MigrationState.FROZEN) < 0)
                     .isPresent());
         }

@@ -119,7 +119,7 @@ public record JobQueries(Servers servers, Duration timeout) {
             Consumer<ConsumerRecord<byte[], byte[]>> reader =
                     reports.decoding(CustomerReport.class, onReport, unreadable -> {});
             if (reports.pollUntil(() -> isComplete.test(replies), timeout, reader)) {
-                boolean unused = reports.pollUntil(() -> false, grace, reader);
+                boolean _ = reports.pollUntil(() -> false, grace, reader);
             }
             return replies;
         });

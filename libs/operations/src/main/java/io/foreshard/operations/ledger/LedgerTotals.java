@@ -117,7 +117,7 @@ public final class LedgerTotals {
                     AdvisedMove.of(entry),
                     (known, next) -> next.time().isBefore(known.time()) ? known : next);
         } else if (entry.getKind() == LedgerKind.STAY && seen.add(entry.getId())) {
-            closed.computeIfAbsent(Account.of(entry), unused -> new Sums()).add(entry);
+            closed.computeIfAbsent(Account.of(entry), _ -> new Sums()).add(entry);
             Double expected = entry.getExpectedAccesses();
             if (expected != null && !entry.getImposed()) {
                 calibration.add(expected, entry.getAccesses() - entry.getRemoteAccesses());

@@ -47,7 +47,7 @@ public record History(
         /** @throws IllegalArgumentException if no customer or item can have that id, the limit is out of range, or the period ends before it begins */
         public Filter {
             if (customer != null) {
-                ItemId unused = new ItemId(customer, item == null ? ItemId.WHOLE_CUSTOMER : item);
+                var _ = new ItemId(customer, item == null ? ItemId.WHOLE_CUSTOMER : item);
             }
             if (limit < 1 || limit > MAX_LIMIT) {
                 throw new IllegalArgumentException("limit " + limit + ": expected 1 to " + MAX_LIMIT);

@@ -91,7 +91,7 @@ public final class RecentFlows {
                 new Route(servers.regionOf(event.getSourcePartition()), servers.regionOf(event.getTargetPartition()));
         if (!route.from().isEmpty() && !route.to().isEmpty() && !route.from().equals(route.to())) {
             Instant minute = Instant.ofEpochMilli(event.getTimestamp()).truncatedTo(ChronoUnit.MINUTES);
-            byMinute.computeIfAbsent(minute, unused -> new HashMap<>())
+            byMinute.computeIfAbsent(minute, _ -> new HashMap<>())
                     .merge(route, new Sum(1, event.getBytes()), Sum::plus);
         }
     }

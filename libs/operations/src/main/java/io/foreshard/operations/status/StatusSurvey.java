@@ -228,7 +228,7 @@ public record StatusSurvey(
             String count = recent.size() <= MAX_DEAD_LETTERS_READ
                     ? Words.number(latest.size())
                     : "about " + Words.number(recent.size());
-            DeadLetter letter = latest.get(latest.size() - 1);
+            DeadLetter letter = latest.getLast();
             return new Part(
                     Kind.DEAD_LETTERS,
                     "dead letters",

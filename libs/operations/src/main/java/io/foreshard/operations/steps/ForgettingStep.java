@@ -88,7 +88,7 @@ record ForgettingStep(Servers servers, Map<PartitionId, AsyncPartitionStore> sto
             MigrationRecord move = stored.record();
             AsyncPartitionStore source = stores.get(move.sourceHome().partition());
             if (source != null && move.state() != MigrationState.COOLDOWN && !rule.isOfTables(move.item())) {
-                var unused = source.pinItems(List.of(move.item()));
+                var _ = source.pinItems(List.of(move.item()));
             }
         }
     }

@@ -95,7 +95,7 @@ public final class InitSteps {
         while (!NarrowestRule.nextConversions(
                         PolicyJson.parseAll(register.read().versions()))
                 .isEmpty()) {
-            long unused = new KnownPolicies(servers).change(known -> NarrowestRule.nextConversions(known.byId()));
+            long _ = new KnownPolicies(servers).change(known -> NarrowestRule.nextConversions(known.byId()));
         }
     }
 
@@ -104,7 +104,7 @@ public final class InitSteps {
         if (etcd.policiesWithoutVersion().isEmpty()) {
             return;
         }
-        var unused = new KnownPolicies(servers).repair();
+        var _ = new KnownPolicies(servers).repair();
         List<String> lost = etcd.policiesWithoutVersion();
         if (!lost.isEmpty()) {
             throw OperationException.refused(

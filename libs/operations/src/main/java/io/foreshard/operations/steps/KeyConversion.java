@@ -107,7 +107,7 @@ final class KeyConversion {
                         .forEach(AsyncPartitionStore::join);
             }));
         } finally {
-            List<Runnable> unused = threads.shutdownNow();
+            var _ = threads.shutdownNow();
         }
         return new Outcome(converted.get(), hasUnknownSuccessor);
     }
@@ -197,7 +197,7 @@ final class KeyConversion {
                         : homes.stream().findFirst());
         // An item with a home of its own does not follow its customer. The executors move it.
         if (instead.isPresent() && map.homeOfCustomer(next.customerId()).equals(target)) {
-            var unused = assignments.handOver(next.customerId(), instead.get(), "init-" + UUID.randomUUID());
+            var _ = assignments.handOver(next.customerId(), instead.get(), "init-" + UUID.randomUUID());
             throw busy(next, "a policy forbids the home of its customer");
         }
         Mutation.Expiry expiry = held.expiresAtMillis().isPresent()
@@ -246,7 +246,7 @@ final class KeyConversion {
     private static boolean deleteOldCopy(PartitionStore store, ItemId item) {
         PartitionStore.Held held = inspect(store, item);
         if (held.own().role() == Role.RELEASED && held.snapshot().isPresent()) {
-            var unused = store.execute(
+            var _ = store.execute(
                     item, new StoreCommand.DeleteReleased(held.own().fence()));
             held = inspect(store, item);
         }

@@ -162,7 +162,7 @@ record AnalyzerTopics(Producer<byte[], byte[]> producer, String prefix) {
     }
 
     private void send(ProducerRecord<byte[], byte[]> record) {
-        var unused = producer.send(record);
+        var _ = producer.send(record);
         producer.flush();
     }
 }

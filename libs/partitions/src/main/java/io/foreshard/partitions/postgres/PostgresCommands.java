@@ -163,7 +163,7 @@ final class PostgresCommands implements AutoCloseable {
                     row.next();
                     answers.put(call, outcome(row));
                 }
-                var unused = statement.getMoreResults(Statement.CLOSE_CURRENT_RESULT);
+                var _ = statement.getMoreResults(Statement.CLOSE_CURRENT_RESULT);
             }
             ResultSet row = statement.getResultSet();
             for (StoreCall call : looks) {

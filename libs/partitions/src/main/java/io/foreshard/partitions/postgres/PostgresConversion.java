@@ -22,7 +22,7 @@ record PostgresConversion(PartitionOptions options, PostgresPool pool) implement
                     null);
         }
         // The first row stays, since it identifies the database.
-        long unused = pool.write(connection -> Statements.call(
+        long _ = pool.write(connection -> Statements.call(
                 connection,
                 "INSERT INTO foreshard.schema_version VALUES (?) ON CONFLICT DO NOTHING",
                 PostgresSchema.VERSION));

@@ -162,7 +162,7 @@ final class PostgresCustomers {
 
     private static int changedRows(PreparedStatement statement) throws SQLException {
         statement.execute();
-        var unused = statement.getMoreResults();
+        var _ = statement.getMoreResults();
         return statement.getUpdateCount();
     }
 }

@@ -68,7 +68,7 @@ final class PostgresEndedSearch {
                 ItemKeys.bytes(first ? "" : ItemId.parse(cursor).customerId()),
                 ItemKeys.bytes(first ? "" : ItemId.parse(cursor).itemId()),
                 limit);
-        var unused = PostgresSweep.change(connection, PostgresSweep.NOTE_END, ids(seen, Item::lacksEnd));
+        var _ = PostgresSweep.change(connection, PostgresSweep.NOTE_END, ids(seen, Item::lacksEnd));
         int removed = PostgresSweep.change(connection, REMOVE, ids(seen, Item::isSpent));
         String next =
                 ids(seen, Item::isLast).stream().findAny().map(ItemId::key).orElse(CUSTOMERS_BEGIN);

@@ -61,7 +61,7 @@ record PostgresErasure(PartitionOptions options, PostgresPool pool) implements I
 
     @Override
     public boolean setHome(String customerId, Home home, long knownHorizon) {
-        return pool.write(connection -> PostgresPool.transaction(connection, unused -> {
+        return pool.write(connection -> PostgresPool.transaction(connection, _ -> {
             Statements.call(connection, "SELECT pg_advisory_xact_lock(?)", ItemKeys.customerLock(customerId));
             String partition = home.partition().name();
             return !PostgresRemoval.hasPassed(connection, knownHorizon)
@@ -76,8 +76,8 @@ record PostgresErasure(PartitionOptions options, PostgresPool pool) implements I
         while (!page.isEmpty()) {
             List<ItemId> items = page;
             erased = erased.plus(pool.write(connection ->
-                    PostgresPool.transaction(connection, unused -> erase(connection, customerId, items, closed))));
-            page = page(customerId, items.get(items.size() - 1).itemId());
+                    PostgresPool.transaction(connection, _ -> erase(connection, customerId, items, closed))));
+            page = page(customerId, items.getLast().itemId());
         }
         byte[] customer = ItemKeys.bytes(customerId);
         long replies = pool.write(connection -> Statements.call(

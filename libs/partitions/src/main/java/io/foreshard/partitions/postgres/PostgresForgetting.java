@@ -65,7 +65,7 @@ final class PostgresForgetting {
             return;
         }
         try {
-            var unused = PostgresPool.transaction(connection, same -> {
+            var _ = PostgresPool.transaction(connection, same -> {
                 Statements.run(connection, "SET LOCAL lock_timeout = '200ms'");
                 Statements.call(connection, "SELECT pg_advisory_xact_lock(?)", PostgresSchema.RULE_LOCK);
                 return Statements.call(connection, RAISE_FLOOR, ForgettingRules.floorAfter(floor, version));
@@ -79,7 +79,7 @@ final class PostgresForgetting {
 
     /** Returns how many of these records were due and below the floor, and are gone. */
     static int forget(Connection connection, List<ItemId> items, Duration after) throws SQLException {
-        return PostgresPool.transaction(connection, unused -> {
+        return PostgresPool.transaction(connection, _ -> {
             List<ItemId> locked = lock(connection, items);
             try (PreparedStatement statement = connection.prepareStatement(FORGET)) {
                 Parameters set = new Parameters(statement);

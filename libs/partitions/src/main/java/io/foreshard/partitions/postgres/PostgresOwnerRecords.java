@@ -93,7 +93,7 @@ record PostgresOwnerRecords(PostgresPool pool) implements OwnerRecords {
     public boolean replace(ItemId item, ItemRecord seen, OwnerRecord next, Data data, long knownHorizon) {
         byte[] customer = ItemKeys.bytes(item.customerId());
         byte[] name = ItemKeys.bytes(item.itemId());
-        return pool.write(connection -> PostgresPool.transaction(connection, unused -> {
+        return pool.write(connection -> PostgresPool.transaction(connection, _ -> {
             Statements.call(
                     connection,
                     "SELECT pg_advisory_xact_lock(?)",

@@ -50,7 +50,7 @@ record PostgresPolicySnapshotSlot(PostgresPool pool) implements PolicySnapshotSl
 
     @Override
     public void extendLease(Duration period) {
-        long unused = pool.writeDirectly(connection -> Statements.call(connection, EXTEND_LEASE, period.toMillis()));
+        long _ = pool.writeDirectly(connection -> Statements.call(connection, EXTEND_LEASE, period.toMillis()));
     }
 
     @Override

@@ -138,7 +138,7 @@ final class PostgresReads {
         // its log. Those of entries and of the floor have.
         long next = entries.isEmpty()
                 ? Math.max(sequence, floor)
-                : entries.get(entries.size() - 1).sequence() + 1;
+                : entries.getLast().sequence() + 1;
         return new ChangeLogPage(entries, next, asOfMillis, full, floor, server);
     }
 

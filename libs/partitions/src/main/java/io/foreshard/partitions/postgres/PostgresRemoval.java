@@ -97,7 +97,7 @@ record PostgresRemoval(PartitionOptions options, PostgresPool pool) implements R
 
     @Override
     public void forgetItems(List<ItemId> items, long epoch) {
-        var unused = pool.write(connection -> {
+        var _ = pool.write(connection -> {
             try (PreparedStatement statement = connection.prepareStatement(FORGET_ITEMS)) {
                 Parameters set = PostgresCustomers.locking(statement, items);
                 set.add(epoch, epoch);
@@ -117,7 +117,7 @@ record PostgresRemoval(PartitionOptions options, PostgresPool pool) implements R
 
     /** Returns the customers for which it is done. Among several, those that are being written to are left out. */
     private List<String> tryForget(List<String> customerIds, long epoch) {
-        return pool.write(connection -> PostgresPool.transaction(connection, unused -> {
+        return pool.write(connection -> PostgresPool.transaction(connection, _ -> {
             List<String> locked = Statements.list(
                     connection,
                     LOCK_CUSTOMERS,

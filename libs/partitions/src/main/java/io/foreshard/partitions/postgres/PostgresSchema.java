@@ -60,7 +60,7 @@ record PostgresSchema(PartitionId id) {
     }
 
     private DefaultRule change(Connection connection, DefaultRule given) throws SQLException {
-        return PostgresPool.transaction(connection, unused -> {
+        return PostgresPool.transaction(connection, _ -> {
             lock(connection, SCHEMA_LOCK);
             int version = version(connection);
             if (version == 0) {

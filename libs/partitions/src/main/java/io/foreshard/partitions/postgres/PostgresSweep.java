@@ -81,7 +81,7 @@ record PostgresSweep(Duration forgetAfter) {
     }
 
     private int forget(Connection connection, List<Seen> ended) throws SQLException {
-        var unused = update(
+        var _ = update(
                 connection,
                 NOTE_END,
                 ended.stream().filter(seen -> seen.millisLeft().isEmpty()).toList());

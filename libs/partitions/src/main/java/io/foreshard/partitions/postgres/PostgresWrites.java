@@ -94,7 +94,7 @@ record PostgresWrites(PartitionId self, StoreClock clock) {
             call.setLong(next, deadlineMillis(List.of(write)));
             call.execute();
             if (conditional) {
-                var unused = call.getMoreResults(Statement.CLOSE_CURRENT_RESULT);
+                var _ = call.getMoreResults(Statement.CLOSE_CURRENT_RESULT);
             }
             try (ResultSet row = call.getResultSet()) {
                 return row.next() ? outcome(row, rule, write) : Optional.empty();
@@ -122,7 +122,7 @@ record PostgresWrites(PartitionId self, StoreClock clock) {
         List<Optional<WriteOutcome>> outcomes = new ArrayList<>(Collections.nCopies(rows.size(), Optional.empty()));
         call.execute();
         if (WriteChains.areIn(rows)) {
-            var unused = call.getMoreResults(Statement.CLOSE_CURRENT_RESULT);
+            var _ = call.getMoreResults(Statement.CLOSE_CURRENT_RESULT);
         }
         try (ResultSet answers = call.getResultSet()) {
             while (answers.next()) {

@@ -46,9 +46,9 @@ final class PrimarySearch {
         CompletableFuture<Connection> first = new CompletableFuture<>();
         List<CompletableFuture<Void>> logins =
                 hosts.stream().map(host -> startLogin(host, overrides, first)).toList();
-        var unused = CompletableFuture.allOf(logins.toArray(CompletableFuture<?>[]::new))
+        var _ = CompletableFuture.allOf(logins.toArray(CompletableFuture<?>[]::new))
                 .exceptionally(any -> null)
-                .thenCompose(ended -> logins.get(logins.size() - 1))
+                .thenCompose(ended -> logins.getLast())
                 .handle((nothing, failure) -> failure != null && first.completeExceptionally(failure));
         return await(first);
     }

@@ -24,7 +24,7 @@ public final class CacheCheck {
     public static String ask(CacheConfiguration cache, Region from, PartitionOptions.Timeouts timeouts) {
         Endpoint endpoint = cache.endpointFrom(from);
         try (Jedis client = RedisConnections.connect(options(cache, from).withTimeouts(timeouts))) {
-            var unused = client.ping();
+            var _ = client.ping();
             if (RedisRequirements.isCluster(RedisRequirements.fields(RedisRequirements.info(client)))) {
                 throw new StoreException(
                         Code.BROKEN, "Redis at " + endpoint + " runs in cluster mode; expected a single server", null);
@@ -39,7 +39,7 @@ public final class CacheCheck {
     /** Only the refusal of a replica counts, since the user of a command may have no right to write. */
     static void requirePrimary(Jedis client) {
         try {
-            var unused = client.del(CachedCopies.NEVER);
+            var _ = client.del(CachedCopies.NEVER);
         } catch (JedisDataException refused) {
             if (RedisFailures.isFromReplica(refused)) {
                 throw refused;

@@ -143,7 +143,7 @@ record RedisAnswers(PartitionOptions options) {
                             : value(answer, first + VALUE_VERSION, nowMillis));
             first += VALUE_COLUMNS;
         }
-        return outcomes;
+        return List.copyOf(outcomes);
     }
 
     private OwnerRecord effectiveOwner(RedisRows answer, int first, ItemId item, DefaultRule rule) {

@@ -44,7 +44,7 @@ final class RedisChangeLog {
             entries.removeIf(entry -> entry.sequence() < first);
         }
         List<ChangeLogPage.Entry> page = entries.subList(0, Math.min(limit, entries.size()));
-        long next = page.isEmpty() ? end : page.get(page.size() - 1).sequence() + 1;
+        long next = page.isEmpty() ? end : page.getLast().sequence() + 1;
         boolean full = next < end && (beyond.size() > 0 || entries.size() > limit);
         return new ChangeLogPage(page, full ? next : end, answer.number(0), full, floor, answer.text(4));
     }

@@ -195,7 +195,7 @@ final class RedisConnections implements AutoCloseable {
         return withSecondAttempt(true, () -> {
             try (Jedis connection = new Jedis(pool.getConnection())) {
                 T answer = commands.apply(connection);
-                var unused = connection.eval(RedisScripts.PING.source());
+                var _ = connection.eval(RedisScripts.PING.source());
                 return answer;
             }
         });
@@ -203,7 +203,7 @@ final class RedisConnections implements AutoCloseable {
 
     /** Notes whether the server is durable. */
     void examineDurability() {
-        var unused = withSecondAttempt(true, () -> {
+        var _ = withSecondAttempt(true, () -> {
             try (Connection connection = pool.getConnection()) {
                 RedisDurability.examine(connection, options.durability());
                 return true;

@@ -177,7 +177,7 @@ public final class RedisPartitionStore implements AsyncPartitionStore {
         if (items.size() > MAX_READS) {
             throw new IllegalArgumentException(items.size() + " reads in one call: at most " + MAX_READS);
         }
-        var unused = rule.get();
+        var _ = rule.get();
         ScriptArguments arguments = new ScriptArguments();
         items.forEach(located -> arguments.item(located.item()));
         arguments.number(maxBytes);
@@ -237,7 +237,7 @@ public final class RedisPartitionStore implements AsyncPartitionStore {
 
     @Override
     public Set<String> assignCustomers(Map<String, Home> homes) {
-        var unused = rule.get();
+        var _ = rule.get();
         ScriptArguments arguments = new ScriptArguments();
         homes.forEach((customerId, home) ->
                 arguments.text(customerId).text(home.partition().name()).number(home.epoch()));
@@ -263,14 +263,14 @@ public final class RedisPartitionStore implements AsyncPartitionStore {
                 .text(next.partition().name())
                 .number(next.epoch());
         items.forEach(arguments::item);
-        var unused = connections.write(RedisScripts.KEEP, arguments);
+        var _ = connections.write(RedisScripts.KEEP, arguments);
     }
 
     @Override
     public void disownItems(List<ItemId> items, Home next) {
         ScriptArguments arguments = new ScriptArguments().number(next.epoch());
         items.forEach(arguments::item);
-        var unused = connections.write(RedisScripts.DISOWN, arguments);
+        var _ = connections.write(RedisScripts.DISOWN, arguments);
     }
 
     @Override
@@ -427,7 +427,7 @@ public final class RedisPartitionStore implements AsyncPartitionStore {
 
     /** Reads the store's clock by a read of no items, since every answer of that script carries the time. */
     private void readClock() {
-        var unused = read(List.of());
+        var _ = read(List.of());
     }
 
     @Override

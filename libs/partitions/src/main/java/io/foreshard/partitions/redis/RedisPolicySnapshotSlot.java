@@ -32,7 +32,7 @@ record RedisPolicySnapshotSlot(RedisConnections connections) implements PolicySn
 
     @Override
     public void extendLease(Duration period) {
-        var unused = connections.write(
+        var _ = connections.write(
                 RedisScripts.SNAPSHOT, new ScriptArguments().text("lend").number(period.toMillis()));
     }
 

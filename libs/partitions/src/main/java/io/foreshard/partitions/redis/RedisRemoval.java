@@ -47,13 +47,13 @@ record RedisRemoval(RedisConnections connections) implements RecordRemoval {
     public void forgetItems(List<ItemId> items, long epoch) {
         ScriptArguments arguments = new ScriptArguments().number(epoch);
         items.forEach(arguments::item);
-        var unused = connections.write(RedisScripts.FORGET_ITEMS, arguments);
+        var _ = connections.write(RedisScripts.FORGET_ITEMS, arguments);
     }
 
     @Override
     public void forgetCustomers(List<String> customerIds, long epoch) {
         ScriptArguments arguments = new ScriptArguments().number(epoch);
         customerIds.forEach(arguments::text);
-        var unused = connections.write(RedisScripts.FORGET_CUSTOMERS, arguments);
+        var _ = connections.write(RedisScripts.FORGET_CUSTOMERS, arguments);
     }
 }

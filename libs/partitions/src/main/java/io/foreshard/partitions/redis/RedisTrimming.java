@@ -52,6 +52,6 @@ final class RedisTrimming implements Trimming {
 
     @Override
     public void closeGap(long sequence) {
-        var unused = connections.write(RedisScripts.CLOSE_GAP, new ScriptArguments().number(sequence));
+        var _ = connections.write(RedisScripts.CLOSE_GAP, new ScriptArguments().number(sequence));
     }
 }

@@ -42,7 +42,7 @@ public final class SidecarClient implements AutoCloseable {
     public SidecarClient(URI address) {
         this.address = address;
         this.connection = call(() -> new Jedis(address, TIMEOUT_MILLIS));
-        var unused = call(connection::readwrite);
+        var _ = call(connection::readwrite);
         // As demand, the imported keys would move to this sidecar's region.
         var unusedToo = call(connection::clientNoTouchOn);
     }

@@ -33,7 +33,7 @@ final class WriteCalls {
             if (!shares || !lastIsOpen) {
                 calls.add(new ArrayList<>());
             }
-            List<Integer> last = calls.get(calls.size() - 1);
+            List<Integer> last = calls.getLast();
             last.addAll(group);
             lastIsOpen = shares && last.size() < FULL;
         }

@@ -150,7 +150,7 @@ final class GroupCustomers implements TableCustomers {
         }
         List<Map.Entry<String, OptionalLong>> page = List.of();
         do {
-            String after = page.isEmpty() ? null : page.get(page.size() - 1).getKey();
+            String after = page.isEmpty() ? null : page.getLast().getKey();
             page = writeNeverLate(connection -> Statements.list(
                     connection,
                     "SELECT * FROM foreshard_tables.pin_customers(?, ?::text, ?, ?)",

@@ -85,7 +85,7 @@ record GroupErasure(PartitionOptions options, PostgresPool pool) implements RowE
 
     @Override
     public void requireErasable(ItemId item) {
-        var unused = pool.inLongTransaction(connection -> {
+        var _ = pool.inLongTransaction(connection -> {
             Statements.call(connection, REQUIRE_SAFE, item.itemId());
             Statements.call(connection, REQUIRE_UNREFERENCED, item.itemId(), item.customerId());
             // The message has to name the table as foreshard.yaml would.
@@ -96,7 +96,7 @@ record GroupErasure(PartitionOptions options, PostgresPool pool) implements RowE
 
     @Override
     public boolean close(ItemId item, long epoch) {
-        return pool.write(connection -> PostgresPool.transaction(connection, unused -> {
+        return pool.write(connection -> PostgresPool.transaction(connection, _ -> {
             Statements.run(connection, "SET LOCAL lock_timeout = '1s'");
             Statements.call(connection, "SELECT foreshard_tables.drain(?)", item.customerId());
             return Statements.call(connection, CLOSE, item.itemId(), item.customerId(), epoch, epoch) == 1;

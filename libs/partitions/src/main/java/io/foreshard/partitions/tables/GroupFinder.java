@@ -29,7 +29,7 @@ final class GroupFinder {
 
     /** A column of a table's own is cheaper for the fence than a parent, and a cascade shows which of two parents owns a row. */
     private static final Comparator<Way> BEST_FIRST =
-            Comparator.comparing(Way::optional).thenComparing(Way::levels).thenComparing(way -> !way.owning());
+            Comparator.comparing(Way::optional).thenComparingInt(Way::levels).thenComparing(way -> !way.owning());
 
     private static final Pattern NAMED_AFTER_TABLE = Pattern.compile("(.+)(?:_id|Id|ID)");
 

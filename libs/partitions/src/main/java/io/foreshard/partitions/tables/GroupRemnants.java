@@ -48,7 +48,7 @@ record GroupRemnants(PostgresPool pool) implements RemnantSearch {
 
     @Override
     public void requireCurrent(String group) {
-        var unused = pool.read(connection -> Statements.call(connection, REQUIRE_CURRENT, group));
+        var _ = pool.read(connection -> Statements.call(connection, REQUIRE_CURRENT, group));
     }
 
     @Override

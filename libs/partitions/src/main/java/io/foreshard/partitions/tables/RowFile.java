@@ -47,7 +47,7 @@ public final class RowFile implements AutoCloseable {
     /** Skips what is left of the present customer. */
     public Optional<String> nextCustomer() {
         while (line != null && (isInRows || !line.startsWith(CUSTOMER))) {
-            var unused = take();
+            var _ = take();
         }
         return take().map(heading -> URLDecoder.decode(heading.substring(CUSTOMER.length()), UTF_8));
     }

@@ -132,7 +132,7 @@ public final class TableGroupInstallation implements AutoCloseable {
         // The wait for copies outlasts the timeouts of the pool's connections.
         try (Connection connection = pool.bulkConnection()) {
             for (String sql : transactions) {
-                PostgresPool.transaction(connection, unused -> {
+                PostgresPool.transaction(connection, _ -> {
                     Statements.call(connection, "SET LOCAL enable_seqscan = on; " + LOCK_TIMEOUT + "; " + sql);
                     return true;
                 });
@@ -279,7 +279,7 @@ public final class TableGroupInstallation implements AutoCloseable {
 
     /** The pool may repeat the statements, so they must be idempotent. The transaction keeps a late attempt from being committed. */
     void write(String sql, @Nullable Object... arguments) {
-        pool.write(connection -> PostgresPool.transaction(connection, unused -> {
+        pool.write(connection -> PostgresPool.transaction(connection, _ -> {
             Statements.run(connection, LOCK_TIMEOUT);
             Statements.call(connection, sql, arguments);
             return true;
@@ -288,7 +288,7 @@ public final class TableGroupInstallation implements AutoCloseable {
 
     /** @throws StoreException if the partition does not answer, or is not the known store */
     public void requireUsable() {
-        long unused = pool.read(connection -> number(connection, "SELECT 1"));
+        long _ = pool.read(connection -> number(connection, "SELECT 1"));
     }
 
     /** @throws StoreException BROKEN if customers are elsewhere than by default */

@@ -86,7 +86,7 @@ class BatchQueueTest {
         };
         try (var shared = new BatchQueue<>("test", 64, 2 * calls, server, IllegalStateException::new, nanos::get)) {
             for (int i = 0; i < calls; i++) {
-                var unused = shared.call("copy", true);
+                var _ = shared.call("copy", true);
                 LockSupport.parkNanos(500_000);
             }
             // The queue's lock keeps the time from passing while a batch is being taken.

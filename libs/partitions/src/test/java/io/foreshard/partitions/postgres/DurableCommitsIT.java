@@ -102,7 +102,7 @@ class DurableCommitsIT {
         standby.pause();
         try (AsyncPartitionStore started = open(options().withMaximumConnections(3))) {
             for (ItemId written : List.of(item, newItem(), newItem())) {
-                var unused = threads.submit(() -> write(started, written, 1, put("new")));
+                var _ = threads.submit(() -> write(started, written, 1, put("new")));
             }
             Await.atMost(SOON).until("waiting writes", () -> waiting().size() >= 2);
 
@@ -233,14 +233,14 @@ class DurableCommitsIT {
 
     private void assertWaitsEachTime(Callable<?> call) throws Exception {
         assertUnknownAfter("pg_cancel_backend", call);
-        var unused = afterWaiting(call);
+        var _ = afterWaiting(call);
     }
 
     /** Leaves the standby paused. */
     private void assertUnknownAfter(String function, Callable<?> call) throws SQLException {
         standby.pause();
         Future<?> answer = threads.submit(call);
-        var unused = query("SELECT " + function + "(" + awaitWaiting(answer) + ")::integer");
+        var _ = query("SELECT " + function + "(" + awaitWaiting(answer) + ")::integer");
         assertUnknown(answer);
     }
 
@@ -256,7 +256,7 @@ class DurableCommitsIT {
     private <T> T afterWaiting(Callable<T> call) throws Exception {
         Await.atMost(SOON).until("the end of the first wait", () -> waiting().isEmpty());
         Future<T> answer = threads.submit(call);
-        var unused = awaitWaiting(answer);
+        var _ = awaitWaiting(answer);
         standby.resume();
         return answer.get();
     }

@@ -123,8 +123,7 @@ class PlainWritesIT {
                 new Mutation.Expire(new Mutation.Expiry.After(FAR_MILLIS), false, Mutation.ExpiryCondition.IF_NONE),
                 new Mutation.IfVersion(new ItemVersion(1, 1), put("2")));
         try (Connection connection = initialized("late")) {
-            var unused =
-                    plain.apply(connection, StoreDatabases.RULE, List.of(new Write(item, 1, operation(), put("1"))));
+            var _ = plain.apply(connection, StoreDatabases.RULE, List.of(new Write(item, 1, operation(), put("1"))));
             for (Mutation mutation : mutations) {
                 for (boolean isRepetition : List.of(false, true)) {
                     Write write = new Write(item, 1, operation(), mutation, false, isRepetition);

@@ -101,7 +101,7 @@ class PostgresPoolIT {
     }
 
     private static void execute(PostgresPool pool, String sql) {
-        boolean unused = pool.write(connection -> {
+        boolean _ = pool.write(connection -> {
             try (Statement statement = connection.createStatement()) {
                 return statement.execute(sql);
             }

@@ -147,7 +147,7 @@ class RedisPartitionStoreIT extends PartitionStoreContractTest
         try (RedisClient admin = admin(server)) {
             CommandArguments command = new CommandArguments(Protocol.Command.ACL);
             Stream.of(words).skip(1).forEach(command::add);
-            var unused = admin.executeCommand(command);
+            var _ = admin.executeCommand(command);
         }
     }
 
@@ -256,7 +256,7 @@ class RedisPartitionStoreIT extends PartitionStoreContractTest
     }
 
     private void assertStoredAfter(ItemId item, Mutation mutation, Set<String> columns, int fields) {
-        var unused = here.apply(List.of(batched(itemAt(HERE), StoreFixture.put("other")), batched(item, mutation)));
+        var _ = here.apply(List.of(batched(itemAt(HERE), StoreFixture.put("other")), batched(item, mutation)));
         try (RedisClient admin = admin(hereServer)) {
             assertEquals(columns, admin.hkeys("fs:i:" + item.key()));
             assertEquals(fields, admin.hlen("fs:h:" + item.key()));
@@ -311,7 +311,7 @@ class RedisPartitionStoreIT extends PartitionStoreContractTest
             store.initialize(RULE);
             addUser(server, "second");
             Files.writeString(password, "second");
-            var unused = admin.executeCommand(new CommandArguments(Protocol.Command.ACL)
+            var _ = admin.executeCommand(new CommandArguments(Protocol.Command.ACL)
                     .add("SETUSER")
                     .add("foreshard")
                     .add("<first"));
@@ -327,7 +327,7 @@ class RedisPartitionStoreIT extends PartitionStoreContractTest
     }
 
     private static void endConnections(RedisClient admin) {
-        var unused = admin.executeCommand(new CommandArguments(Protocol.Command.CLIENT)
+        var _ = admin.executeCommand(new CommandArguments(Protocol.Command.CLIENT)
                 .add("KILL")
                 .add("USER")
                 .add("foreshard"));
@@ -338,7 +338,7 @@ class RedisPartitionStoreIT extends PartitionStoreContractTest
         try (RedisServer server = RedisServer.start(folder.resolve("evicting"));
                 RedisClient admin = admin(server)) {
             admin.configSet("maxmemory-policy", "allkeys-lru");
-            var unused = admin.executeCommand(new CommandArguments(Protocol.Command.ACL)
+            var _ = admin.executeCommand(new CommandArguments(Protocol.Command.ACL)
                     .add("SETUSER")
                     .add("default")
                     .add("-config"));
@@ -373,7 +373,7 @@ class RedisPartitionStoreIT extends PartitionStoreContractTest
             StoreFixture.write(store, item, 1, StoreFixture.put("kept"));
 
             admin.aclSetUser("default", "-config");
-            var unused = store.stamps().prove();
+            var _ = store.stamps().prove();
             assertTrue(assertThrows(StoreException.class, write).toString().contains("allow its user CONFIG GET"));
             var copy = new StoreCommand.InstallShadow(new Fence(attempt(), 1), StoreFixture.snapshot(store, item), 1);
             assertFalse(store.execute(itemAt(THERE), copy).done());
@@ -392,7 +392,7 @@ class RedisPartitionStoreIT extends PartitionStoreContractTest
         }
         try (RedisServer server = RedisServer.start(folder.resolve("forbidden-info"));
                 RedisClient admin = admin(server)) {
-            var unused = admin.executeCommand(new CommandArguments(Protocol.Command.ACL)
+            var _ = admin.executeCommand(new CommandArguments(Protocol.Command.ACL)
                     .add("SETUSER")
                     .add("default")
                     .add("-info"));

@@ -54,7 +54,7 @@ class RedisSwitchoverIT {
         AsyncPartitionStore inspector = open();
         AsyncPartitionStore follower = open();
         PartitionStore.Write repeated = increment();
-        var unused = batcher.apply(List.of(repeated, increment()));
+        var _ = batcher.apply(List.of(repeated, increment()));
         assertEquals(StoreFixture.text("2"), read(reader));
         assertEquals(2, inspector.holdingAsync(ITEM).join().version());
         long endBefore = follower.endOfChangeLog();

@@ -25,7 +25,7 @@ class AtomicSettingsIT extends MiddlewareFixture {
 
     @BeforeAll
     void createRoles() throws SQLException {
-        var unused = regions.asSuperuser(TwoRegions.A, """
+        var _ = regions.asSuperuser(TwoRegions.A, """
                 CREATE ROLE shop SUPERUSER ROLE app; CREATE ROLE tenant_2 SUPERUSER ROLE app; CREATE ROLE tenant_5 SUPERUSER ROLE app""");
     }
 
@@ -60,7 +60,7 @@ class AtomicSettingsIT extends MiddlewareFixture {
         "RAILS, driver role path"
     })
     void aRollbackDoesNotBringThePreviousTenantBack(Framework framework, String ways) throws Exception {
-        try (ChildProcess unused = startAtomic(framework)) {
+        try (var _ = startAtomic(framework)) {
             for (String way : ways.split(" ", -1)) {
                 for (String failure : List.of("/failed", "/swallowed")) {
                     assertEquals(200, set(way, "2"));
@@ -75,7 +75,7 @@ class AtomicSettingsIT extends MiddlewareFixture {
     @ParameterizedTest
     @EnumSource(names = {"DJANGO", "RAILS"})
     void aRollbackDoesNotBringBackWhatARequestWithoutACustomerHasSet(Framework framework) throws Exception {
-        try (ChildProcess unused = startAtomic(framework)) {
+        try (var _ = startAtomic(framework)) {
             for (String way : List.of("role", "path", "session")) {
                 assertEquals(
                         200, post("/set/" + way, NAMED, "false", CUSTOMER, "2").statusCode());
@@ -89,7 +89,7 @@ class AtomicSettingsIT extends MiddlewareFixture {
     @ParameterizedTest
     @CsvSource({"DJANGO, function", "DJANGO, driver", "RAILS, function", "RAILS, driver"})
     void aNamedSettingIsResetFromTheFirstRequestOn(Framework framework, String way) throws Exception {
-        try (ChildProcess unused = startAtomic(framework, "App.Tenant")) {
+        try (var _ = startAtomic(framework, "App.Tenant")) {
             assertEquals(NEW_CONNECTION, settings());
             assertEquals(200, post("/set/" + way, NAMED, "false", CUSTOMER, "2").statusCode());
             assertTrue(settings().contains("2"));
@@ -102,7 +102,7 @@ class AtomicSettingsIT extends MiddlewareFixture {
     @ParameterizedTest
     @EnumSource(names = {"DJANGO", "RAILS"})
     void whatWasSetOutsideTheTransactionStays(Framework framework) throws Exception {
-        try (ChildProcess unused = startAtomic(framework)) {
+        try (var _ = startAtomic(framework)) {
             assertEquals(200, set("local", "2"));
             assertEquals(
                     200, post("/set/session", NAMED, "false", CUSTOMER, "2").statusCode());

@@ -36,7 +36,7 @@ class GroupSizeIT {
     private boolean samples(GroupCustomers customers, PostgresPool pool) {
         long before = rowsRead(pool);
         nanos.addAndGet(Duration.ofSeconds(15).toNanos());
-        long unused = customers.bytes();
+        var _ = customers.bytes();
         return rowsRead(pool) > before;
     }
 

@@ -113,7 +113,7 @@ class MiddlewareIT extends MiddlewareFixture {
                 TwoRegions.A,
                 "SELECT min(n) FROM generate_series(8, 20000) n WHERE foreshard_tables.slot(n::text) = foreshard_tables.slot('7')");
         try (Connection freeze = regions.connect(TwoRegions.A, "mover")) {
-            var unused = TwoRegions.lastValue(freeze, "BEGIN; SELECT foreshard_tables.drain_holds('7')");
+            var _ = TwoRegions.lastValue(freeze, "BEGIN; SELECT foreshard_tables.drain_holds('7')");
             SQLException refusal = assertThrows(
                     SQLException.class, () -> regions.run(TwoRegions.A, "SELECT foreshard_tables.hold('g', '7', 300)"));
             assertEquals("FS002", refusal.getSQLState());
@@ -186,7 +186,7 @@ class MiddlewareIT extends MiddlewareFixture {
 
     /** The request waits until the returned file is deleted, and then writes. */
     private Path sendToTheGate(String moment) {
-        var unused = http.sendAsync(
+        var _ = http.sendAsync(
                 request("/gated/" + moment, FOUND, "true", CUSTOMER, "7"), HttpResponse.BodyHandlers.discarding());
         Path gate = folder.resolve("waiting");
         Await.atMost(TIMEOUT).until("the gate " + moment, () -> Files.exists(gate));
@@ -270,7 +270,7 @@ class MiddlewareIT extends MiddlewareFixture {
         assertEquals(500, post("/visit/swallowed", routed).statusCode());
         // Express has no models whose creation a middleware could see.
         if (hasModels) {
-            var unused = post("/invite", routed);
+            var _ = post("/invite", routed);
             assertEquals("1", regions.run(TwoRegions.A, "SELECT count(*) FROM users"));
         }
         awaitNoHolds();

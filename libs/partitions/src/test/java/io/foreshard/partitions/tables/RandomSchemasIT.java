@@ -92,8 +92,8 @@ class RandomSchemasIT {
             List<Outcome> outcomes = new ArrayList<>();
             do {
                 outcomes.add(move(1 + random.nextInt(RandomSchema.CUSTOMERS)));
-            } while (outcomes.size() < MOVES_PER_SCHEMA && outcomes.get(outcomes.size() - 1) == Outcome.COMPLETED);
-            return outcomes;
+            } while (outcomes.size() < MOVES_PER_SCHEMA && outcomes.getLast() == Outcome.COMPLETED);
+            return List.copyOf(outcomes);
         }
 
         private Outcome move(int customer) throws SQLException {

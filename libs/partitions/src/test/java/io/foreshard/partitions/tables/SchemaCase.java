@@ -88,7 +88,7 @@ final class SchemaCase {
         } finally {
             TableGroupStore.fewRows = fewRows;
             if (move != null) {
-                var unused = move.abort(); // a copy that a failed case has left open would hold up the next ones
+                var _ = move.abort(); // a copy that a failed case has left open would hold up the next ones
             }
         }
     }
@@ -113,11 +113,11 @@ final class SchemaCase {
             case "large" -> TableGroupStore.fewRows = 0;
             case "a", "b", "both" -> {
                 for (PartitionId id : verb.equals("both") ? TwoRegions.BOTH : List.of(new PartitionId(verb))) {
-                    var unused = words.contains("postgres") ? regions.asSuperuser(id, sql) : regions.run(id, sql);
+                    var _ = words.contains("postgres") ? regions.asSuperuser(id, sql) : regions.run(id, sql);
                 }
             }
             case "aside" -> {
-                var unused = regions.run(
+                var _ = regions.run(
                         partition(words), "UPDATE foreshard_tables.old_copy SET due = now() WHERE due IS NOT NULL");
                 return Move.refusal(store(words).tables().orElseThrow()::setOldCopiesAside);
             }

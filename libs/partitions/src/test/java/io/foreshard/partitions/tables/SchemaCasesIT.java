@@ -42,9 +42,9 @@ class SchemaCasesIT {
 
     SchemaCasesIT() throws SQLException {
         for (PartitionId id : TwoRegions.BOTH) {
-            var unused = regions.asSuperuser(id, UNUSUAL_OPERATORS);
+            var _ = regions.asSuperuser(id, UNUSUAL_OPERATORS);
         }
-        var unused = regions.asSuperuser(TwoRegions.B, UNUSUAL_SETTINGS);
+        var _ = regions.asSuperuser(TwoRegions.B, UNUSUAL_SETTINGS);
     }
 
     @AfterAll

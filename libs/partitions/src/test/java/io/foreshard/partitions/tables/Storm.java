@@ -68,7 +68,7 @@ final class Storm {
     }
 
     void count(String what) {
-        counts.computeIfAbsent(what, unused -> new LongAdder()).increment();
+        counts.computeIfAbsent(what, _ -> new LongAdder()).increment();
     }
 
     void run(int seconds) throws Exception {

@@ -263,7 +263,7 @@ final class StormWriter implements Runnable {
                 int other = neighbour(customer);
                 String rows = customer + "\t" + page + "\n" + other + "\t" + page + "-2\n";
                 try {
-                    var unused = statement
+                    var _ = statement
                             .getConnection()
                             .unwrap(PGConnection.class)
                             .getCopyAPI()

@@ -74,7 +74,7 @@ final class TwoRegions implements AutoCloseable {
                             folder.resolve(id.name()), PostgresOptions.relaxed().with("wal_level", "logical")));
             superusers.put(id, connect(id, SUPERUSER));
             asSuperuser(id, ROLES);
-            var unused = store(id); // the ordinary role creates what both use
+            var _ = store(id); // the ordinary role creates what both use
         }
     }
 
@@ -112,7 +112,7 @@ final class TwoRegions implements AutoCloseable {
 
     /** Without the check of the command line, so that the moves themselves have to refuse. */
     void install(TableGroupConfiguration group) {
-        var unused = withInstallations(group, both -> {
+        var _ = withInstallations(group, both -> {
             both.values().forEach(installation -> installation.install(Optional.of(A)));
             return true;
         });

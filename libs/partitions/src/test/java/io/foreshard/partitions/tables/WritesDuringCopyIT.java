@@ -52,7 +52,7 @@ class WritesDuringCopyIT {
         shops.close();
     }
 
-    private enum Write {
+    enum Write {
         A_ROW_LEAVES_ITS_PARENT_WHICH_IS_THEN_DELETED(
                 "UPDATE tasks SET project_id = #2 WHERE id = #1; DELETE FROM projects WHERE id = #1"),
         A_UNIQUE_VALUE_OF_A_DELETED_ROW_IS_USED_AGAIN(

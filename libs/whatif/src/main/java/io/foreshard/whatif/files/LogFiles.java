@@ -230,7 +230,7 @@ public final class LogFiles implements Closeable {
                     access.ifDecodedOrElse(onAccess, why -> skipped.add(file.path(), line, why));
                 }
 
-                /** The wrong encoding hits all accesses of the same customers, so a verdict without them would mislead. */
+                // The wrong encoding hits all accesses of the same customers, so a verdict without them would mislead.
                 @Override
                 public void noteBadBytes(String detail) {
                     throw new IllegalArgumentException(file.path() + " line " + line + ": " + VisibleText.of(detail)

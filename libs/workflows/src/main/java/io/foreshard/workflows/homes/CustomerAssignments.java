@@ -108,7 +108,7 @@ public final class CustomerAssignments {
      * @throws StoreException if a store did not answer, after all others were tried
      */
     public void assignNew(Map<String, PartitionId> wanted, BiConsumer<String, Home> settled) {
-        var unused = run(begin(wanted, HomeGoal.FirstHome::new), settled);
+        var _ = run(begin(wanted, HomeGoal.FirstHome::new), settled);
     }
 
     /**
@@ -117,7 +117,7 @@ public final class CustomerAssignments {
      * @throws StoreException if a store did not answer, after all others were tried
      */
     public void returnToRule(Map<String, HomeGoal.RuleHome> wanted) {
-        var unused = run(begin(wanted, goal -> goal), (customerId, home) -> {});
+        var _ = run(begin(wanted, goal -> goal), (customerId, home) -> {});
     }
 
     /**
@@ -136,7 +136,7 @@ public final class CustomerAssignments {
                 .filter(customerId -> !closed.contains(customerId))
                 .map(customerId -> HomeChange.begin(customerId, new HomeGoal.Completion()))
                 .toList();
-        var unused = run(changes, (customerId, home) -> {});
+        var _ = run(changes, (customerId, home) -> {});
     }
 
     private Optional<Home> reach(String customerId, HomeGoal goal) {

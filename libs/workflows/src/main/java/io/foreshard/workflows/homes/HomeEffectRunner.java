@@ -115,7 +115,7 @@ record HomeEffectRunner(Reservations reservations, Map<PartitionId, ? extends Pa
 
     /** A process must not close the present home if it could never open the next one. */
     void requireNextHome(Reservation reservation) {
-        var unused = store(reservation.next().partition());
+        var _ = store(reservation.next().partition());
     }
 
     private PartitionStore store(PartitionId partition) {

@@ -60,7 +60,7 @@ final class EtcdStoreExaminer implements StoreExaminer {
 
     @Override
     public void stamp(Examination examination, Instant now) {
-        var unused = examination.stamp(store(), examination.known(), now);
+        var _ = examination.stamp(store(), examination.known(), now);
     }
 
     @Override

@@ -172,7 +172,7 @@ public final class RepairRun {
         if (isEtcdBehind() || highestEpoch >= new EpochFloor(etcd).next()) {
             raiseEpochs();
         }
-        var unused = map.restoreRule(rule);
+        var _ = map.restoreRule(rule);
         for (PartitionId partition : lost) {
             var unusedRegister = new StoreRegister(etcd).update(known -> known.givingUp(partition));
             new EvacuationRegister(etcd).abandon(partition);
@@ -186,7 +186,7 @@ public final class RepairRun {
     /** Makes all epochs to come higher than those that the stores have obeyed. */
     public void raiseEpochs() {
         EpochFloor floor = new EpochFloor(etcd);
-        var unused = floor.raise(Math.max(highestEpoch, floor.next()) + LATER_ATTEMPTS);
+        var _ = floor.raise(Math.max(highestEpoch, floor.next()) + LATER_ATTEMPTS);
     }
 
     private void walk(Set<Discrepancy.Kind> repairs, RepairListener listener) {
@@ -201,7 +201,7 @@ public final class RepairRun {
                 highestEpoch = Math.max(highestEpoch, evidenceReader.highestEpoch());
             }
         } finally {
-            List<Runnable> unused = threads.shutdownNow();
+            var _ = threads.shutdownNow();
         }
     }
 
@@ -271,8 +271,7 @@ public final class RepairRun {
         examinations.forEach((id, examination) -> {
             AsyncPartitionStore store = requireNonNull(stores.get(id));
             if (examination.stamp(store, issuer, Instant.now())) {
-                var unused =
-                        new StoreRegister(etcd).update(known -> known.with(id, examination.entryAt(issuer.issued())));
+                var _ = new StoreRegister(etcd).update(known -> known.with(id, examination.entryAt(issuer.issued())));
             } else if (!hasLaterStamp(store, examination, issuer)) {
                 throw changedMeanwhile("the server of partition " + id);
             }

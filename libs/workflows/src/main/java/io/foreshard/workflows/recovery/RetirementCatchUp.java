@@ -72,7 +72,7 @@ public record RetirementCatchUp(EtcdClient etcd, AsyncPartitionStore store) {
             }
             CurrentTask.reportProgress();
         });
-        var unused = store.removal().raiseHorizon(new Horizon(0, head.completedUpTo(), 0));
+        var _ = store.removal().raiseHorizon(new Horizon(0, head.completedUpTo(), 0));
     }
 
     /** Returns the customers that have changed meanwhile. */

@@ -52,7 +52,7 @@ public record RetirementDriver(
 
     /** Ends the open retirement, if there is one. */
     public void finish() {
-        var unused = run(Retirement.ofOpenOne(Retirement.Goal.FINISH));
+        var _ = run(Retirement.ofOpenOne(Retirement.Goal.FINISH));
     }
 
     /** Has the only store of this driver forget what the open retirement has decided, and cancels one that is undecided. Returns the latest head. */

@@ -113,7 +113,7 @@ public final class Stamper {
         String deployment = stored.known().issued() == 0
                 ? UUID.randomUUID().toString()
                 : stored.known().deployment();
-        var unused = servers.replace(stored, withoutRemoved(stored.known()).issuing(deployment, servers.currentEpoch()))
+        var _ = servers.replace(stored, withoutRemoved(stored.known()).issuing(deployment, servers.currentEpoch()))
                 .flatMap(issued -> servers.replace(issued, stamp(examined, issued.known(), failure)));
         lastRound = clock.instant();
     }

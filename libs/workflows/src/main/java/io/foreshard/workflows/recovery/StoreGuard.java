@@ -164,7 +164,7 @@ public final class StoreGuard implements AutoCloseable {
                 goWithoutEtcd();
             } else if (gate.lacksStep()) {
                 // init may have converted the store from a region that has etcd.
-                boolean unused = gate.observe(examiner.prove());
+                var _ = gate.observe(examiner.prove());
             }
             throw e;
         }

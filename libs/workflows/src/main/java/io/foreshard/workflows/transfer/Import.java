@@ -94,7 +94,7 @@ public final class Import {
             });
             flush(threads);
         } finally {
-            List<Runnable> unused = threads.shutdownNow();
+            var _ = threads.shutdownNow();
         }
     }
 
@@ -139,7 +139,7 @@ public final class Import {
                     customer.isPresent();
                     customer = file.nextCustomer()) {
                 ItemId item = new ItemId(customer.get(), group);
-                var unused = isWanted(customer.get(), Optional.of(group), 1)
+                var _ = isWanted(customer.get(), Optional.of(group), 1)
                         && attempt(item.key(), () -> {
                             RowSession home = sessions.computeIfAbsent(
                                     sidecar.signUp(item), id -> resources.add(new RowSession(partitions.apply(id))));

@@ -86,7 +86,7 @@ class AbortDuringHandoverIT {
         handOver(RuleHandoverIT.before(leaving, (method, arguments) -> {
             if (method.equals("initialize")
                     && !((DefaultRule) arguments[0]).tableGroups().containsValue(EU)) {
-                var unused = leaving.tables().orElseThrow().signUp(CUSTOMER, US);
+                var _ = leaving.tables().orElseThrow().signUp(CUSTOMER, US);
                 abort(new Fence(1_000, 1));
                 copyIfAny(second);
                 hasSignedUp.set(true);

@@ -71,7 +71,7 @@ class RuleHandoverIT {
             assertTrue(accepts(shops.store(EU), EARLY));
             assertTrue(accepts(shops.store(EU), MOVED));
             assignments.handOver(MOVED.customerId(), US, "test");
-            var unused = assignments
+            var _ = assignments
                     .assign(ASSIGNED.customerId(), rule.homeOf(ASSIGNED), US, US::equals)
                     .orElseThrow();
             AsyncPartitionStore failing = before((AsyncPartitionStore) shops.store(US), (method, arguments) -> {

@@ -71,7 +71,7 @@ class PolicySnapshotWriterIT {
     @BeforeEach
     void initialize() {
         store.initialize(new ShardMap(etcd).initializeRule(List.of(EU)));
-        var unused = register.store(register.read(), PolicyVersions.NONE, /* complete= */ true);
+        var _ = register.store(register.read(), PolicyVersions.NONE, /* complete= */ true);
     }
 
     @AfterEach

@@ -83,7 +83,7 @@ class AuditIT {
         try (AsyncPartitionStore store = PartitionStores.open(options)) {
             store.initialize(rule);
             Lists.partition(ITEMS, 100).forEach(items -> write(store, items));
-            var unused = new StoreRegister(etcd).update(known -> known.issuing("test", 1));
+            var _ = new StoreRegister(etcd).update(known -> known.issuing("test", 1));
             StoreProof proof = store.stamps().prove();
             assertTrue(store.stamps().write(proof, new StoreStamp("test", 1, Instant.now(), proof.server())));
         }

@@ -152,7 +152,7 @@ class RetirementIT {
                 ErasurePlan.of(key.customerId(), world.etcd, world.stores), world.etcd, world.stores, Instant.now());
         assertFalse(register.head().isOpen());
         erasure.closeStores();
-        var unused = erasure.eraseData();
+        var _ = erasure.eraseData();
         erasure.openStores();
         erasure.finish();
         passes(3);
@@ -216,7 +216,7 @@ class RetirementIT {
         Runnable restore = world.backUp(restored);
         world.write(key, DELETE);
         passes(1);
-        var unused = leaveOpen(other(restored));
+        var _ = leaveOpen(other(restored));
 
         restore.run();
         new RetirementDriver(world.etcd, world.stores).finish();
@@ -255,7 +255,7 @@ class RetirementIT {
     @MethodSource("partitions")
     void aChangeOfTheRuleCannotBringARetiredCustomerBack(PartitionId heir) throws InterruptedException {
         long since = world.map.currentEpoch() + 1;
-        var unused = movedAndDeleted(heir);
+        var _ = movedAndDeleted(heir);
         passes(1);
         Map<String, Home> homes =
                 Map.of(world.keyAt(other(heir)).customerId(), new Home(other(heir), world.rule.epoch()));
@@ -355,7 +355,7 @@ class RetirementIT {
     private void audit(PartitionId id) {
         Examination before = Examination.of(world.etcd, world.partition(id), world.store(id));
         long epoch = world.map.currentEpoch();
-        var unused = new StoreRegister(world.etcd)
+        var _ = new StoreRegister(world.etcd)
                 .update(known -> known.issuing("test", epoch).with(id, before.entryAt(epoch)));
         assertEquals(
                 StoreVerdict.BEHIND,

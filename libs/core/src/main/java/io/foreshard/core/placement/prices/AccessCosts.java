@@ -27,6 +27,7 @@ public record AccessCosts(double[][] accesses, double move, long moveMillis, dou
     }
 
     /** Returns the same prices, except that the accesses from some regions cost nothing. */
+    @SuppressWarnings("ReferenceEquality") // this only saves a copy
     public AccessCosts freeFrom(IntPredicate isFree) {
         double[][] prices = accesses;
         for (int from = 0; from < regions(); from++) {

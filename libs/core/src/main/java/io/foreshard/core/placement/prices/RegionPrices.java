@@ -56,6 +56,7 @@ public final class RegionPrices {
     }
 
     /** Returns whether both come from the same table of distances. */
+    @SuppressWarnings("ReferenceEquality") // the prices are shared, and never copied
     boolean sharesDistancesWith(RegionPrices other) {
         return accesses == other.accesses;
     }

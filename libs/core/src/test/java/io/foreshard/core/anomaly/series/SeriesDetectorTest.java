@@ -117,7 +117,7 @@ class SeriesDetectorTest {
     void anAnomalyIsReportedOnceUntilItGrows() {
         IntToDoubleFunction noise = noise(100, 2, 6);
         List<Integer> alarms = alarms(i -> i >= CHANGE ? 160 : noise.applyAsDouble(i), CHANGE, CHANGE + 140);
-        assertTrue(!alarms.isEmpty() && alarms.get(alarms.size() - 1) < CHANGE + 20, alarms::toString);
+        assertTrue(!alarms.isEmpty() && alarms.getLast() < CHANGE + 20, alarms::toString);
     }
 
     @Test

@@ -96,7 +96,7 @@ class StayCostsTest {
 
     @Test
     void aReturnFromAMoveThatPaidIsNoPingPong() {
-        Stay unused = book.move(US, 0, ExpectedDemand.NONE, prices, minute(0));
+        var _ = book.move(US, 0, ExpectedDemand.NONE, prices, minute(0));
         run(US, 1, 9);
         report(EU, 11, 1);
         assertFalse(book.move(EU, 0, ExpectedDemand.NONE, prices, minute(12)).returned());
@@ -104,7 +104,7 @@ class StayCostsTest {
 
     @Test
     void aLongStayIsToldInPartsThatAddUp() {
-        Stay unused = book.move(US, 77, ExpectedDemand.NONE, prices, minute(0));
+        var _ = book.move(US, 77, ExpectedDemand.NONE, prices, minute(0));
         run(US, 1, 4);
         long nextDay = 24 * 60;
         Stay first = report(AP, nextDay, 1).orElseThrow();
