@@ -64,7 +64,8 @@ class SandboxTest {
 
     @Test
     void anOlderJavaIsNamedBeforeItIsStarted() throws IOException {
-        Path jre = Files.createDirectories(folder.resolve("jre/bin")).getParent();
+        Path jre = folder.resolve("jre");
+        Files.createDirectories(jre.resolve("bin"));
         Files.createFile(
                 jre.resolve("bin/java"),
                 PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
