@@ -105,6 +105,7 @@
     <test.groups>essential</test.groups>
     <test.groups.excluded>soak</test.groups.excluded>
     <skipUnitTests>${skipTests}</skipUnitTests>
+    <skipITs>${skipTests}</skipITs>
     <skipTests>false</skipTests>
     <!-- scripts/test lets static analysis compile into another folder, beside the running tests. -->
     <build.folder>target</build.folder>
