@@ -129,9 +129,11 @@ class ReleaseIT {
         for (String library : List.of("foreshard-jdbc", "foreshard-spring-boot-starter", "foreshard-schemas")) {
             List<Path> versions = Disk.list(repository().resolve(library), "*");
             assertEquals(1, versions.size(), versions::toString);
-            Path stem = versions.get(0).resolve(library + "-" + versions.get(0).getFileName());
+            // The files of a snapshot have a time in their names.
+            List<Path> poms = files(versions.get(0), ".pom");
+            assertEquals(1, poms.size(), poms::toString);
+            String stem = poms.get(0).toString().replaceFirst("\\.pom$", "");
 
-            assertTrue(Files.exists(Path.of(stem + ".pom")), library);
             assertTrue(Files.exists(Path.of(stem + "-sources.jar")), library);
             assertTrue(entries(Path.of(stem + ".jar")).contains("META-INF/LICENSE"), library);
         }

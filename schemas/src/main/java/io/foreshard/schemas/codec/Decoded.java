@@ -11,6 +11,7 @@ public sealed interface Decoded<T> {
     /**
      * No record.
      *
+     * @param <T> the type that was expected
      * @param detail the reason in words, naming the value, what was expected and where
      */
     record Rejected<T>(RejectionReason reason, String detail) implements Decoded<T> {}

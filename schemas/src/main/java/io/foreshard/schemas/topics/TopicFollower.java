@@ -50,6 +50,7 @@ public final class TopicFollower<T extends SpecificRecord> implements Runnable {
     /**
      * What is followed.
      *
+     * @param <T> the type of the topic's records
      * @param client properties of a Kafka client
      * @param topic name in Kafka
      * @param type of its records
