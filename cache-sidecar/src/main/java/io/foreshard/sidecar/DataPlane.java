@@ -64,7 +64,7 @@ final class DataPlane implements AutoCloseable {
         this.cacheable = cacheable;
         this.timer = timer;
         this.local = new LocalCache(
-                Math.min(settings.localCacheBytes(), HeapShare.LOCAL_CACHE.bytes()),
+                Math.min(settings.localCacheBytes(), HeapShare.CONNECTIONS_AND_CACHE.bytes()),
                 new Floors(FLOORS, staleness.clockSkew().toMillis()),
                 cacheable);
         ReadPath.Caches caches = new ReadPath.Caches(local, regional, settings.staleBounds());

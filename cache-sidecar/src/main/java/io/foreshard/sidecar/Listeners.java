@@ -8,6 +8,8 @@ import io.foreshard.sidecar.command.HomeCommands;
 import io.foreshard.sidecar.command.KeySpace;
 import io.foreshard.sidecar.command.SlowLog;
 import io.foreshard.sidecar.command.Users;
+import io.foreshard.sidecar.memory.ConnectionBudget;
+import io.foreshard.sidecar.memory.HeapShare;
 import io.foreshard.sidecar.routing.Listings;
 import io.foreshard.sidecar.server.CommandRunner;
 import io.foreshard.sidecar.server.RequestLog;
@@ -47,16 +49,18 @@ final class Listeners implements AutoCloseable {
         CommandPlanner commands = new CommandPlanner(
                 new CommandPlanner.Services(info, keys, listings, directory, slowLog, clock, settings.multiAsBatch()));
         CommandRunner runner = plane.newRunner(log, settings.limits());
+        ConnectionBudget budget = new ConnectionBudget(HeapShare.CONNECTIONS_AND_CACHE.bytes(), plane.local()::limitTo);
         this.server = new RespServer(
                 own,
                 settings.limits(),
                 loops,
+                budget,
                 new RespServer.Services(
                         commands, runner, plane.reads(), log, slowLog, users, clock, settings.requestTimeout()));
         ForwardingRoutes routes = new ForwardingRoutes(directory, users, keys.tableGroups());
         this.routeServer = own.forwardingPort() == 0
                 ? Optional.empty()
-                : Optional.of(new RouteServer(own, settings.limits(), loops, routes, log));
+                : Optional.of(new RouteServer(own, settings.limits(), loops, budget, routes, log));
     }
 
     RespServer server() {

@@ -10,15 +10,12 @@ import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.security.KeyStore;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
-import javax.net.ssl.TrustManagerFactory;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -155,15 +152,8 @@ class HalfClosureIT {
 
     private static SSLSocket encrypt(Socket plain, String protocol, boolean closesSocket)
             throws IOException, GeneralSecurityException {
-        KeyStore trusted = KeyStore.getInstance("PKCS12");
-        trusted.load(null, null);
-        trusted.setCertificateEntry("server", identity.certificate());
-        TrustManagerFactory trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-        trust.init(trusted);
-        SSLContext context = SSLContext.getInstance("TLS");
-        context.init(null, trust.getTrustManagers(), null);
         SSLSocket tls =
-                (SSLSocket) context.getSocketFactory().createSocket(plain, "localhost", plain.getPort(), closesSocket);
+                (SSLSocket) identity.trustingSockets().createSocket(plain, "localhost", plain.getPort(), closesSocket);
         tls.setEnabledProtocols(new String[] {protocol});
         return tls;
     }

@@ -34,6 +34,32 @@ class MemoryIT {
         }
     }
 
+    /** The default limit of 10,000 connections would take more than this heap. */
+    @Test
+    void connections_with_tls_are_refused_before_they_fill_the_heap(@TempDir Path folder) throws Exception {
+        try (SidecarWorld world = new SidecarWorld(List.of(SidecarWorld.US_1));
+                SidecarChild sidecar = SidecarChild.startWithTls(world, folder, "-Xmx80m")) {
+            sidecar.awaitReady();
+            int taken = new Overloads(sidecar).connectionsUntilRefused();
+            assertTrue(taken > 1500, taken + " connections");
+            assertTrue(sidecar.hasLogged("give the sidecar more memory"));
+        }
+    }
+
+    @Test
+    @Tag("release")
+    void full_pipelines_and_slow_readers_with_tls_leave_it_answering(@TempDir Path folder) throws Exception {
+        try (SidecarWorld world = new SidecarWorld(List.of(SidecarWorld.US_1));
+                SidecarChild sidecar = SidecarChild.startWithTls(world, folder, "-Xmx256m")) {
+            sidecar.awaitReady();
+            Overloads overloads = new Overloads(sidecar);
+            overloads.hashesOfTinyFields(64 << 20);
+            overloads.fullPipelines(5000);
+            overloads.slowReaders(300, 1 << 20);
+            overloads.slowReaders(300, 10_000);
+        }
+    }
+
     @Test
     void a_pipeline_of_getdel_gets_all_its_large_values(@TempDir Path folder) throws Exception {
         takeMoreThanTheHeap(/* onPostgres= */ false, folder);

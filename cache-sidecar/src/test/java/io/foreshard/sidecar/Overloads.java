@@ -2,22 +2,25 @@ package io.foreshard.sidecar;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.foreshard.servers.Await;
 import java.io.ByteArrayOutputStream;
+import java.io.EOFException;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.StandardSocketOptions;
-import java.nio.ByteBuffer;
-import java.nio.channels.SocketChannel;
+import java.net.Socket;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalInt;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
+import javax.net.ssl.SSLSocket;
 
 /** Loads that keep to the stated limits and exceed a sidecar's memory. Each checks that another client is served meanwhile, and that nothing stays taken. */
 final class Overloads {
@@ -38,12 +41,13 @@ final class Overloads {
     void fullPipelines(int connections) throws Exception {
         String value = "v".repeat(100);
         try (RawConnection bystander = connectBystander();
-                Crowd crowd =
-                        new Crowd(connections, n -> encode(500, i -> List.of("SET", "crowd:" + n + "-" + i, value)))) {
+                Crowd crowd = new Crowd(
+                        connections,
+                        /* takesReplies= */ true,
+                        n -> encode(500, i -> List.of("SET", "crowd:" + n + "-" + i, value)))) {
             EVENTUALLY.until("a reply on every connection", () -> {
-                crowd.send();
                 assertServed(bystander);
-                return crowd.receive();
+                return crowd.areAllAnswered();
             });
         }
         assertRecovers();
@@ -54,16 +58,35 @@ final class Overloads {
         try (RawConnection bystander = connectBystander()) {
             assertEquals("+OK\r\n", bystander.call("SET", "crowd:page", "v".repeat(valueBytes)));
             byte[] reads = encode(Math.max(20, (4 << 20) / valueBytes), i -> List.of("GET", "crowd:page"));
-            try (Crowd crowd = new Crowd(connections, n -> reads)) {
+            try (Crowd crowd = new Crowd(connections, /* takesReplies= */ false, _ -> reads)) {
                 EVENTUALLY.until("the start of a reply on every connection", () -> {
-                    crowd.send();
                     assertServed(bystander);
-                    return crowd.peek();
+                    return crowd.areAllAnswered();
                 });
                 assertServed(bystander);
             }
         }
         assertRecovers();
+    }
+
+    /** Opens connections until the sidecar refuses one, and returns how many it has taken. */
+    int connectionsUntilRefused() throws Exception {
+        List<RawConnection> open = new ArrayList<>();
+        try (RawConnection bystander = connectBystander()) {
+            assertThrows(IOException.class, () -> {
+                while (true) {
+                    open.add(sidecar.connect());
+                    open.getLast().call("PING");
+                }
+            });
+            assertServed(bystander);
+        } finally {
+            for (RawConnection connection : open) {
+                connection.close();
+            }
+        }
+        assertRecovers();
+        return open.size() - 1;
     }
 
     /** One client writes hashes that take this many bytes in their most compact form, and reads each of them into the local cache. */
@@ -132,68 +155,69 @@ final class Overloads {
         return all.toByteArray();
     }
 
-    /** Many connections that one thread serves without blocking. */
+    /** Many connections, which begin to send when all of them are open. */
     private final class Crowd implements AutoCloseable {
 
-        private final List<SocketChannel> sockets = new ArrayList<>();
-        private final List<ByteBuffer> unsent = new ArrayList<>();
-        private final boolean[] isAnswered;
+        private final List<Socket> sockets = new ArrayList<>();
+        private final AtomicInteger answered = new AtomicInteger();
+        private final AtomicInteger ended = new AtomicInteger();
 
-        Crowd(int connections, IntFunction<byte[]> requests) throws IOException {
-            isAnswered = new boolean[connections];
+        /** @param takesReplies whether each connection reads more than its first byte */
+        Crowd(int connections, boolean takesReplies, IntFunction<byte[]> requests) throws IOException {
             for (int n = 0; n < connections; n++) {
-                SocketChannel socket = SocketChannel.open();
+                Socket socket = sidecar.newSocket();
                 sockets.add(socket);
-                socket.setOption(StandardSocketOptions.SO_RCVBUF, 16 << 10);
+                socket.setReceiveBufferSize(16 << 10);
+                socket.setTcpNoDelay(true);
+                socket.setSoLinger(true, 0); // TLS would otherwise wait at the end for a write that is blocked.
                 socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), sidecar.port()));
-                socket.configureBlocking(false);
-                unsent.add(ByteBuffer.wrap(requests.apply(n)));
-            }
-        }
-
-        void send() throws IOException {
-            for (int n = 0; n < sockets.size(); n++) {
-                if (unsent.get(n).hasRemaining()) {
-                    sockets.get(n).write(unsent.get(n));
+                if (socket instanceof SSLSocket tls) {
+                    tls.startHandshake();
                 }
             }
-        }
-
-        /** Takes the replies that have come, and returns whether every connection has had one. */
-        boolean receive() throws IOException {
-            ByteBuffer replies = ByteBuffer.allocate(16 << 10);
-            for (int n = 0; n < sockets.size(); n++) {
-                read(n, replies);
+            for (int n = 0; n < connections; n++) {
+                Socket socket = sockets.get(n);
+                int number = n;
+                inBackground(() -> socket.getOutputStream().write(requests.apply(number)));
+                inBackground(() -> read(socket.getInputStream(), takesReplies));
             }
-            return areAllAnswered();
         }
 
-        /** The same, but it takes only the first byte of each connection. */
-        boolean peek() throws IOException {
-            ByteBuffer first = ByteBuffer.allocate(1);
-            for (int n = 0; n < sockets.size(); n++) {
-                if (!isAnswered[n]) {
-                    read(n, first);
+        private void read(InputStream replies, boolean takesAll) throws IOException {
+            if (replies.read() < 0) {
+                throw new EOFException();
+            }
+            answered.incrementAndGet();
+            if (takesAll) {
+                replies.transferTo(OutputStream.nullOutputStream());
+                throw new EOFException();
+            }
+        }
+
+        private void inBackground(Transfer transfer) {
+            Thread.startVirtualThread(() -> {
+                try {
+                    transfer.run();
+                } catch (IOException _) {
+                    ended.incrementAndGet();
                 }
-            }
-            return areAllAnswered();
+            });
         }
 
-        private void read(int n, ByteBuffer into) throws IOException {
-            int bytes = sockets.get(n).read(into.clear());
-            assertTrue(bytes >= 0, "the sidecar has closed a connection");
-            isAnswered[n] |= bytes > 0;
-        }
-
-        private boolean areAllAnswered() {
-            return IntStream.range(0, isAnswered.length).allMatch(n -> isAnswered[n]);
+        boolean areAllAnswered() {
+            assertEquals(0, ended.get(), "connections that the sidecar has closed");
+            return answered.get() == sockets.size();
         }
 
         @Override
         public void close() throws IOException {
-            for (SocketChannel socket : sockets) {
+            for (Socket socket : sockets) {
                 socket.close();
             }
         }
+    }
+
+    private interface Transfer {
+        void run() throws IOException;
     }
 }

@@ -12,12 +12,14 @@ import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.access.Routing;
 import io.foreshard.runtime.FailedLogins;
+import io.foreshard.servers.Await;
 import io.foreshard.servers.SelfSigned;
 import io.foreshard.sidecar.command.ForwardingRoutes;
 import io.foreshard.sidecar.command.HomeCommands;
 import io.foreshard.sidecar.command.KeySpace;
 import io.foreshard.sidecar.command.Users;
 import io.foreshard.sidecar.items.Key;
+import io.foreshard.sidecar.memory.ConnectionBudget;
 import io.foreshard.sidecar.routing.HomeException;
 import io.foreshard.sidecar.routing.HomeMap;
 import io.foreshard.sidecar.server.RequestLog;
@@ -29,7 +31,7 @@ import java.io.InputStreamReader;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.file.Path;
-import java.security.KeyStore;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HashMap;
@@ -42,8 +44,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
-import javax.net.ssl.SSLContext;
-import javax.net.ssl.TrustManagerFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -57,6 +57,8 @@ class RouteServerIT implements HomeMap {
     private static final String CUSTOMER = "Foreshard-Customer: 42";
 
     private final int port = SidecarWorld.freePort();
+    private static final int CONNECTIONS_BYTES = 1 << 20;
+
     private final EventLoops loops = new EventLoops(1);
     private final List<AutoCloseable> opened = new ArrayList<>();
     private final List<String> accesses = new CopyOnWriteArrayList<>();
@@ -147,6 +149,7 @@ class RouteServerIT implements HomeMap {
                 configuration.sidecar(ModelSidecar.EU).orElseThrow(),
                 configuration.sidecar().limits(),
                 loops,
+                new ConnectionBudget(CONNECTIONS_BYTES, _ -> {}),
                 new ForwardingRoutes(homes, Users.of(configuration.sidecar()), Set.of("shop")),
                 RequestLog.NONE);
         opened.add(server);
@@ -343,15 +346,23 @@ class RouteServerIT implements HomeMap {
         var _ = start(Map.of(
                 "sidecars.eu-west.tls.certificateFile", folder.resolve("server.pem"),
                 "sidecars.eu-west.tls.keyFile", folder.resolve("server.key")));
-        KeyStore trusted = KeyStore.getInstance("PKCS12");
-        trusted.load(null, null);
-        trusted.setCertificateEntry("sidecar", identity.certificate());
-        TrustManagerFactory trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-        trust.init(trusted);
-        SSLContext context = SSLContext.getInstance("TLS");
-        context.init(null, trust.getTrustManagers(), null);
-        try (Socket socket = context.getSocketFactory().createSocket(InetAddress.getLoopbackAddress(), port)) {
+        try (Socket socket = identity.trustingSockets().createSocket(InetAddress.getLoopbackAddress(), port)) {
             assertEquals("eu-west", new Client(socket).call(ROUTE, CUSTOMER).region());
+        }
+    }
+
+    /** Five thousand headers fit into the limit of a request, and take more than half of the budget. */
+    @Test
+    void unfinishedRequestsAreClosedWhenTheirHeadersHaveFilledTheBudget() throws Exception {
+        RouteServer server = start(Map.of());
+        Client bystander = connect();
+        for (int i = 0; i < 4; i++) {
+            connect().socket.getOutputStream().write((ROUTE + "\r\n" + "a:b\r\n".repeat(5000)).getBytes(UTF_8));
+        }
+        assertEquals("eu-west", connect().call(ROUTE, CUSTOMER).region());
+        Await.atMost(Duration.ofSeconds(20)).until("the end of three", () -> server.connections() <= 3);
+        for (int i = 0; i < 5000; i++) {
+            assertEquals("eu-west", bystander.call(ROUTE, CUSTOMER).region());
         }
     }
 

@@ -5,14 +5,19 @@ import io.foreshard.configuration.document.ConfigurationDocument;
 import io.foreshard.core.Region;
 import io.foreshard.servers.ChildProcess;
 import io.foreshard.servers.JavaProgram;
+import io.foreshard.servers.SelfSigned;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
+import javax.net.SocketFactory;
 
 /** A sidecar in a process of its own, that can be killed and stopped like one. For one thread, {@link #connect} apart. */
 final class SidecarChild implements AutoCloseable {
@@ -21,6 +26,7 @@ final class SidecarChild implements AutoCloseable {
 
     private final int port;
     private final ChildProcess process;
+    private SocketFactory sockets = SocketFactory.getDefault();
 
     private SidecarChild(int port, ChildProcess process) {
         this.port = port;
@@ -51,6 +57,19 @@ final class SidecarChild implements AutoCloseable {
                 port, ChildProcess.start(ChildProcess.Spec.of(name, command, folder, folder.resolve(name + ".log"))));
     }
 
+    /** Starts the sidecar of us-east with TLS, which all connections of this object then use. */
+    static SidecarChild startWithTls(SidecarWorld world, Path folder, String heap)
+            throws IOException, GeneralSecurityException {
+        SelfSigned identity = SelfSigned.create(folder, "server", "EC");
+        identity.write(folder.resolve("server.pem"), folder.resolve("server.key"));
+        ConfigurationDocument document = world.document()
+                .set("sidecars.us-east.tls.certificateFile", folder.resolve("server.pem"))
+                .set("sidecars.us-east.tls.keyFile", folder.resolve("server.key"));
+        SidecarChild child = start(document, SidecarWorld.US, folder, "encrypted", heap);
+        child.sockets = identity.trustingSockets();
+        return child;
+    }
+
     void awaitReady() throws Exception {
         SidecarWorld.await("sidecar on port " + port, START, () -> {
             try (RawConnection connection = connect()) {
@@ -66,7 +85,12 @@ final class SidecarChild implements AutoCloseable {
     }
 
     RawConnection connect() throws IOException {
-        return new RawConnection(port);
+        return new RawConnection(sockets.createSocket(InetAddress.getLoopbackAddress(), port));
+    }
+
+    /** Returns a socket that is not connected yet. */
+    Socket newSocket() throws IOException {
+        return sockets.createSocket();
     }
 
     /** A line of INFO that holds a number. */

@@ -25,6 +25,7 @@ public final class LocalCache {
     private final Cache<Key, ItemCopy> copies;
     private final Floors floors;
     private final Predicate<Key> allowed;
+    private final long maxBytes;
     private final boolean off;
     private volatile long maintainedAtNanos = System.nanoTime();
     private volatile Consumer<Key> unusedPrefetch = key -> {};
@@ -34,6 +35,7 @@ public final class LocalCache {
      * @param allowed whether policies allow a copy of this key here; it is asked at the last moment, so that a purge misses nothing
      */
     public LocalCache(long maxBytes, Floors floors, Predicate<Key> allowed) {
+        this.maxBytes = maxBytes;
         this.off = maxBytes == 0;
         this.copies = Caffeine.newBuilder()
                 .maximumWeight(maxBytes)
@@ -55,6 +57,11 @@ public final class LocalCache {
         } else {
             upkeep.run();
         }
+    }
+
+    /** Keeps at most this many bytes from now on, and never more than its own limit. */
+    public void limitTo(long bytes) {
+        copies.policy().eviction().orElseThrow().setMaximum(Math.min(maxBytes, bytes));
     }
 
     /** @param listener gets prefetched copies that are dropped before the first request; must not block */

@@ -1,12 +1,12 @@
 package io.foreshard.sidecar.memory;
 
 /**
- * Divides the sidecar's memory among everything whose size or number the clients decide. What the shares on the heap leave holds the program itself, the state
- * of the connections, and garbage. The JVM allows as much direct memory as heap.
+ * Divides the sidecar's memory among everything whose size or number the clients decide. What the shares on the heap leave holds the program itself
+ * and garbage. The JVM allows as much direct memory as heap.
  */
 public enum HeapShare {
-    /** The local cache, however much {@code sidecar.localCache} asks for. */
-    LOCAL_CACHE(5, Place.HEAP),
+    /** The state of the open connections, and in what they leave the local cache, however much {@code sidecar.localCache} asks for. */
+    CONNECTIONS_AND_CACHE(5, Place.HEAP),
     /** What is known about the versions of items. */
     FLOORS(16, Place.HEAP),
     /** What prefetching has learned about customers. */

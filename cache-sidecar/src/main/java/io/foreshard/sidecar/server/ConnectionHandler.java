@@ -469,7 +469,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
 
     private boolean hasRoom() {
         long waitingBytes = waiting == null ? 0 : PipelineMemory.weight(waiting);
-        return requests.charge(session.queuedBytes() + waitingBytes + refusals.bytes());
+        return requests.charge(session.queuedBytes() + waitingBytes + refusals.bytes(), !mayContinue());
     }
 
     /** Whether anything has arrived since the last call. */

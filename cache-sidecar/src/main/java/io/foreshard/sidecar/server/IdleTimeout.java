@@ -4,6 +4,7 @@ import io.foreshard.configuration.SidecarSettings;
 import io.foreshard.sidecar.transport.EventLoops;
 import io.netty.channel.Channel;
 import java.time.Duration;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,18 +30,17 @@ final class IdleTimeout implements Runnable {
         this.limits = limits;
     }
 
-    /** The checks continue until the connection ends. */
-    void checkLater() {
+    /** The checks end with the connection, because a pending one would keep its objects on the heap. */
+    void start() {
         long shortest =
                 Math.min(limits.idleTime().toMillis(), limits.stallTime().toMillis());
-        EventLoops.schedule(channel.eventLoop(), this, Math.max(10, shortest / CHECKS), TimeUnit.MILLISECONDS);
+        Future<?> checks =
+                EventLoops.repeat(channel.eventLoop(), this, Math.max(10, shortest / CHECKS), TimeUnit.MILLISECONDS);
+        channel.closeFuture().addListener(_ -> checks.cancel(false));
     }
 
     @Override
     public void run() {
-        if (!channel.isOpen()) {
-            return;
-        }
         long now = System.nanoTime();
         long unsentBefore = unsent;
         unsent = channel.bytesBeforeWritable();
@@ -50,7 +50,6 @@ final class IdleTimeout implements Runnable {
         }
         Duration limit = blocked || connection.isIncomplete() ? limits.stallTime() : limits.idleTime();
         if (now - quietSinceNanos < limit.toNanos()) {
-            checkLater();
             return;
         }
         LOG.debug("connection of {} closed: silent for {} ms", channel.remoteAddress(), limit.toMillis());

@@ -13,7 +13,10 @@ import org.jspecify.annotations.Nullable;
 /** What has arrived from one client and has not started yet. Beyond two buffers, it counts in a budget of all connections. Belongs to the event loop. */
 final class RequestBuffer {
 
-    /** TLS delivers whole records, however little is read at a time. */
+    /**
+     * TLS delivers whole records, however little is read at a time. A connection that is read collects one in the engine, and one that is paused holds it here.
+     * The budget of connections bounds their number, so that these records take at most half of the direct memory.
+     */
     private static final int TLS_RECORD_BYTES = 16 << 10;
 
     private final Channel channel;
@@ -36,8 +39,7 @@ final class RequestBuffer {
     }
 
     void add(ByteBuf arrived, int bufferBytes) {
-        boolean isEncrypted = channel.pipeline().first() instanceof TlsHalfClosure;
-        uncountedBytes = 2L * bufferBytes + ServerMemory.MIN_BUFFER_BYTES + (isEncrypted ? TLS_RECORD_BYTES : 0);
+        uncountedBytes = 2L * bufferBytes + ServerMemory.MIN_BUFFER_BYTES;
         in = in == null ? arrived : ByteToMessageDecoder.MERGE_CUMULATOR.cumulate(channel.alloc(), in, arrived);
     }
 
@@ -60,11 +62,21 @@ final class RequestBuffer {
         if (in != null && !in.isReadable()) {
             in.release();
             in = null;
-        } else if (in != null && in.capacity() > Math.max(2L * in.readableBytes(), uncountedBytes)) {
+        } else if (in != null && in.capacity() > maxCapacity(in.readableBytes())) {
             ByteBuf rest = channel.alloc().ioBuffer(in.readableBytes()).writeBytes(in);
             in.release();
             in = rest;
         }
+    }
+
+    /** A large request may keep room to grow, so that it is not copied for every read. */
+    private long maxCapacity(int bytes) {
+        long uncounted = uncounted(/* isPaused= */ bytes > uncountedBytes);
+        return bytes <= uncounted ? uncounted : 2L * bytes;
+    }
+
+    private long uncounted(boolean isPaused) {
+        return uncountedBytes + (isPaused && channel.pipeline().first() instanceof TlsRecords ? TLS_RECORD_BYTES : 0);
     }
 
     /**
@@ -72,12 +84,12 @@ final class RequestBuffer {
      *
      * @param parsedBytes of the commands that have been parsed and not started
      */
-    boolean charge(long parsedBytes) {
+    boolean charge(long parsedBytes, boolean isPaused) {
         long bytes = parsedBytes + parser.heldBytes() + unparsedBytes();
         if (bytes == 0 && chargedBytes == 0) {
             return true;
         }
-        long counted = bytes <= uncountedBytes ? 0 : bytes;
+        long counted = bytes <= uncounted(isPaused) ? 0 : bytes;
         boolean fits = counted == chargedBytes || memory.arriving().resize(chargedBytes, counted);
         if (fits) {
             chargedBytes = counted;

@@ -9,6 +9,7 @@ import io.foreshard.sidecar.command.ClientSession;
 import io.foreshard.sidecar.command.CommandPlanner;
 import io.foreshard.sidecar.command.SlowLog;
 import io.foreshard.sidecar.command.Users;
+import io.foreshard.sidecar.memory.ConnectionBudget;
 import io.foreshard.sidecar.resp.RequestLimits;
 import io.foreshard.sidecar.transport.EventLoops;
 import io.netty.bootstrap.ServerBootstrap;
@@ -20,7 +21,6 @@ import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
-import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.GlobalEventExecutor;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -40,6 +40,7 @@ public final class RespServer implements AutoCloseable {
     private final SidecarSettings.RespLimits limits;
     private final ConnectionHandler.Shared shared;
     private final Users users;
+    private final ConnectionBudget budget;
     private final ChannelGroup connections = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
     private final AtomicLong accepted = new AtomicLong();
     private final AtomicLong rejected = new AtomicLong();
@@ -66,7 +67,12 @@ public final class RespServer implements AutoCloseable {
      * @throws IllegalStateException if it cannot listen there
      */
     public RespServer(
-            SidecarConfiguration own, SidecarSettings.RespLimits limits, EventLoops loops, Services services) {
+            SidecarConfiguration own,
+            SidecarSettings.RespLimits limits,
+            EventLoops loops,
+            ConnectionBudget budget,
+            Services services) {
+        this.budget = budget;
         this.limits = limits;
         this.users = services.users();
         this.shared = new ConnectionHandler.Shared(
@@ -112,7 +118,8 @@ public final class RespServer implements AutoCloseable {
     }
 
     private void accept(Channel channel) {
-        if (connections.size() >= limits.connections()) {
+        if (connections.size() >= limits.connections()
+                || !new ConnectionCharge(budget, channel).resize(ConnectionCharge.PLAIN_BYTES)) {
             rejected.incrementAndGet();
             channel.writeAndFlush(Unpooled.wrappedBuffer(FULL)).addListener(ChannelFutureListener.CLOSE);
             return;
@@ -120,8 +127,7 @@ public final class RespServer implements AutoCloseable {
         connections.add(channel);
         ChannelBuffers.limit(channel.config(), shared.memory());
         if (tls != null) {
-            SslHandler encryption = tls.newHandler(channel.alloc());
-            channel.pipeline().addLast(new TlsHalfClosure(encryption), encryption);
+            tls.encrypt(channel, budget);
         }
         serve(channel);
     }
@@ -133,7 +139,7 @@ public final class RespServer implements AutoCloseable {
         ConnectionHandler connection =
                 new ConnectionHandler(shared, channel, new ClientSession(accepted.incrementAndGet(), plain, users));
         channel.pipeline().addLast(connection);
-        new IdleTimeout(channel, connection, limits).checkLater();
+        new IdleTimeout(channel, connection, limits).start();
     }
 
     /** Uses certificates and passwords that have been replaced. */

@@ -51,6 +51,7 @@ final class RouteHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
     private final RequestLog log;
     private CompletableFuture<Void> lastAnswer = CompletableFuture.completedFuture(null);
     private int pending;
+    private long requests;
     private boolean admitted;
     private boolean finishing;
 
@@ -64,6 +65,11 @@ final class RouteHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
         return admitted;
     }
 
+    /** Returns how many requests have arrived whole. */
+    long requests() {
+        return requests;
+    }
+
     /** Closes the connection as soon as everything that has arrived is answered. */
     void finish(ChannelHandlerContext context) {
         finishing = true;
@@ -74,6 +80,7 @@ final class RouteHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
 
     @Override
     protected void channelRead0(ChannelHandlerContext context, FullHttpRequest request) {
+        requests++;
         if (++pending > MAX_PENDING) {
             context.close();
             return;

@@ -3,6 +3,7 @@ package io.foreshard.sidecar.server;
 import io.foreshard.configuration.SidecarConfiguration;
 import io.foreshard.configuration.SidecarSettings;
 import io.foreshard.sidecar.command.ForwardingRoutes;
+import io.foreshard.sidecar.memory.ConnectionBudget;
 import io.foreshard.sidecar.transport.EventLoops;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
@@ -36,6 +37,7 @@ public final class RouteServer implements AutoCloseable {
     private static final int MAX_BODY_BYTES = 16 << 10;
 
     private final SidecarSettings.RespLimits limits;
+    private final ConnectionBudget budget;
     private final ForwardingRoutes routes;
     private final RequestLog log;
     private final ChannelGroup connections = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
@@ -50,9 +52,11 @@ public final class RouteServer implements AutoCloseable {
             SidecarConfiguration own,
             SidecarSettings.RespLimits limits,
             EventLoops loops,
+            ConnectionBudget budget,
             ForwardingRoutes routes,
             RequestLog log) {
         this.limits = limits;
+        this.budget = budget;
         this.routes = routes;
         this.log = log;
         this.tls = own.tls().map(TlsServer::new).orElse(null);
@@ -81,18 +85,20 @@ public final class RouteServer implements AutoCloseable {
     }
 
     private void accept(Channel channel) {
-        if (connections.size() >= limits.connections()) {
+        if (connections.size() >= limits.connections()
+                || !new ConnectionCharge(budget, channel).resize(ConnectionCharge.PLAIN_BYTES)) {
             channel.close();
             return;
         }
         connections.add(channel);
         if (tls != null) {
-            channel.pipeline().addLast(tls.newHandler(channel.alloc()));
+            tls.encrypt(channel, budget);
         }
         RouteHandler handler = new RouteHandler(routes, log);
         // The idle timer stands behind the aggregator, so that only complete requests keep a connection open.
         channel.pipeline()
                 .addLast(
+                        new RouteMemory(new ConnectionCharge(budget, channel), handler::requests),
                         new HttpServerCodec(new HttpDecoderConfig()
                                 .setMaxInitialLineLength(MAX_LINE_BYTES)
                                 .setMaxHeaderSize(MAX_HEADER_BYTES)),

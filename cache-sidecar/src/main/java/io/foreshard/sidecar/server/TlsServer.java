@@ -2,8 +2,9 @@ package io.foreshard.sidecar.server;
 
 import io.foreshard.configuration.ServerTlsConfiguration;
 import io.foreshard.runtime.CurrentTask;
+import io.foreshard.sidecar.memory.ConnectionBudget;
 import io.foreshard.tls.TlsIdentity;
-import io.netty.buffer.ByteBufAllocator;
+import io.netty.channel.Channel;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
@@ -68,10 +69,15 @@ final class TlsServer {
         return builder.build();
     }
 
-    SslHandler newHandler(ByteBufAllocator allocator) {
-        SslHandler handler = context.newHandler(allocator);
+    /** Adds the handlers of TLS to a new connection, or closes it if the budget has no room for them. */
+    void encrypt(Channel channel, ConnectionBudget budget) {
+        SslHandler handler = context.newHandler(channel.alloc());
         handler.setHandshakeTimeout(HANDSHAKE_SECONDS, TimeUnit.SECONDS);
-        return handler;
+        channel.pipeline()
+                .addLast(
+                        new TlsRecords(handler),
+                        new TlsMemory(handler, new ConnectionCharge(budget, channel)),
+                        handler);
     }
 
     /** Reads the files again. The authorities are read apart from the server's own certificate, so that half of a renewal keeps no replaced authority. */

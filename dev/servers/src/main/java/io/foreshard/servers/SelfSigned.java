@@ -13,6 +13,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLSocketFactory;
+import javax.net.ssl.TrustManagerFactory;
 
 /**
  * A key and its certificate, signed by itself, for TLS to and from 127.0.0.1. Made by the JDK's keytool. Immutable.
@@ -68,6 +71,18 @@ public record SelfSigned(KeyStore store, X509Certificate certificate) {
         } catch (IOException | GeneralSecurityException e) {
             throw new ServerException(Reason.FOLDER, "cannot write " + keyFile, e);
         }
+    }
+
+    /** Returns the sockets of a client that trusts only this certificate, and shows none. */
+    public SSLSocketFactory trustingSockets() throws IOException, GeneralSecurityException {
+        KeyStore trusted = KeyStore.getInstance("PKCS12");
+        trusted.load(null, null);
+        trusted.setCertificateEntry("server", certificate);
+        TrustManagerFactory trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+        trust.init(trusted);
+        SSLContext context = SSLContext.getInstance("TLS");
+        context.init(null, trust.getTrustManagers(), null);
+        return context.getSocketFactory();
     }
 
     public String certificatePem() {

@@ -8,11 +8,12 @@ import io.netty.handler.ssl.SslCloseCompletionEvent;
 import io.netty.handler.ssl.SslHandler;
 
 /**
- * Lets a client of TLS 1.2 close its sending side and still get its replies. Java's engine answers that version's closing alert by closing its own side too,
- * so this handler stands before the engine and reports the alert in its place. TLS 1.3 hides its alerts in ordinary records, and needs no help. Belongs to the
- * connection's event loop.
+ * Follows the records of TLS before they reach the engine, for two reasons. Netty keeps the buffer in which it has collected a record for as long as any byte
+ * is left in it, so the beginning of the next record is passed on separately. And Java's engine answers the closing alert of TLS 1.2 by closing its own side too,
+ * so this handler reports the alert in its place, and the client still gets its replies. TLS 1.3 hides its alerts in ordinary records, and needs no help.
+ * Belongs to the connection's event loop.
  */
-final class TlsHalfClosure extends ChannelInboundHandlerAdapter {
+final class TlsRecords extends ChannelInboundHandlerAdapter {
 
     /** A record begins with its type, two bytes of version, and two bytes of length (RFC 5246, section 6.2.1). */
     private static final int HEADER_BYTES = 5;
@@ -25,7 +26,7 @@ final class TlsHalfClosure extends ChannelInboundHandlerAdapter {
     private int bodyBytesLeft;
     private boolean closed;
 
-    TlsHalfClosure(SslHandler tls) {
+    TlsRecords(SslHandler tls) {
         this.tls = tls;
     }
 
@@ -36,36 +37,40 @@ final class TlsHalfClosure extends ChannelInboundHandlerAdapter {
             arrived.release();
             return;
         }
-        int alert = findAlert(arrived);
-        if (alert < 0) {
-            context.fireChannelRead(arrived);
-            return;
+        boolean continuesRecord = isWithinRecord();
+        int last = skipRecords(arrived);
+        boolean isAlert = !isWithinRecord() && last < arrived.writerIndex();
+        if (isAlert || (continuesRecord && isWithinRecord() && last > arrived.readerIndex())) {
+            context.fireChannelRead(arrived.readRetainedSlice(last - arrived.readerIndex()));
         }
-        context.fireChannelRead(arrived.readRetainedSlice(alert - arrived.readerIndex()));
-        if (tls.handshakeFuture().isSuccess()) {
+        if (isAlert && tls.handshakeFuture().isSuccess()) {
             closed = true;
             arrived.release();
             context.fireUserEventTriggered(SslCloseCompletionEvent.SUCCESS);
         } else {
-            context.fireChannelRead(arrived); // The alert says why the handshake has failed.
+            context.fireChannelRead(arrived); // An alert says why the handshake has failed.
         }
     }
 
-    /** Returns the index at which an alert begins, or -1 as {@link ByteBuf#indexOf} does. */
-    private int findAlert(ByteBuf arrived) {
+    /** Stops at an alert, and returns the index behind the last whole record. That is the first index if no record ends here. */
+    private int skipRecords(ByteBuf arrived) {
         int at = arrived.readerIndex();
-        while (at < arrived.writerIndex()) {
+        int last = at;
+        while (at < arrived.writerIndex() && (isWithinRecord() || arrived.getByte(at) != ALERT)) {
             if (bodyBytesLeft > 0) {
                 int skipped = Math.min(bodyBytesLeft, arrived.writerIndex() - at);
                 bodyBytesLeft -= skipped;
                 at += skipped;
-            } else if (headerBytesSeen == 0 && arrived.getByte(at) == ALERT) {
-                return at;
             } else {
                 readHeader(arrived.getUnsignedByte(at++));
             }
+            last = isWithinRecord() ? last : at;
         }
-        return -1;
+        return last;
+    }
+
+    private boolean isWithinRecord() {
+        return headerBytesSeen > 0 || bodyBytesLeft > 0;
     }
 
     private void readHeader(int next) {

@@ -1,0 +1,80 @@
+package io.foreshard.sidecar.server;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.ChannelDuplexHandler;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.handler.ssl.SslHandler;
+import java.security.cert.Certificate;
+import java.security.cert.CertificateEncodingException;
+import javax.net.ssl.SSLPeerUnverifiedException;
+
+/**
+ * Charges what TLS adds to a connection on the heap, and closes the connection if that does not fit. The sizes are from a histogram of the heap with a
+ * thousand connections. It stands before the engine, and belongs to the connection's event loop.
+ */
+@SuppressWarnings("FutureReturnValueIgnored") // A failed close leaves nothing to do.
+final class TlsMemory extends ChannelDuplexHandler {
+
+    /** The engine keeps the messages of a handshake until its end, so their bytes are added to this. */
+    private static final int HANDSHAKE_BYTES = 9 << 10;
+
+    private static final int SESSION_BYTES = 5 << 10;
+
+    /** A parsed certificate takes several times the bytes of its encoding. */
+    private static final int CERTIFICATE_FACTOR = 6;
+
+    private final SslHandler tls;
+    private final ConnectionCharge charge;
+    private long handshakeBytes = HANDSHAKE_BYTES;
+
+    TlsMemory(SslHandler tls, ConnectionCharge charge) {
+        this.tls = tls;
+        this.charge = charge;
+    }
+
+    @Override
+    public void handlerAdded(ChannelHandlerContext context) {
+        tls.handshakeFuture().addListener(handshake -> {
+            if (handshake.isSuccess()) {
+                hold(context, SESSION_BYTES + CERTIFICATE_FACTOR * certificateBytes());
+            }
+        });
+        hold(context, SESSION_BYTES);
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext context, Object message) {
+        int bytes = ((ByteBuf) message).readableBytes();
+        context.fireChannelRead(message);
+        if (!tls.handshakeFuture().isDone()) {
+            handshakeBytes += bytes;
+            hold(context, handshakeBytes);
+        }
+    }
+
+    /** Netty asks for the rest of a record even while reading is paused, which would give a paused connection a second record to hold. */
+    @Override
+    public void read(ChannelHandlerContext context) {
+        if (context.channel().config().isAutoRead()) {
+            context.read();
+        }
+    }
+
+    private void hold(ChannelHandlerContext context, long bytes) {
+        if (!charge.resize(bytes)) {
+            context.close();
+        }
+    }
+
+    private long certificateBytes() throws CertificateEncodingException {
+        try {
+            long bytes = 0;
+            for (Certificate certificate : tls.engine().getSession().getPeerCertificates()) {
+                bytes += certificate.getEncoded().length;
+            }
+            return bytes;
+        } catch (SSLPeerUnverifiedException _) {
+            return 0; // The client has shown none.
+        }
+    }
+}
