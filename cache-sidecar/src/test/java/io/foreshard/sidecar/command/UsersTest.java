@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.foreshard.sidecar.Configured;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
@@ -12,7 +13,9 @@ class UsersTest {
     @Test
     void a_connection_begins_with_the_mode_of_its_user_or_else_with_the_common_one() {
         assertEquals(ReadMode.DEFAULT, anonymousMode(Map.of()));
-        assertEquals(ReadMode.STRICT, anonymousMode(Map.of("sidecar.defaultMode", "strict")));
+        assertEquals(
+                ReadMode.STRICT,
+                anonymousMode(Map.of("sidecar.defaultMode", "strict", "sidecar.boundedKeys", List.of())));
 
         Users users = users(Map.of(
                 "sidecar.defaultMode", "bounded",

@@ -34,7 +34,7 @@ record StackConfiguration(StackPlan plan, ConfigurationDocument document) {
         writer.topology();
         writer.controlPlane();
         plan.regions.forEach(writer::region);
-        if (plan.options.release.hasBoundedKeys()) {
+        if (plan.options.release.hasBoundedKeys() && !plan.options.settings.containsKey("sidecar.defaultMode")) {
             writer.document.set("sidecar.boundedKeys", List.of("*:profile"));
         }
         writer.timeScale(plan.options.timeScale);

@@ -80,6 +80,18 @@ class BoundedKeysTest {
     }
 
     @Test
+    void a_default_mode_that_would_cancel_the_patterns_is_refused() throws IOException {
+        String patterns = "boundedKeys: ['*:profile'], ";
+        String message = assertThrows(
+                        ConfigurationException.class, () -> load(patterns + "defaultMode: strict", Map.of()))
+                .getMessage();
+        assertTrue(message.contains("sidecar.defaultMode is 'strict'"), message);
+
+        String forOneUser = patterns + "users: {ledger: {password: secret, defaultMode: strict}}";
+        assertEquals(List.of("*:profile"), load(forOneUser, Map.of()).sidecar().boundedKeyPatterns());
+    }
+
+    @Test
     void a_pattern_that_is_too_long_is_refused_with_its_option() {
         String options = "boundedKeys: [" + "x".repeat(1025) + "]";
         String message = assertThrows(ConfigurationException.class, () -> load(options, Map.of()))

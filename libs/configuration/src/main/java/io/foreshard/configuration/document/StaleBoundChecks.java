@@ -3,6 +3,7 @@ package io.foreshard.configuration.document;
 import io.foreshard.configuration.BoundedKeys;
 import io.foreshard.configuration.DurationText;
 import io.foreshard.configuration.KeyRuleEntry;
+import io.foreshard.configuration.SidecarSettings.Mode;
 import io.foreshard.configuration.StaleBounds;
 import io.foreshard.configuration.Violation;
 import io.foreshard.core.Glob;
@@ -20,6 +21,7 @@ record StaleBoundChecks(Values values, List<Violation> violations) {
         List<String> patterns = values.<List<String>>find("sidecar", "boundedKeys").orElse(List.of()).stream()
                 .filter(this::checkPattern)
                 .toList();
+        checkMode(patterns);
         StaleBounds bounds = StaleBounds.of(
                 patterns, values.<List<KeyRuleEntry>>find("sidecar", "keyRules").orElse(List.of()));
         for (KeyRuleEntry.WithBound entry : bounds.entries()) {
@@ -50,6 +52,19 @@ record StaleBoundChecks(Values values, List<Violation> violations) {
                             "This one would match nothing: " + why + ".")));
         }
         return isValid;
+    }
+
+    private void checkMode(List<String> patterns) {
+        boolean isStrict = values.find("sidecar", "defaultMode")
+                .filter(Mode.STRICT::equals)
+                .isPresent();
+        if (isStrict && !patterns.isEmpty()) {
+            violations.add(new Violation(
+                    "sidecar.defaultMode",
+                    "strict",
+                    "no such mode beside sidecar.boundedKeys, which it would cancel",
+                    "Remove it, since all other keys are strict anyway, or set it for single users."));
+        }
     }
 
     private void checkBound(KeyRuleEntry.WithBound entry) {
