@@ -249,6 +249,27 @@ class PolicyCommandIT {
         }
     }
 
+    @Test
+    void the_tables_of_a_database_without_a_group_fail_an_audit_and_an_erasure() {
+        String connect = "\\connect " + servers.us.database() + "\n";
+        servers.us.execute(connect + "CREATE TABLE public.invoices AS SELECT 'for LU-1, paid' AS note");
+        succeed("policy", "set", "lu", "--customers", "lu-*", "--regions", "eu-west");
+        try {
+            Outcome audit = run("policy", "violations", "lu");
+            assertEquals(3, audit.code());
+            assertTrue(audit.err().contains("UNKNOWN us-1: public.invoices was not searched"), audit.err());
+            succeed("policy", "violations", "lu", "--checked", "public.invoices");
+
+            Outcome erasure = run("erase", "lu-1", "--yes", "--timeout", "1");
+            assertEquals(4, erasure.code(), erasure::toString);
+            assertTrue(erasure.out().contains("lu-1 may still have data in public.invoices"), erasure.out());
+            assertEquals(3, run("erase", "lu-10", "--yes", "--timeout", "1").code());
+        } finally {
+            succeed("policy", "remove", "lu");
+            servers.us.execute(connect + "DROP TABLE public.invoices");
+        }
+    }
+
     private boolean allowsCopiesInAmerica(String item) throws IOException {
         return new ObjectMapper()
                 .readTree(succeed("policy", "test", item, "--json"))

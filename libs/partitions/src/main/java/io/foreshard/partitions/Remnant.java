@@ -20,8 +20,9 @@ public record Remnant(Kind kind, String name) {
         /** An erased row referenced the large object whose number is the name, and that could not be unlinked. */
         LARGE_OBJECT("the erased rows referenced them; call lo_unlink for each that no other row needs"),
         /** A table lacks the key column, and has the customer's id as a word. That may be chance. */
-        MENTIONED("the id occurs in this table, which lacks the key column; delete the rows that are the customer's"),
-        /** A table lacks the key column and may have rows, so a search for all customers cannot say whose they are. */
+        MENTIONED(
+                "the id occurs in this table, and no key column says whose its rows are; delete the rows that are the customer's"),
+        /** A table lacks the key column, or there is no group to name one. It may have rows, so a search for all customers cannot say whose they are. */
         UNKEYED("no key column says whose its rows are"),
         /** The owner of the group's tables may not read a table. */
         UNREADABLE("the owner of the group's tables may not read it; grant that role SELECT"),

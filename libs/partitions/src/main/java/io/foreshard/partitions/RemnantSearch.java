@@ -28,4 +28,7 @@ public interface RemnantSearch {
 
     /** The application's tables that have any row, or may have one. This is the search for a database without a group, and needs no installation. */
     List<Remnant> tablesWithRows();
+
+    /** Those of {@link #tablesWithRows} that have a customer's id as a word, in any case, or may have it. */
+    List<Remnant> tablesMentioning(String customerId);
 }

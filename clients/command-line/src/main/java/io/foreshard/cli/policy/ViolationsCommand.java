@@ -108,7 +108,7 @@ final class ViolationsCommand extends DeploymentCommand {
                 printLines(found, status, rows.forbidden(), cached);
                 printSummary(content, found, rows.forbidden(), cached, unknown.isEmpty());
             }
-            printNotes(content, rows);
+            printNotes(content);
             unknown.forEach(why -> err().println("UNKNOWN " + VisibleText.of(why)));
             return found.isClean() && rows.forbidden().isEmpty() && cached.isEmpty() && unknown.isEmpty()
                     ? 0
@@ -308,11 +308,7 @@ final class ViolationsCommand extends DeploymentCommand {
         }
     }
 
-    private void printNotes(PolicyRecords.Content content, RemnantScan rows) {
-        rows.unkeyed().stream()
-                .filter(one -> !checked.excuses(one.place()))
-                .map(one -> "NOTE " + one.at() + ": " + VisibleText.of(notSearched(one.place())))
-                .forEach((json ? err() : out())::println);
+    private void printNotes(PolicyRecords.Content content) {
         content.exemptions(name).forEach((json ? err() : out())::println);
         content.known().unreadable().forEach(err()::println);
     }

@@ -301,8 +301,10 @@ final class EraseCommandIT {
         deployment.sql("us-1", "INSERT INTO public.accounts_history VALUES ('eva')");
         try {
             deployment.run("policy", "set", "eva", "--customers", "eva-*", "--regions", "eu");
-            String audit = deployment.run("policy", "violations", "eva");
-            assertTrue(audit.contains("NOTE us-1: public.accounts_history was not searched"), audit);
+            Outcome audit = deployment.attempt("policy", "violations", "eva");
+            assertEquals(3, audit.code(), audit.text());
+            assertTrue(audit.text().contains("UNKNOWN us-1: public.accounts_history was not searched"), audit.text());
+            deployment.run("policy", "violations", "eva", "--checked", "public.accounts_history");
 
             Outcome erasure = deployment.attempt("erase", "eva", "--yes", "--timeout", "1");
             assertEquals(4, erasure.code(), erasure.text());

@@ -1,5 +1,6 @@
 package io.foreshard.partitions.tables;
 
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.foreshard.core.ItemId;
 import io.foreshard.partitions.Remnant;
 import io.foreshard.partitions.RemnantSearch;
@@ -32,7 +33,7 @@ record GroupRemnants(PostgresPool pool) implements RemnantSearch {
             SELECT format('%s.%I', c.relnamespace::regnamespace, c.relname),
                 has_schema_privilege(c.relnamespace, 'USAGE') AND has_any_column_privilege(c.oid, 'SELECT') AND NOT row_security_active(c.oid)
             FROM pg_class c
-            WHERE c.relkind IN ('r', 'p') AND NOT c.relispartition
+            WHERE c.relkind IN ('r', 'p', 'm') AND c.relispopulated AND NOT c.relispartition
                 AND c.relnamespace::regnamespace::text !~ '^(pg_|information_schema$|foreshard_tables$)'
                 AND c.relnamespace::regnamespace::text || '.' || c.relname
                     !~ '^foreshard[.](schema_version|partition|item|operation|change_log|change_log_floor|customer_owner)$'
@@ -99,11 +100,37 @@ record GroupRemnants(PostgresPool pool) implements RemnantSearch {
 
     @Override
     public List<Remnant> tablesWithRows() {
+        return searchTables(Remnant.Kind.ROWS, (_, table) -> "SELECT EXISTS (SELECT FROM " + table + ")");
+    }
+
+    @Override
+    public List<Remnant> tablesMentioning(String customerId) {
+        return searchTables(Remnant.Kind.MENTIONED, (connection, table) -> {
+            String parameter = JsonNodeFactory.instance
+                    .objectNode()
+                    .put("table", table)
+                    .put("word", customerId)
+                    .put("ignoreCase", true)
+                    .toString();
+            return Statements.one(connection, Scripts.query("word-search.sql", parameter), row -> row.getString(1));
+        });
+    }
+
+    /** Writes a query with one truth value about a table, whose name is as PostgreSQL has quoted it. */
+    private interface Question {
+        String about(Connection connection, String table) throws SQLException;
+    }
+
+    /** Returns the tables that are closed to this role, and with this kind those for which the answer is true. */
+    private List<Remnant> searchTables(Remnant.Kind kind, Question question) {
         return pool.inLongTransaction(connection -> {
             List<Remnant> found = new ArrayList<>();
             for (Remnant table : Statements.list(connection, APPLICATION_TABLES, GroupRemnants::candidate)) {
-                if (table.kind() == Remnant.Kind.CLOSED || hasRows(connection, table.name())) {
+                if (table.kind() == Remnant.Kind.CLOSED) {
                     found.add(table);
+                } else if (Statements.one(
+                        connection, question.about(connection, table.name()), row -> row.getBoolean(1))) {
+                    found.add(new Remnant(kind, table.name()));
                 }
             }
             return found;
@@ -112,11 +139,6 @@ record GroupRemnants(PostgresPool pool) implements RemnantSearch {
 
     private static Remnant candidate(ResultSet row) throws SQLException {
         return new Remnant(row.getBoolean(2) ? Remnant.Kind.ROWS : Remnant.Kind.CLOSED, row.getString(1));
-    }
-
-    /** @param table as PostgreSQL has quoted it */
-    private static boolean hasRows(Connection connection, String table) throws SQLException {
-        return Statements.one(connection, "SELECT EXISTS (SELECT FROM " + table + ")", row -> row.getBoolean(1));
     }
 
     private static List<Remnant> search(Connection connection, String group, @Nullable String customer)

@@ -89,6 +89,7 @@ final class Scripts {
                         "name text, partner text, verdict text, block_use text, is_copy boolean, follows boolean, boundary bigint",
                         resource("sequence-rule.sql"))
                 + QUERY_FUNCTION.formatted("derived_views", "id regclass", resource("derived-views.sql"))
+                + QUERY_FUNCTION.formatted("word_search", "statement text", resource("word-search.sql"))
                 + TIME_ZONE.formatted(resource("time-zone.sql"));
     }
 

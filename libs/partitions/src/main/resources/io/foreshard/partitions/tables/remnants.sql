@@ -115,26 +115,19 @@ LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET r
     SELECT found, id::text FROM foreshard_tables.outside_tables(p_group), foreshard_tables.search_column(id, NULL, NULL) found WHERE found IS NOT NULL
 $$;
 
--- Looks for a customer's id as a whole word in all columns but those of times and truth values. The result is as that of search_column().
+-- Looks for a customer's id as a whole word. The result is as that of search_column().
 CREATE OR REPLACE FUNCTION foreshard_tables.search_text(p_group text, p_table regclass, p_customer text) RETURNS text LANGUAGE plpgsql STABLE AS $$
 DECLARE
     v_any_row text := foreshard_tables.search_column(p_table, NULL, NULL);
     v_is_filtered boolean := row_security_active(p_table);
-    v_operator text := (SELECT CASE WHEN key_type IN ('uuid', 'citext') THEN '~*' ELSE '~' END FROM foreshard_tables.table_group WHERE name = p_group);
-    -- A word may also begin after an escape of JSON or of encode().
-    v_word text := E'(?:^|[^[:alnum:]]|\\\\[nrt]|\\\\[0-7]{3})'
-        || regexp_replace(coalesce(foreshard_tables.spelling(p_group, p_customer), p_customer), '[^[:alnum:]]', E'\\\\\\&', 'g') || '(?![[:alnum:]])';
     v_is_found boolean;
 BEGIN
     IF v_any_row IS NULL OR v_any_row NOT IN ('ROWS', 'VIEW_ROWS') THEN
         RETURN v_any_row;
     END IF;
-    -- Unlike a cast, concat() runs no function of the table's owner.
-    EXECUTE format('SELECT EXISTS (SELECT FROM %s WHERE %s)', p_table, (
-        SELECT coalesce(string_agg(format(CASE WHEN foreshard_tables.base_type(p_table, a.attname) = 'bytea'::regtype THEN 'encode(%I, ''escape'')'
-            ELSE 'concat(%I)' END || ' COLLATE "default" %s $1', a.attname, v_operator), ' OR '), 'false')
-        FROM pg_attribute a JOIN pg_type t ON t.oid = a.atttypid
-        WHERE a.attrelid = p_table AND a.attnum > 0 AND t.typcategory NOT IN ('B', 'D', 'T'))) INTO v_is_found USING v_word;
+    EXECUTE (SELECT w.statement FROM foreshard_tables.table_group g, foreshard_tables.word_search(jsonb_build_object('table', p_table::text,
+        'word', coalesce(foreshard_tables.spelling(p_group, p_customer), p_customer), 'ignoreCase', g.key_type IN ('uuid', 'citext'))) w
+        WHERE g.name = p_group) INTO v_is_found;
     RETURN CASE WHEN v_is_found THEN 'MENTIONED' WHEN v_is_filtered THEN 'HIDDEN' END;
 EXCEPTION WHEN syntax_error_or_access_rule_violation OR data_exception OR plpgsql_error THEN
     RETURN CASE WHEN v_is_filtered THEN 'HIDDEN' ELSE 'UNREADABLE' END;
@@ -149,9 +142,9 @@ LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET r
         SELECT t.id FROM foreshard_tables.outside_tables(p_group) t WHERE NOT foreshard_tables.is_history(regexp_replace(t.name, '_?lock$', '')::name)
         EXCEPT SELECT id FROM foreshard_tables.keyed_tables(p_group)
     ), searched AS MATERIALIZED (
-        SELECT id, CASE WHEN p_customer IS NULL THEN CASE WHEN foreshard_tables.search_column(id, NULL, NULL) IS NOT NULL THEN 'UNKEYED' END
-            WHEN NOT EXISTS (SELECT FROM foreshard_tables.table_group g WHERE id::text = ANY (g.shared))
-                THEN foreshard_tables.search_text(p_group, id, p_customer) END AS found
+        SELECT id, CASE WHEN EXISTS (SELECT FROM foreshard_tables.table_group g WHERE id::text = ANY (g.shared)) THEN NULL
+            WHEN p_customer IS NOT NULL THEN foreshard_tables.search_text(p_group, id, p_customer)
+            WHEN foreshard_tables.search_column(id, NULL, NULL) IS NOT NULL THEN 'UNKEYED' END AS found
         FROM unkeyed)
     SELECT found, id::text FROM searched WHERE found IS NOT NULL
 $$;

@@ -10,7 +10,7 @@ class InstallationStepsTest {
     @Test
     void changedFunctionsHaveANewRevision() {
         assertEquals(
-                "8 4ba4071f32b0d121",
+                "9 2a73608b9b66c3ad",
                 InstallationSteps.SQL.revision() + " " + InstallationSteps.SQL.checksum(),
                 "raise InstallationSteps.REVISION, and then record both here");
     }

@@ -17,6 +17,7 @@ import io.foreshard.partitions.AsyncPartitionStore;
 import io.foreshard.partitions.Remnant;
 import io.foreshard.partitions.RemnantSearch;
 import io.foreshard.partitions.RowErasure;
+import io.foreshard.partitions.TableCustomers;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -54,9 +55,13 @@ public record ErasurePlan(
         return scope.items().isPresent() || !scope.groups().isEmpty();
     }
 
-    /** Searches all databases for what the customer has outside the groups. That is also done for a customer that no group knows. */
+    /** Searches all databases for what the customer has outside the groups. That is also done for a customer that no group knows, and in a database without a group. */
     public Map<PartitionId, List<Remnant>> findRemnants(Map<PartitionId, ? extends AsyncPartitionStore> stores) {
         Map<PartitionId, List<Remnant>> found = new TreeMap<>();
+        stores.forEach((id, store) -> store.tables()
+                .map(TableCustomers::remnants)
+                .filter(search -> search.groups().isEmpty())
+                .ifPresent(search -> found.put(id, new ArrayList<>(search.tablesMentioning(scope.customerId())))));
         for (String group : rule.tableGroups().keySet()) {
             if (ItemId.violation(scope.customerId(), group).isEmpty()) {
                 ItemId item = new ItemId(scope.customerId(), group);

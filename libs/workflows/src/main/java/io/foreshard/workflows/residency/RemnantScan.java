@@ -35,10 +35,17 @@ public final class RemnantScan {
         this.maxListed = maxListed;
     }
 
-    /** Searches one database for the customers of those wanted groups that are installed there. */
+    /**
+     * Searches one database for the customers of those wanted groups that are installed there. Without any group, nothing says whose the rows of its tables
+     * are, so they count if all items of a customer are wanted.
+     */
     public void look(PartitionId partition, Region region, RemnantSearch search, Predicate<String> isWanted) {
         try {
-            for (String group : search.groups().stream().filter(isWanted).toList()) {
+            List<String> installed = search.groups();
+            if (installed.isEmpty() && isWanted.test(ItemId.WHOLE_CUSTOMER)) {
+                search.tablesWithRows().forEach(table -> unsearched.add(new Unsearched(partition, asUnkeyed(table))));
+            }
+            for (String group : installed.stream().filter(isWanted).toList()) {
                 search.forEachCustomer(group, (place, customer) -> {
                             if (ItemId.violation(customer, group).isEmpty()) {
                                 judge(new ItemId(customer, group), partition, region, place);
@@ -49,6 +56,10 @@ public final class RemnantScan {
         } catch (StoreException e) {
             unread.add(String.valueOf(e.getMessage()));
         }
+    }
+
+    private static Remnant asUnkeyed(Remnant table) {
+        return table.kind().isSeen() ? new Remnant(Remnant.Kind.UNKEYED, table.name()) : table;
     }
 
     private void judge(ItemId item, PartitionId partition, Region region, Remnant place) {
@@ -62,18 +73,9 @@ public final class RemnantScan {
         return List.copyOf(forbidden);
     }
 
-    /** The places that should have named their customers, and could not. */
+    /** The places that may have rows, and could not name their customers. */
     public List<Unsearched> unsearched() {
-        return unsearched.stream().filter(one -> !isUnkeyed(one)).distinct().toList();
-    }
-
-    /** The tables that no scan can judge, because they lack the key column. */
-    public List<Unsearched> unkeyed() {
-        return unsearched.stream().filter(RemnantScan::isUnkeyed).distinct().toList();
-    }
-
-    private static boolean isUnkeyed(Unsearched one) {
-        return one.place().kind() == Remnant.Kind.UNKEYED;
+        return unsearched.stream().distinct().toList();
     }
 
     /** Why a database was not searched, for each of them. */
