@@ -24,6 +24,8 @@
     <Logger name="org.apache.kafka" level="ERROR"/>
     <Logger name="io.etcd" level="ERROR"/>
     <Logger name="com.zaxxer.hikari" level="ERROR"/>
+    <!-- It warns whenever thousands of connections fill the queue of completions, although the kernel keeps them all. -->
+    <Logger name="io.netty.channel.uring.IoUringIoHandler" level="ERROR"/>
     <Root level="WARN"><AppenderRef ref="console"/></Root>
   </Loggers>
 </Configuration>

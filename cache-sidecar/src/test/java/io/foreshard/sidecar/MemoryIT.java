@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A sidecar with the heap that its launcher gives it in 512 MB refuses what does not fit, and goes on serving. */
+/** A sidecar with the heap of the local stack refuses what does not fit, and goes on serving. */
 class MemoryIT {
 
     private static final int VALUES = 300;
@@ -43,6 +43,7 @@ class MemoryIT {
             int taken = new Overloads(sidecar).connectionsUntilRefused();
             assertTrue(taken > 1500, taken + " connections");
             assertTrue(sidecar.hasLogged("give the sidecar more memory"));
+            assertTrue(sidecar.count("rejected_connections") > 0);
         }
     }
 

@@ -15,6 +15,7 @@ public final class ConnectionBudget {
     private final long stepBytes;
     private final LongConsumer limitCache;
     private long heldBytes;
+    private long refusals;
 
     /** @param limitCache gets the bytes that are left whenever they have changed by a step */
     public ConnectionBudget(long maxBytes, LongConsumer limitCache) {
@@ -28,6 +29,7 @@ public final class ConnectionBudget {
         long before = heldBytes;
         long after = before - fromBytes + toBytes;
         if (after > maxBytes) {
+            refusals++;
             return false;
         }
         heldBytes = after;
@@ -35,5 +37,10 @@ public final class ConnectionBudget {
             limitCache.accept(maxBytes - after / stepBytes * stepBytes);
         }
         return true;
+    }
+
+    /** Returns how often there was no room. */
+    public synchronized long refusals() {
+        return refusals;
     }
 }

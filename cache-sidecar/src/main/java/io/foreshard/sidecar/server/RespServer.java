@@ -13,6 +13,7 @@ import io.foreshard.sidecar.memory.ConnectionBudget;
 import io.foreshard.sidecar.resp.RequestLimits;
 import io.foreshard.sidecar.transport.EventLoops;
 import io.netty.bootstrap.ServerBootstrap;
+import io.netty.buffer.ByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
@@ -118,10 +119,10 @@ public final class RespServer implements AutoCloseable {
     }
 
     private void accept(Channel channel) {
-        if (connections.size() >= limits.connections()
-                || !new ConnectionCharge(budget, channel).resize(ConnectionCharge.PLAIN_BYTES)) {
-            rejected.incrementAndGet();
-            channel.writeAndFlush(Unpooled.wrappedBuffer(FULL)).addListener(ChannelFutureListener.CLOSE);
+        if (!admits(channel)) {
+            // A client of TLS would take the text for a fault of the protocol.
+            ByteBuf reason = tls == null ? Unpooled.wrappedBuffer(FULL) : Unpooled.EMPTY_BUFFER;
+            channel.writeAndFlush(reason).addListener(ChannelFutureListener.CLOSE);
             return;
         }
         connections.add(channel);
@@ -130,6 +131,14 @@ public final class RespServer implements AutoCloseable {
             tls.encrypt(channel, budget);
         }
         serve(channel);
+    }
+
+    private boolean admits(Channel channel) {
+        if (connections.size() >= limits.connections()) {
+            rejected.incrementAndGet();
+            return false;
+        }
+        return new ConnectionCharge(budget, channel).resize(ConnectionCharge.PLAIN_BYTES);
     }
 
     /** Answers on this channel. */
@@ -174,9 +183,9 @@ public final class RespServer implements AutoCloseable {
         return accepted.get();
     }
 
-    /** Connections refused, since there were too many. */
+    /** Connections refused, since there were too many for the limit or for the heap. */
     public long rejected() {
-        return rejected.get();
+        return rejected.get() + budget.refusals();
     }
 
     /** Connections at most. */
