@@ -18,6 +18,7 @@ import io.foreshard.core.store.Bytes;
 import io.foreshard.core.store.ItemValue;
 import io.foreshard.servers.Await;
 import io.foreshard.servers.BreakingRelay;
+import io.foreshard.servers.Programs;
 import io.foreshard.servers.RedisOptions;
 import io.foreshard.servers.RedisServer;
 import io.foreshard.servers.TemporaryFolder;
@@ -29,6 +30,8 @@ import io.foreshard.sidecar.items.RegionalCache.Found;
 import io.foreshard.sidecar.transport.EventLoops;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -193,14 +196,33 @@ class RedisRegionalCacheIT {
 
     /** In Danish, "aa" sorts after "ab". The last pair is beyond what the numbers of Lua tell apart. */
     @Test
-    void versions_are_compared_as_numbers() {
-        for (long version : List.of(0xaaL, 0xffff_ffffL, 1L << 60)) {
-            Key key = key("c:" + version);
-            fill(one, copy(key, 1, version), read(one, key).token());
-            invalidate(other, key, new ItemVersion(1, version), false);
-            assertEquals(version, version(read(other, key)));
-            invalidate(other, key, new ItemVersion(1, version + 1), false);
-            assertNull(read(other, key).copy());
+    void versions_are_compared_as_numbers() throws IOException {
+        Path locales = Files.createDirectories(folder.resolve("locales"));
+        String localedef = Programs.require("localedef", "libc-bin").toString();
+        Programs.Result compiled = Programs.run(List.of(
+                localedef,
+                "-i",
+                "da_DK",
+                "-f",
+                "ISO-8859-1",
+                locales.resolve("da_DK").toString()));
+        assertEquals(0, compiled.exitCode(), compiled.output());
+        RedisOptions options = RedisOptions.cache(8L << 20)
+                .with("databases", "4")
+                .withPassword("dansk")
+                .withEnvironment(Map.of("LOCPATH", locales.toString(), "LC_ALL", "da_DK"));
+        try (RedisServer danish = RedisServer.start(folder.resolve("danish"), options)) {
+            RedisRegionalCache cache = cache(danish, "dansk");
+            await("an answer", () -> read(cache, key("c:x")).token().length() > 0);
+            for (long version : List.of(0xaaL, 0xffff_ffffL, 1L << 60)) {
+                Key key = key("c:" + version);
+                fill(cache, copy(key, 1, version), read(cache, key).token());
+                invalidate(cache, key, new ItemVersion(1, version), false);
+                assertEquals(version, version(read(cache, key)));
+                invalidate(cache, key, new ItemVersion(1, version + 1), false);
+                assertNull(read(cache, key).copy());
+            }
+            cache.close();
         }
     }
 

@@ -64,6 +64,14 @@ class RefusedConnectionsTest {
         assertTrue(System.nanoTime() - start > Duration.ofSeconds(10).toNanos(), text);
     }
 
+    @Test
+    void aCheckDoesNotAskAboutRecordsWithoutAnItem() throws IOException {
+        String text = run("check", "accessLogs: {customer: user, item: page}");
+
+        assertTrue(text.contains("refuses connections"), text);
+        assertFalse(text.contains("withoutItem"), text);
+    }
+
     private String run(String command) throws IOException {
         return run(command, "");
     }

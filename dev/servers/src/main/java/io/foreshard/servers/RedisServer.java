@@ -51,7 +51,8 @@ public final class RedisServer extends Server {
         Path configuration = folder().resolve("redis.conf");
         Disk.write(configuration, lines);
         String program = Programs.require("redis-server", "redis-server").toString();
-        return ChildProcess.Spec.of(name(), List.of(program, configuration.toString()), folder(), log());
+        return ChildProcess.Spec.of(name(), List.of(program, configuration.toString()), folder(), log())
+                .withEnvironment(options.environment());
     }
 
     @Override
