@@ -34,7 +34,8 @@ record StackConfiguration(StackPlan plan, ConfigurationDocument document) {
         writer.topology();
         writer.controlPlane();
         plan.regions.forEach(writer::region);
-        if (plan.options.release.hasBoundedKeys() && !plan.options.settings.containsKey("sidecar.defaultMode")) {
+        if (plan.options.release.hasBoundedKeys()
+                && !"strict".equalsIgnoreCase(plan.options.settings.get("sidecar.defaultMode"))) {
             writer.document.set("sidecar.boundedKeys", List.of("*:profile"));
         }
         writer.timeScale(plan.options.timeScale);

@@ -32,7 +32,7 @@ public record SidecarSettings(
         @Setting(
                 key = "defaultMode",
                 text =
-                        "Starts every connection as if it had sent READWRITE (strict) or READONLY (bounded); without it, sidecar.boundedKeys decides")
+                        "Starts every connection as if it had sent READWRITE (strict) or READONLY (bounded); without it, sidecar.boundedKeys decides, beside which strict is refused")
         @Nullable
         Mode modeOrNull,
 

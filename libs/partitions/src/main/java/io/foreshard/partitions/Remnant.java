@@ -24,6 +24,9 @@ public record Remnant(Kind kind, String name) {
                 "the id occurs in this table, and no key column says whose its rows are; delete the rows that are the customer's"),
         /** A table lacks the key column, or there is no group to name one. It may have rows, so a search for all customers cannot say whose they are. */
         UNKEYED("no key column says whose its rows are"),
+        /** A shared table has rows, and is not declared as free of personal data. */
+        SHARED(
+                "this shared table may hold personal data; delete such rows with foreshard tables change, or else run COMMENT ON TABLE … IS 'no personal data'"),
         /** The owner of the group's tables may not read a table. */
         UNREADABLE("the owner of the group's tables may not read it; grant that role SELECT"),
         /** In a database without a group, rights or row-level security hide rows of a table from the partition's role. */

@@ -141,6 +141,10 @@ final class ViolationsCommand extends DeploymentCommand {
             List<AsyncPartitionStore> stores,
             Function<ItemId, Optional<OperatorPolicy>> policyOf) {
         RemnantScan scan = new RemnantScan(policyOf, MAX_LISTED);
+        Glob asked = new Glob(
+                name.isEmpty()
+                        ? "*"
+                        : PoliciesInForce.toPolicy(content.require(name)).itemPattern());
         for (AsyncPartitionStore store : stores) {
             Region region = deployment
                     .configuration()
@@ -152,8 +156,11 @@ final class ViolationsCommand extends DeploymentCommand {
                     .toList();
             store.tables()
                     .filter(tables -> !forbidding.isEmpty())
-                    .ifPresent(tables ->
-                            scan.look(store.id(), region, tables.remnants(), group -> concern(forbidding, group)));
+                    .ifPresent(tables -> scan.look(
+                            store.id(),
+                            region,
+                            tables.remnants(),
+                            group -> concern(forbidding, group) && asked.matches(group)));
         }
         return scan;
     }

@@ -118,6 +118,16 @@ abstract class OwnerCommand extends DeploymentCommand {
         return findings.keySet().stream().noneMatch(Finding::blocks);
     }
 
+    /** Prints findings that concern all partitions, and returns whether there are none. */
+    boolean report(List<Finding> findings) {
+        for (Finding finding : findings) {
+            out().printf(
+                            "%-8s%s%n        %s%n",
+                            finding.severity(), VisibleText.of(finding.problem()), finding.remedy());
+        }
+        return findings.isEmpty();
+    }
+
     static TableGroupConfiguration group(ForeshardConfiguration configuration, String name) {
         TableGroupConfiguration group = configuration.tables().get(name);
         if (group == null) {

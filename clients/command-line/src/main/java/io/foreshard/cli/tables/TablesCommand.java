@@ -17,6 +17,7 @@ import io.foreshard.partitions.BusyRetry;
 import io.foreshard.partitions.PartitionOptions;
 import io.foreshard.partitions.tables.Leftover;
 import io.foreshard.partitions.tables.SequenceWarnings;
+import io.foreshard.partitions.tables.SharedCopies;
 import io.foreshard.partitions.tables.TableGroupInstallation;
 import io.foreshard.runtime.Backoff;
 import io.foreshard.runtime.VisibleText;
@@ -42,6 +43,7 @@ import picocli.CommandLine.Option;
             SequencesCommand.class,
             SignUpCommand.class,
             VerifyCommand.class,
+            SharedChangeCommand.class,
             TablesCommand.Remove.class
         })
 public final class TablesCommand extends CommandGroup {
@@ -76,7 +78,9 @@ public final class TablesCommand extends CommandGroup {
                     }
                 });
                 if (anywhere && clear.get()) {
-                    clear.set(compare(partitions) && checkSequences(partitions));
+                    clear.set(compare(partitions)
+                            && checkSequences(partitions)
+                            && report(SharedCopies.check(partitions)));
                 }
             });
             return clear.get() ? 0 : 1;
@@ -126,7 +130,7 @@ public final class TablesCommand extends CommandGroup {
                     "Adds triggers to the tables that refuse writes for customers who are elsewhere, or updates them.",
             exitCodeListHeading = "%nExit codes:%n",
             exitCodeList = {
-                "0:Installed in all partitions, perhaps with warnings. With --dry-run nothing was checked.",
+                "0:Installed in all partitions, perhaps with warnings or with shared rows that differ. With --dry-run nothing was checked.",
                 "1:Something BLOCKS and nothing was changed, or an error, after which you run it again.",
                 "2:Wrong use."
             })
@@ -197,6 +201,7 @@ public final class TablesCommand extends CommandGroup {
             });
             if (!dryRun) {
                 notePolicies();
+                withPartitions(partitions -> report(SharedCopies.mark(partitions)));
             }
         }
 

@@ -32,9 +32,11 @@ import org.slf4j.LoggerFactory;
 final class GroupCustomers implements TableCustomers {
 
     private static final Logger LOG = LoggerFactory.getLogger(GroupCustomers.class);
+
+    /** The empty array of a partition that no policy forbids tells its moves that other partitions may be forbidden. */
     private static final String RESTRICT = """
             UPDATE foreshard_tables.table_group g SET patterns = n.patterns, forbids = n.forbids
-            FROM (SELECT nullif(?::text[], '{}'), nullif(?::boolean[], '{}')) n (patterns, forbids)
+            FROM (SELECT nullif(?::text[], '{}'), CASE WHEN ? THEN ?::boolean[] END) n (patterns, forbids)
             WHERE g.name = ? AND (g.patterns, g.forbids) IS DISTINCT FROM (n.patterns, n.forbids)
             """;
 
@@ -123,7 +125,8 @@ final class GroupCustomers implements TableCustomers {
             String[] patterns =
                     effective.stream().map(rule -> rule.customers().toLike()).toArray(String[]::new);
             Boolean[] forbids = effective.stream().map(Rule::forbidden).toArray(Boolean[]::new);
-            writeNeverLate(connection -> Statements.call(connection, RESTRICT, patterns, forbids, group));
+            writeNeverLate(
+                    connection -> Statements.call(connection, RESTRICT, patterns, !rules.isEmpty(), forbids, group));
         } else if (!effective.isEmpty()) {
             throw outdated(group);
         }

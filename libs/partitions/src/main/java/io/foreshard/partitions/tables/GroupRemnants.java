@@ -29,16 +29,19 @@ record GroupRemnants(PostgresPool pool) implements RemnantSearch {
     private static final String REMAINING = "SELECT kind, name FROM foreshard_tables.remaining_rows(?) ORDER BY 2, 1";
     private static final String CUSTOMERS = "SELECT kind, customer FROM foreshard_tables.remnant_customers(?, ?)";
 
+    /** Each place comes with the reason why it cannot be searched, or else with ROWS. */
     private static final String APPLICATION_TABLES = """
-            SELECT format('%s.%I', c.relnamespace::regnamespace, c.relname),
-                has_schema_privilege(c.relnamespace, 'USAGE') AND has_any_column_privilege(c.oid, 'SELECT') AND NOT row_security_active(c.oid)
+            SELECT CASE WHEN c.relkind = 'f' THEN 'UNSEARCHABLE'
+                WHEN has_schema_privilege(c.relnamespace, 'USAGE') AND has_table_privilege(c.oid, 'SELECT') AND NOT row_security_active(c.oid) THEN 'ROWS'
+                ELSE 'CLOSED' END, format('%s.%I', c.relnamespace::regnamespace, c.relname)
             FROM pg_class c
-            WHERE c.relkind IN ('r', 'p', 'm') AND c.relispopulated AND NOT c.relispartition
+            WHERE c.relkind IN ('r', 'p', 'm', 'f') AND c.relispopulated AND NOT c.relispartition
                 AND c.relnamespace::regnamespace::text !~ '^(pg_|information_schema$|foreshard_tables$)'
                 AND c.relnamespace::regnamespace::text || '.' || c.relname
                     !~ '^foreshard[.](schema_version|partition|item|operation|change_log|change_log_floor|customer_owner)$'
                 AND NOT EXISTS (SELECT FROM pg_depend WHERE classid = 'pg_class'::regclass AND objid = c.oid AND deptype = 'e')
-            ORDER BY 1""";
+            UNION ALL SELECT 'UNKEYED', 'pg_largeobject' WHERE EXISTS (SELECT FROM pg_largeobject_metadata)
+            ORDER BY 2""";
 
     @Override
     public List<String> groups() {
@@ -121,12 +124,12 @@ record GroupRemnants(PostgresPool pool) implements RemnantSearch {
         String about(Connection connection, String table) throws SQLException;
     }
 
-    /** Returns the tables that are closed to this role, and with this kind those for which the answer is true. */
+    /** Returns the places that cannot be searched, and with this kind those for which the answer is true. */
     private List<Remnant> searchTables(Remnant.Kind kind, Question question) {
         return pool.inLongTransaction(connection -> {
             List<Remnant> found = new ArrayList<>();
-            for (Remnant table : Statements.list(connection, APPLICATION_TABLES, GroupRemnants::candidate)) {
-                if (table.kind() == Remnant.Kind.CLOSED) {
+            for (Remnant table : Statements.list(connection, APPLICATION_TABLES, GroupRemnants::remnant)) {
+                if (table.kind() != Remnant.Kind.ROWS) {
                     found.add(table);
                 } else if (Statements.one(
                         connection, question.about(connection, table.name()), row -> row.getBoolean(1))) {
@@ -135,10 +138,6 @@ record GroupRemnants(PostgresPool pool) implements RemnantSearch {
             }
             return found;
         });
-    }
-
-    private static Remnant candidate(ResultSet row) throws SQLException {
-        return new Remnant(row.getBoolean(2) ? Remnant.Kind.ROWS : Remnant.Kind.CLOSED, row.getString(1));
     }
 
     private static List<Remnant> search(Connection connection, String group, @Nullable String customer)

@@ -22,7 +22,7 @@ final class InstallationSteps {
     private static final VersionedSql.Schema SCHEMA = new VersionedSql.Schema("foreshard_tables", "table_group", 0);
 
     private static final List<String> CREATIONS = steps(1, 4);
-    private static final List<String> CONVERSIONS = steps(5, 6);
+    private static final List<String> CONVERSIONS = steps(5, 7);
 
     static final VersionedSql SQL = withSteps(CREATIONS, CONVERSIONS);
 
@@ -74,6 +74,9 @@ final class InstallationSteps {
             SELECT oid, oid::regclass AS name, relowner, relacl FROM pg_class
             WHERE relnamespace = to_regnamespace('foreshard_tables') AND relname IN ('old_row', 'old_batch', 'staged', 'touched')""";
 
+    private static final String MARKS =
+            "SELECT oid, oid::regclass AS name, relowner, relacl FROM pg_class WHERE oid = to_regclass('foreshard_tables.copied_row')";
+
     private static final String FUNCTIONS_WITH_OWNER_RIGHTS = """
             SELECT oid, 'ROUTINE ' || oid::regprocedure::text, proowner, proacl FROM pg_proc
             WHERE pronamespace = to_regnamespace('foreshard_tables') AND prosecdef""";
@@ -87,7 +90,7 @@ final class InstallationSteps {
 
     static String secondTransaction() {
         VersionedSql conversions = withSteps(Collections.nCopies(CREATIONS.size(), NOT_CREATED), CONVERSIONS);
-        return conversions.stepsScript()
+        return WITHOUT_DEFAULT_PRIVILEGES.formatted(MARKS, conversions.stepsScript())
                 + POSTPONED
                 + WITHOUT_DEFAULT_PRIVILEGES.formatted(FUNCTIONS_WITH_OWNER_RIGHTS, SQL.functionsScript());
     }

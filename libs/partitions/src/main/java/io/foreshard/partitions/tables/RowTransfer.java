@@ -45,6 +45,9 @@ final class RowTransfer {
 
     private static final String SHARE_COPIES_LOCK = "SELECT pg_advisory_xact_lock_shared(" + COPIES_LOCK + ")";
 
+    private static final String POSTPONE_MARKS =
+            "SELECT foreshard_tables.postpone_marks(?, foreshard_tables.unmarked(?, foreshard_tables.all_rows(?, ?)))";
+
     private final String group;
     private final String customer;
     private final long log;
@@ -125,7 +128,7 @@ final class RowTransfer {
             }
             counts.forEach((table, rows) -> target.call("SELECT foreshard_tables.analyze_copied(?, ?)", table, rows));
         }
-        source.call("COMMIT");
+        source.call(POSTPONE_MARKS + "; COMMIT", log, group, group, customer);
         target.call("SET CONSTRAINTS ALL IMMEDIATE");
     }
 

@@ -228,6 +228,10 @@ public final class TableGroupInstallation implements AutoCloseable {
         return read(connection -> SequenceQueries.read(connection, options.id(), settings(connection)));
     }
 
+    SharedSession sharedSession() {
+        return new SharedSession(options, pool.bulkConnection(), group.name());
+    }
+
     <T> T read(PostgresPool.Work<T> work) {
         return pool.read(work);
     }

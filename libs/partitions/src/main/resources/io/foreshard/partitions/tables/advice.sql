@@ -22,24 +22,24 @@ WITH member AS (
             THEN a.atttypid = 'uuid'::regtype OR a.attidentity <> '' OR pg_get_serial_sequence(t.id::text, a.attname) IS NOT NULL END)
         AND coalesce(obj_description(i.indexrelid, 'pg_class'), '') !~* 'unique across regions'
 ), aside AS (
-    SELECT oid, relname, relowner, relrowsecurity, relacl, relkind FROM pg_class
+    SELECT oid, relname, relowner, relrowsecurity, relkind FROM pg_class
     WHERE relnamespace = to_regnamespace('foreshard_tables') AND relname IN ('old_row', 'old_batch', 'unpacked_row')
 ), reader (name) AS (
-    -- The owner, the partition's role and their members can read all rows anyway.
+    -- The view, and a table with row-level security, decide for themselves. The installation gives the partition's role its rights.
     SELECT CASE WHEN has_any_column_privilege('public', t.oid, 'SELECT') THEN 'PUBLIC' ELSE r.oid::regrole::text END COLLATE "C"
     FROM aside t JOIN pg_roles r ON r.rolname !~ '^pg_' AND has_any_column_privilege(r.oid, t.oid, 'SELECT')
-    WHERE NOT pg_has_role(r.oid, t.relowner, 'USAGE') AND NOT EXISTS (SELECT FROM pg_roles m WHERE m.rolname = $1 ->> 'mover' AND pg_has_role(r.oid, m.oid, 'USAGE'))
-        AND (NOT t.relrowsecurity OR r.rolbypassrls OR EXISTS (
-            SELECT FROM pg_policy p, unnest(p.polroles) named WHERE p.polrelid = t.oid AND (named = 0 OR pg_has_role(r.oid, named, 'USAGE'))))
-        AND (r.rolbypassrls OR NOT EXISTS (
-            SELECT FROM pg_policy p JOIN aside b ON b.oid = p.polrelid WHERE p.polname = 'by_grant_only' AND (b.oid = t.oid OR t.relkind = 'v')
-                AND pg_has_role(r.oid, to_regrole('pg_read_all_data'), 'USAGE')
-                AND NOT EXISTS (SELECT FROM aside g, aclexplode(g.relacl) a WHERE g.relname = 'old_batch' AND pg_has_role(r.oid, nullif(a.grantee, 0), 'USAGE'))))
+    WHERE t.relkind = 'r' AND t.relname <> 'old_row' AND (NOT t.relrowsecurity OR r.rolbypassrls) AND NOT pg_has_role(r.oid, t.relowner, 'USAGE')
+        AND NOT EXISTS (SELECT FROM pg_roles m WHERE m.rolname = $1 ->> 'mover' AND pg_has_role(r.oid, m.oid, 'USAGE'))
+        AND EXISTS (SELECT FROM member m WHERE NOT has_table_privilege(r.oid, m.id, 'SELECT'))
     GROUP BY 1
+), look_up AS (
+    SELECT l.key AS name, v.ignores_case, a.attrelid, a.attnum, a.attname
+    FROM jsonb_each($1 -> 'look_ups') l CROSS JOIN jsonb_to_record(l.value) AS v ("table" text, "column" name, ignores_case boolean)
+    LEFT JOIN pg_attribute a ON a.attrelid = to_regclass(v."table") AND a.attname = v."column"
 ), finding (severity, problem, remedy) AS (
     SELECT 'BLOCKS', format('table %s belongs to %s, and %s is no member of that role', id, relowner::regrole, current_user),
         format('run this with --user %s', relowner::regrole)
-    FROM member WHERE NOT pg_has_role(relowner, 'USAGE')
+    FROM (SELECT id, relowner FROM member UNION SELECT id, relowner FROM shared JOIN pg_class c ON c.oid = id) t WHERE NOT pg_has_role(relowner, 'USAGE')
 UNION ALL
     SELECT 'WARNING', format('rows of %s without %s belong to no customer and stay; a customer whose rows they reference cannot move', k.id, a.attname),
         format('ALTER TABLE %s ALTER COLUMN %I SET NOT NULL;', k.id, a.attname)
@@ -70,13 +70,18 @@ UNION ALL
         format('CREATE TABLE … PARTITION OF %s DEFAULT;', m.id)
     FROM member m JOIN pg_partitioned_table p ON p.partrelid = m.id WHERE p.partstrat = 'l' AND p.partattrs[0] = m.key_number AND p.partdefid = 0
     UNION ALL
-    SELECT 'BLOCKS', format(CASE WHEN a.attnum IS NULL THEN 'the look-up %s names no column' ELSE 'the look-up %s has no index, so each value would read the whole table' END, l.key),
+    SELECT 'BLOCKS', format(CASE WHEN a.attnum IS NULL THEN 'the look-up %s names no column' ELSE 'the look-up %s has no index, so each value would read the whole table' END, a.name),
         CASE WHEN a.attnum IS NULL THEN 'correct lookUps: in foreshard.yaml'
             ELSE format('CREATE INDEX CONCURRENTLY ON %s (%s);', a.attrelid::regclass, format(CASE WHEN ignores_case THEN 'lower(%I)' ELSE '%I' END, a.attname)) END
-    FROM jsonb_each($1 -> 'look_ups') l CROSS JOIN jsonb_to_record(l.value) AS v ("table" text, "column" name, ignores_case boolean)
-    LEFT JOIN pg_attribute a ON a.attrelid = to_regclass(v."table") AND a.attname = v."column"
+    FROM look_up a
     WHERE NOT EXISTS (SELECT FROM pg_index i WHERE i.indrelid = a.attrelid AND i.indisvalid AND i.indpred IS NULL AND CASE WHEN ignores_case
         THEN replace(pg_get_indexdef(i.indexrelid, 1, true), '::text', '') = format('lower(%I)', a.attname) ELSE i.indkey[0] = a.attnum END)
+UNION ALL
+    SELECT 'BLOCKS', format('each partition enforces the unique index %s by itself, so two regions can give out the same value, which the look-up %s then finds nowhere',
+            r.id, l.name),
+        format('make sure that they do not, for example by that look-up before each registration, then: COMMENT ON INDEX %s IS ''unique across regions'';', r.id)
+    FROM regional r JOIN pg_index i ON i.indexrelid = r.id JOIN look_up l ON l.attrelid = r.of_table
+    WHERE i.indnkeyatts = 1 AND (i.indkey[0] = l.attnum OR replace(pg_get_indexdef(r.id, 1, true), '::text', '') = format('lower(%I)', l.attname))
 UNION ALL
     SELECT 'WARNING', format('these primary keys hold neither the customer nor a uuid or a number of a sequence, and a customer cannot move to where its '
         'id is taken: %s', string_agg(id::text, ', ' ORDER BY id::text COLLATE "C")),
@@ -126,9 +131,8 @@ UNION ALL
     JOIN pg_class v ON v.oid = r.ev_class AND v.relnamespace <> t.relnamespace
     WHERE t.relname = 'unpacked_row' AND t.relnamespace = to_regnamespace('foreshard_tables')
 UNION ALL
-    SELECT 'WARNING', 'these roles can read the rows that are set aside, without your tables'' rights and row-level security: ' || names,
-        format('unless they should, end any membership in pg_read_all_data, and run: REVOKE ALL ON %s FROM %s CASCADE;',
-            (SELECT string_agg(oid::regclass::text, ', ' ORDER BY relname) FROM aside), names)
+    SELECT 'BLOCKS', 'these roles can read the rows that are set aside, and not all tables of the group: ' || names,
+        format('REVOKE ALL ON %s FROM %s CASCADE;', (SELECT string_agg(oid::regclass::text, ', ' ORDER BY relname) FROM aside WHERE relname <> 'old_row'), names)
     FROM (SELECT string_agg(name, ', ' ORDER BY name) COLLATE "default" FROM reader) r (names) WHERE names IS NOT NULL
 UNION ALL
     SELECT 'WARNING', 'foreshard_tables.old_row has row-level security, and the installation replaces it with a view that has neither its policies nor its grants',

@@ -1,6 +1,6 @@
 -- The fence of table groups in one database. A member of the role that owns the tables runs this, and may run it again at any time.
 -- Errors: FS001 the customer's home is elsewhere, and the detail names it; FS002 the customer is being migrated or has just arrived, so the caller tries
--- again in a new transaction; FS003 TRUNCATE is refused; FS006 a move or a deletion is not safe.
+-- again in a new transaction; FS003 TRUNCATE is refused; FS006 a move or a deletion is not safe; FS007 other partitions have this shared row too.
 
 -- All customers share 1,024 locks, so that a statement about many of them does not fill the lock table.
 CREATE OR REPLACE FUNCTION foreshard_tables.slot(p_customer text) RETURNS integer LANGUAGE sql IMMUTABLE AS $$

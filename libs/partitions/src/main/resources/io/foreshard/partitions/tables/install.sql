@@ -5,7 +5,8 @@
 CREATE OR REPLACE FUNCTION foreshard_tables.lock_tables(p_group text, p_more regclass[]) RETURNS void LANGUAGE plpgsql SET lock_timeout = '100ms' AS $$
 DECLARE
     v_tables regclass[] := array_remove(ARRAY(
-        SELECT to_regclass(name) FROM foreshard_tables.member WHERE table_group = p_group UNION SELECT unnest(p_more)), NULL);
+        SELECT to_regclass(name) FROM foreshard_tables.member WHERE table_group = p_group
+        UNION SELECT to_regclass(unnest(foreshard_tables.shared_tables(p_group))) UNION SELECT unnest(p_more)), NULL);
     v_table regclass;
     v_deadline timestamptz := clock_timestamp() + interval '3s';
 BEGIN
@@ -35,7 +36,7 @@ DECLARE
 BEGIN
     PERFORM foreshard_tables.lock_tables(p_group, '{}');
     FOR v_guard IN SELECT p.oid FROM pg_proc p
-        WHERE p.pronamespace = 'foreshard_tables'::regnamespace AND p.proname ~ format('^guard_%s_([0-9]+(_log|_parent)?|truncate)$', p_group)
+        WHERE p.pronamespace = 'foreshard_tables'::regnamespace AND p.proname ~ format('^guard_%s_([0-9]+(_log|_parent)?|truncate|shared)$', p_group)
     LOOP
         EXECUTE format('DROP FUNCTION %s CASCADE', v_guard); -- with its triggers
     END LOOP;
@@ -52,14 +53,14 @@ DECLARE
     v_function record;
 BEGIN
     FOR v_function IN SELECT oid::regprocedure AS id, NOT prosecdef OR proname IN ('enter', 'is_home', 'hold', 'release_hold', 'holds_of') AS is_open FROM pg_proc
-        WHERE pronamespace = 'foreshard_tables'::regnamespace AND proname !~ '^guard_.+_([0-9]+(_parent)?|truncate)$'
+        WHERE pronamespace = 'foreshard_tables'::regnamespace AND proname !~ '^guard_.+_([0-9]+(_parent)?|truncate|shared)$'
     LOOP
         EXECUTE format(CASE WHEN v_function.is_open THEN 'GRANT EXECUTE ON FUNCTION %s TO PUBLIC'
             ELSE 'REVOKE ALL ON FUNCTION %1$s FROM PUBLIC; GRANT EXECUTE ON FUNCTION %1$s TO %2$I' END, v_function.id, p_mover);
     END LOOP;
     EXECUTE format('GRANT SELECT, UPDATE ON foreshard_tables.table_group TO %1$I; GRANT SELECT ON foreshard_tables.member, foreshard_tables.away TO %1$I;'
-        ' GRANT SELECT, INSERT, UPDATE, DELETE ON foreshard_tables.owner TO %1$I; GRANT SELECT, DELETE ON foreshard_tables.touched TO %1$I;'
-        ' GRANT SELECT, INSERT, DELETE ON foreshard_tables.staged, foreshard_tables.old_row, foreshard_tables.old_batch, foreshard_tables.unpacked_row TO %1$I;'
+        ' GRANT SELECT, INSERT, UPDATE, DELETE ON foreshard_tables.owner TO %1$I; GRANT SELECT, INSERT ON foreshard_tables.copied_row TO %1$I;'
+        ' GRANT SELECT, INSERT, DELETE ON foreshard_tables.touched, foreshard_tables.staged, foreshard_tables.old_row, foreshard_tables.old_batch, foreshard_tables.unpacked_row TO %1$I;'
         ' GRANT SELECT, INSERT, UPDATE, DELETE ON foreshard_tables.old_copy TO %1$I; GRANT SELECT ON foreshard_tables.group_options, foreshard_tables.policy_rule TO %1$I', p_mover);
 END
 $$;
@@ -91,7 +92,8 @@ BEGIN
     ON CONFLICT (table_group) DO UPDATE SET options = o.options || excluded.options;
     -- setAside may just have been switched on.
     PERFORM foreshard_tables.note_departure(p_group, customer) FROM foreshard_tables.owner WHERE table_group = p_group AND role = 'RELEASED' AND copied IS NOT NULL;
-    PERFORM foreshard_tables.lock_tables(p_group, ARRAY(SELECT name::regclass FROM jsonb_to_recordset(p_settings -> 'tables') AS t (name text)));
+    PERFORM foreshard_tables.lock_tables(p_group, ARRAY(SELECT name::regclass FROM jsonb_to_recordset(p_settings -> 'tables') AS t (name text)
+        UNION SELECT to_regclass(value) FROM jsonb_array_elements_text(p_settings -> 'shared')));
     -- Manifests follow a table that was renamed: its trigger function still has the position that it had.
     FOR v_renamed IN
         SELECT m.name AS before, foreshard_tables.qualified(t.tgrelid::regclass::text) AS after
@@ -120,7 +122,8 @@ BEGIN
     ON CONFLICT (name) DO UPDATE SET partition = excluded.partition, key_type = excluded.key_type, home = excluded.home, key = excluded.key,
         stay = excluded.stay, shared = excluded.shared;
     PERFORM foreshard_tables.guard_rows(m) FROM foreshard_tables.member m WHERE m.table_group = p_group;
-    PERFORM foreshard_tables.guard_truncate(p_group), foreshard_tables.grant_rights(p_settings ->> 'mover');
+    PERFORM foreshard_tables.guard_truncate(p_group), foreshard_tables.guard_shared(p_group), foreshard_tables.protect_aside();
+    PERFORM foreshard_tables.grant_rights(p_settings ->> 'mover');
     FOR v_grant IN SELECT remedy FROM foreshard_tables.obstacles(p_settings) WHERE effect = 'GRANT' LOOP
         EXECUTE v_grant;
     END LOOP;
@@ -148,7 +151,7 @@ CREATE OR REPLACE FUNCTION foreshard_tables.installation_fault(p_group text, p_s
     ), (
         SELECT 'ignore:, lookUps:, setAside: or the patterns of stay: have changed since the installation' FROM foreshard_tables.group_options
         WHERE table_group = p_group AND options <> options || foreshard_tables.configured_options(p_settings)
-    ), (SELECT min(problem) FROM foreshard_tables.obstacles(p_settings) WHERE effect = 'GRANT'))
+    ), (SELECT min(problem) FROM foreshard_tables.obstacles(p_settings) WHERE effect = 'GRANT'), foreshard_tables.departure_fault(p_group))
 $$;
 
 -- The tables that hold the customer, each with an expression for it in the row t that an index can serve, and the type of that expression.

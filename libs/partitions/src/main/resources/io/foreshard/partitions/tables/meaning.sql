@@ -47,8 +47,29 @@ BEGIN
 END
 $$;
 
+-- Says which tool for schema migrations holds its lock; the result is null if none does. A backfill that commits in batches shows in no history until its end.
+-- Flyway adds a 32-bit hash to its number, and Rails and sqlx multiply theirs by one. Liquibase and Knex lock by a row.
+CREATE OR REPLACE FUNCTION foreshard_tables.running_migration() RETURNS text LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+DECLARE
+    v_tool text := (SELECT min(CASE WHEN key BETWEEN 77431708279161 - 2147483648 AND 77431708279161 + 2147483647 THEN 'Flyway'
+            WHEN key > 0 AND key % 2053462845 = 0 THEN 'Rails' WHEN key > 0 AND key % 1026731422 = 0 THEN 'sqlx' WHEN key = 72707369 THEN 'Prisma'
+            WHEN key = 7241865325823964 THEN 'node-pg-migrate' END || ' in process ' || pid::text)
+        FROM pg_locks, LATERAL (SELECT classid::bigint << 32 | objid::bigint) k (key)
+        WHERE locktype = 'advisory' AND objsubid = 1 AND granted AND database = (SELECT oid FROM pg_database WHERE datname = current_database()));
+    v_table record;
+BEGIN
+    FOR v_table IN SELECT c.oid::regclass AS id, a.attname FROM pg_class c JOIN pg_attribute a ON a.attrelid = c.oid AND a.attname IN ('locked', 'is_locked')
+        WHERE c.relname IN ('databasechangeloglock', 'knex_migrations_lock') AND has_schema_privilege(c.relnamespace, 'USAGE') AND has_table_privilege(c.oid, 'SELECT')
+    LOOP
+        EXIT WHEN v_tool IS NOT NULL;
+        EXECUTE format('SELECT %L FROM %s WHERE concat(%I) IN (''t'', ''1'')', 'the tool of table ' || v_table.id::text, v_table.id, v_table.attname) INTO v_tool;
+    END LOOP;
+    RETURN v_tool || ' holds its lock for a schema migration, which could miss the customer or meet it twice; try the move again when that has ended';
+END
+$$;
+
 -- The last look before rows become visible at the target. A migration that has run since begin_arrival() has not seen them, and neither will one that is
--- running. The latter shows only as a transaction that has written the rows of many customers.
+-- running. A tool without a lock shows only as a transaction that has written the rows of many customers.
 CREATE OR REPLACE FUNCTION foreshard_tables.require_no_migration(p_group text) RETURNS void LANGUAGE plpgsql AS $$
 DECLARE
     v_before text[] := nullif(current_setting('foreshard.history', true), '');
@@ -57,6 +78,7 @@ BEGIN
         PERFORM foreshard_tables.refuse(format('process %s is changing the rows of many customers, as a schema migration does; try the move again', pid))
         FROM pg_locks WHERE locktype = 'advisory' AND classid = 1179861074 AND database = (SELECT oid FROM pg_database WHERE datname = current_database())
         GROUP BY pid HAVING count(*) >= 8;
+        PERFORM foreshard_tables.refuse(foreshard_tables.running_migration());
     END IF;
     PERFORM foreshard_tables.refuse('a schema migration has run at the target while the customer was copied; try the move again')
     WHERE v_before <> foreshard_tables.history(p_group);

@@ -238,6 +238,9 @@ UNION ALL
         SELECT 'has no primary key, so a move cannot tell which rows are missing', 'give it one, or '
         WHERE s.id IS NOT NULL AND NOT EXISTS (SELECT FROM pg_index WHERE indrelid = s.id AND indisprimary)
         UNION ALL
+        SELECT 'has a generated column in its primary key', 'let the application write that column, or '
+        WHERE EXISTS (SELECT FROM pg_index i JOIN pg_attribute a ON a.attrelid = s.id AND a.attnum = ANY (i.indkey) WHERE i.indrelid = s.id AND i.indisprimary AND a.attgenerated <> '')
+        UNION ALL
         SELECT 'has a deferrable unique or exclusion constraint', 'make that NOT DEFERRABLE, or '
         WHERE EXISTS (SELECT FROM receiving r JOIN pg_index i ON i.indrelid = r.id WHERE r.root = s.id AND NOT i.indimmediate)
         UNION ALL
@@ -332,5 +335,14 @@ UNION ALL
     FROM part p JOIN pg_class c ON c.oid = p.id
     WHERE c.relkind = 'r' AND c.relreplident <> 'f' AND pg_get_replica_identity_index(p.id) IS NULL AND EXISTS (
         SELECT FROM pg_publication b, pg_get_publication_tables(b.pubname::text) t WHERE b.pubdelete AND t.relid IN (p.id, p.root))
+UNION ALL
+    SELECT 'MOVES', NULL, format('the publication %I passes a move on as insertions and deletions%s', b.pubname,
+            CASE WHEN t.has_aside THEN ', and exports the rows that are set aside with all their columns' END),
+        format('let its consumers skip the transactions of moves and the schema foreshard_tables, unless they are to mirror this database; then, as its owner: '
+            'COMMENT ON PUBLICATION %I IS ''prepared for moves'';', b.pubname)
+    FROM pg_publication b, LATERAL (
+        SELECT bool_or(relid IN (SELECT id FROM part)), b.puballtables OR bool_or(c.relnamespace = to_regnamespace('foreshard_tables'))
+        FROM pg_get_publication_tables(b.pubname::text) JOIN pg_class c ON c.oid = relid) t (has_members, has_aside)
+    WHERE coalesce(obj_description(b.oid, 'pg_publication'), '') !~* 'prepared for moves' AND (t.has_members OR t.has_aside)
 )
 SELECT DISTINCT effect, subject::oid AS subject, problem COLLATE "default", remedy COLLATE "default" FROM finding ORDER BY 3, 4

@@ -75,6 +75,14 @@ BEGIN
 END
 $$;
 
+-- The same for what protects the rows that a move leaves behind. It stops moves, and no deletion.
+CREATE OR REPLACE FUNCTION foreshard_tables.departure_fault(p_group text) RETURNS text LANGUAGE plpgsql STABLE AS $$
+BEGIN
+    RETURN coalesce(foreshard_tables.shared_fault(p_group),
+        (SELECT 'a table has got row-level security, which the rows that are set aside still lack' FROM foreshard_tables.open_aside() LIMIT 1));
+END
+$$;
+
 -- The parameter of obstacles() for an installed group and the current user.
 CREATE OR REPLACE FUNCTION foreshard_tables.installed(p_group text) RETURNS jsonb LANGUAGE plpgsql AS $$
 DECLARE
@@ -113,6 +121,9 @@ BEGIN
     PERFORM foreshard_tables.refuse(coalesce(
         v_obstacles[1] || coalesce(' (foreshard tables check shows ' || nullif(cardinality(v_obstacles) - 1, 0)::text || ' more)', ''),
         foreshard_tables.fence_fault(p_group) || '; run foreshard tables install', v_unlocked));
+    IF NOT p_deletes AND NOT p_is_empty THEN
+        PERFORM foreshard_tables.refuse(coalesce(foreshard_tables.departure_fault(p_group) || '; run foreshard tables install', foreshard_tables.running_migration()));
+    END IF;
     PERFORM foreshard_tables.fix_settings();
     RETURN v_others;
 END
@@ -275,7 +286,8 @@ $$;
 -- What the target of a move has to match, for the selected rows at the source. STABLE: all of it is from the caller's snapshot.
 CREATE OR REPLACE FUNCTION foreshard_tables.evidence(p_group text, p_customer text, p_selection jsonb) RETURNS jsonb LANGUAGE plpgsql STABLE AS $$
 BEGIN
-    RETURN jsonb_build_object('manifest', foreshard_tables.manifest(p_selection), 'shared', foreshard_tables.referenced_here(p_group, p_customer, p_selection));
+    RETURN jsonb_build_object('manifest', foreshard_tables.manifest(p_selection), 'shared', foreshard_tables.referenced_here(p_group, p_customer, p_selection),
+        'sharers', foreshard_tables.sharers(p_group, p_selection));
 END
 $$;
 
@@ -290,6 +302,7 @@ BEGIN
     FROM jsonb_each(foreshard_tables.manifest(p_selection)) here FULL JOIN jsonb_each(p_evidence -> 'manifest') there USING (key)
     WHERE here.value IS DISTINCT FROM there.value;
     PERFORM foreshard_tables.require_same_references(p_group, p_customer, p_selection, p_evidence -> 'shared');
+    PERFORM foreshard_tables.require_allowed_sharers(p_group, p_customer, p_evidence -> 'sharers');
 END
 $$;
 

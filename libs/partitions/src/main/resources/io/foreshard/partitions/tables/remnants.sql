@@ -134,15 +134,18 @@ EXCEPTION WHEN syntax_error_or_access_rule_violation OR data_exception OR plpgsq
 END
 $$;
 
--- The tables outside all groups that lack the key column and may name a customer. Shared rows belong to no customer, and a history of schema migrations
--- and its lock have numbers that would pass for ids. Without a customer there is no word to look for, so all that may have rows are listed.
+-- The tables outside all groups that lack the key column and may name a customer. A history of schema migrations and its lock have numbers that
+-- would pass for ids. A personal shared row names no customer at all, and can be where it is forbidden only as a copy.
+-- Without a customer there is no word to look for, so all that may have rows are listed.
 CREATE OR REPLACE FUNCTION foreshard_tables.unkeyed_rows(p_group text, p_customer text) RETURNS TABLE (kind text, name text)
 LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET row_security = on AS $$
     WITH unkeyed AS MATERIALIZED (
         SELECT t.id FROM foreshard_tables.outside_tables(p_group) t WHERE NOT foreshard_tables.is_history(regexp_replace(t.name, '_?lock$', '')::name)
         EXCEPT SELECT id FROM foreshard_tables.keyed_tables(p_group)
     ), searched AS MATERIALIZED (
-        SELECT id, CASE WHEN EXISTS (SELECT FROM foreshard_tables.table_group g WHERE id::text = ANY (g.shared)) THEN NULL
+        SELECT id, CASE WHEN EXISTS (SELECT FROM foreshard_tables.table_group g WHERE id::text = ANY (g.shared)) THEN
+                CASE WHEN foreshard_tables.is_personal(id) AND foreshard_tables.search_column(id, NULL, NULL) IS NOT NULL
+                    AND (p_customer IS NOT NULL OR EXISTS (SELECT FROM foreshard_tables.copied_row c WHERE c.name = unkeyed.id::text)) THEN 'SHARED' END
             WHEN p_customer IS NOT NULL THEN foreshard_tables.search_text(p_group, id, p_customer)
             WHEN foreshard_tables.search_column(id, NULL, NULL) IS NOT NULL THEN 'UNKEYED' END AS found
         FROM unkeyed)
@@ -163,7 +166,7 @@ $$;
 
 -- All that is lost with a partition whose customers have left.
 CREATE OR REPLACE FUNCTION foreshard_tables.remaining_rows(p_group text) RETURNS TABLE (kind text, name text) LANGUAGE sql AS $$
-    SELECT * FROM foreshard_tables.remnants(p_group, NULL) r WHERE r.kind <> 'UNKEYED'
+    SELECT * FROM foreshard_tables.remnants(p_group, NULL) r WHERE r.kind NOT IN ('UNKEYED', 'SHARED')
     UNION SELECT * FROM foreshard_tables.staying_rows(p_group)
     UNION SELECT 'ROWS', name FROM jsonb_object_keys(foreshard_tables.occupied(
         (SELECT jsonb_object_agg(m.name, 'true'::text) FROM foreshard_tables.member m WHERE m.table_group = p_group))) name

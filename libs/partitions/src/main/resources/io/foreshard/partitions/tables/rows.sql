@@ -74,8 +74,7 @@ $$;
 -- The statements that insert the rows of these tables in the parameter $1.
 CREATE OR REPLACE FUNCTION foreshard_tables.insertions(p_group text, p_tables text[], p_rows jsonb) RETURNS text[] LANGUAGE plpgsql STABLE AS $$
 BEGIN
-    RETURN ARRAY(SELECT foreshard_tables.insertion(name, foreshard_tables.unpacking(name)) || foreshard_tables.unless_present(p_group, name)
-        FROM unnest(p_tables) name WHERE p_rows ? name);
+    RETURN ARRAY(SELECT foreshard_tables.arrival(p_group, name, foreshard_tables.unpacking(name)) FROM unnest(p_tables) name WHERE p_rows ? name);
 END
 $$;
 
@@ -204,7 +203,8 @@ BEGIN
     v_selection := v_selection - ARRAY(SELECT name FROM jsonb_object_keys(v_selection) name WHERE NOT v_rows ? name);
     PERFORM foreshard_tables.require_complete(p_group, v_selection), foreshard_tables.require_unreferenced(p_group, p_customer, v_selection);
     RETURN foreshard_tables.evidence(p_group, p_customer, v_selection)
-        || jsonb_build_object('definition', foreshard_tables.definition(p_group), 'sequences', foreshard_tables.sequences(p_group), 'rows', v_rows);
+        || jsonb_build_object('definition', foreshard_tables.definition(p_group), 'sequences', foreshard_tables.sequences(p_group), 'rows', v_rows,
+            'unmarked', foreshard_tables.unmarked(p_group, v_selection));
 END
 $$;
 
@@ -230,9 +230,9 @@ BEGIN
     PERFORM foreshard_tables.require_no_large_objects(p_group, p_customer);
     v_export := foreshard_tables.snapshot(p_group, p_customer, p_limit, p_bytes);
     IF v_frozen THEN
-        PERFORM foreshard_tables.record_copied(p_group, p_customer, v_export -> 'manifest');
+        PERFORM foreshard_tables.record_copied(p_group, p_customer, v_export -> 'manifest'), foreshard_tables.mark_copied(v_export -> 'unmarked');
     END IF;
-    RETURN v_export;
+    RETURN v_export - 'unmarked';
 END
 $$;
 

@@ -60,7 +60,7 @@ BEGIN
     UNION ALL
         SELECT 'has ' || CASE tgenabled WHEN 'R' THEN 'the replica' WHEN 'A' THEN 'the ALWAYS' ELSE 'the' END
             || regexp_replace(pg_get_triggerdef(oid, true), '^CREATE (?:CONSTRAINT )?TRIGGER (?:"(?:[^"]|"")*"|\S+)', ' trigger'), tgname, tableoid, oid
-        FROM pg_trigger WHERE tgrelid = t.oid AND NOT tgisinternal AND tgparentid = 0 AND tgenabled <> 'D' AND tgname !~ '^zz_foreshard_(row|truncate)$'
+        FROM pg_trigger WHERE tgrelid = t.oid AND NOT tgisinternal AND tgparentid = 0 AND tgenabled <> 'D' AND tgname !~ '^zz_foreshard_'
     UNION ALL
         SELECT regexp_replace(pg_get_ruledef(oid, true), '^CREATE RULE (?:"(?:[^"]|"")*"|\S+) AS', 'has the rule'), rulename, tableoid, oid
         FROM pg_rewrite WHERE ev_class = t.oid AND ev_enabled <> 'D'

@@ -20,7 +20,7 @@ $$;
 -- Deletes what logs that have ended have left, unless another transaction is at it.
 CREATE OR REPLACE FUNCTION foreshard_tables.sweep_logs() RETURNS void LANGUAGE sql AS $$
     DELETE FROM foreshard_tables.touched
-    WHERE (SELECT pg_try_advisory_xact_lock(1179861074, -1)) AND log <> ALL (ARRAY(SELECT log FROM foreshard_tables.owner WHERE log IS NOT NULL))
+    WHERE (SELECT pg_try_advisory_xact_lock(1179861074, -1)) AND abs(log) <> ALL (ARRAY(SELECT log FROM foreshard_tables.owner WHERE log IS NOT NULL))
 $$;
 
 -- How the tables are copied here, parents first. Tables that reference each other have the same stage. COPY cannot write those, nor a table with
@@ -59,8 +59,7 @@ $$;
 
 CREATE OR REPLACE FUNCTION foreshard_tables.insert_staged(p_group text) RETURNS void LANGUAGE sql AS $$
     SELECT foreshard_tables.run_together(ARRAY(
-        SELECT foreshard_tables.insertion(name, format('SELECT foreshard_row FROM foreshard_tables.staged WHERE name = %L', name))
-            || foreshard_tables.unless_present(p_group, name)
+        SELECT foreshard_tables.arrival(p_group, name, format('SELECT foreshard_row FROM foreshard_tables.staged WHERE name = %L', name))
         FROM (SELECT DISTINCT name FROM foreshard_tables.staged) s), NULL);
     DELETE FROM foreshard_tables.staged;
 $$;
@@ -177,7 +176,8 @@ BEGIN
     IF v_referenced IS NOT NULL THEN
         PERFORM foreshard_tables.require_unreferenced(p_group, p_customer, foreshard_tables.touched_rows(p_group, p_customer, v_referenced, true));
     END IF;
-    RETURN foreshard_tables.evidence(p_group, p_customer, v_selection) || jsonb_build_object('keys', v_keys, 'rows', v_rows, 'sequences', foreshard_tables.sequences(p_group));
+    RETURN foreshard_tables.evidence(p_group, p_customer, v_selection) || jsonb_build_object(
+        'keys', v_keys, 'rows', v_rows, 'sequences', foreshard_tables.sequences(p_group), 'unmarked', foreshard_tables.unmarked(p_group, v_selection));
 END
 $$;
 
@@ -193,7 +193,8 @@ BEGIN
     SELECT foreshard_tables.round_of(p_group, p_customer, (SELECT array_agg(t) FROM taken)) INTO v_round;
     PERFORM foreshard_tables.refuse(format('the copy of customer %s was ended meanwhile, by another attempt or by foreshard tables install', p_customer))
     WHERE NOT EXISTS (SELECT FROM foreshard_tables.owner WHERE table_group = p_group AND customer = p_customer AND log = p_log);
-    RETURN v_round;
+    PERFORM foreshard_tables.postpone_marks(p_log, v_round -> 'unmarked');
+    RETURN v_round - 'unmarked';
 END
 $$;
 
@@ -271,5 +272,5 @@ $$;
 CREATE OR REPLACE FUNCTION foreshard_tables.seal(p_group text, p_customer text, p_stamp numeric, p_manifest jsonb) RETURNS void LANGUAGE sql AS $$
     SELECT foreshard_tables.require_safe(p_group, false);
     SELECT foreshard_tables.require_stamp(p_group, p_stamp);
-    SELECT foreshard_tables.record_copied(p_group, p_customer, p_manifest);
+    SELECT foreshard_tables.record_copied(p_group, p_customer, p_manifest), foreshard_tables.mark_postponed(p_group, p_customer);
 $$;

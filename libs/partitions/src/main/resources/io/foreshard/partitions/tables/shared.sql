@@ -1,5 +1,5 @@
 -- The rows that a customer's rows reference and that are not the customer's. Every move compares them. Those of the tables under shared: are first copied
--- to a target that lacks them; a move never changes or deletes one.
+-- to a target that lacks them; a move never changes or deletes one. copies.sql keeps them equal.
 
 -- The ways from rows of one table (origin) to the rows of a shared table that they need (goal), each with a query that takes the condition on the former
 -- between head and tail. Most follow a foreign key upwards. A shared table to which none of those leads was listed as a part of the rows that it references,
@@ -61,11 +61,19 @@ BEGIN
 END
 $$;
 
--- The end of an INSERT into a table: a shared table keeps the rows that it has.
-CREATE OR REPLACE FUNCTION foreshard_tables.unless_present(p_group text, p_table text) RETURNS text LANGUAGE plpgsql STABLE AS $$
+-- The statements that insert the rows of a query into a table. A shared table keeps the rows that it has, and all are marked as copies.
+CREATE OR REPLACE FUNCTION foreshard_tables.arrival(p_group text, p_table text, p_rows_query text) RETURNS SETOF text LANGUAGE plpgsql STABLE AS $$
 BEGIN
-    RETURN coalesce((SELECT format(' ON CONFLICT ON CONSTRAINT %I DO NOTHING', conname) FROM pg_constraint
-        WHERE p_table = ANY (foreshard_tables.shared_tables(p_group)) AND conrelid = p_table::regclass AND contype = 'p'), '');
+    IF p_table <> ALL (foreshard_tables.shared_tables(p_group)) THEN
+        RETURN NEXT foreshard_tables.insertion(p_table, p_rows_query);
+        RETURN;
+    END IF;
+    RETURN NEXT (SELECT format('%s ON CONFLICT ON CONSTRAINT %I DO NOTHING %s', foreshard_tables.insertion(p_table, p_rows_query), conname,
+            CASE WHEN foreshard_tables.is_personal(conrelid::regclass) THEN format('RETURNING set_config(''foreshard.personal_rows'', %L, true)', p_table) END)
+        FROM pg_constraint WHERE conrelid = p_table::regclass AND contype = 'p');
+    RETURN NEXT (SELECT format('INSERT INTO foreshard_tables.copied_row SELECT %L, ARRAY[%s] FROM (%s) f ON CONFLICT DO NOTHING',
+            p_table, string_agg(format('f.foreshard_row[%s]', c.place), ', ' ORDER BY k.place), p_rows_query)
+        FROM unnest(foreshard_tables.primary_key(p_table::regclass)) WITH ORDINALITY k (name, place) JOIN foreshard_tables.table_columns(p_table) c USING (name));
 END
 $$;
 
@@ -148,7 +156,7 @@ BEGIN
     PERFORM foreshard_tables.refuse((SELECT format('the rows of %s are missing or different at the target (%s here, %s at the source, compared by checksum)%s; %s',
         key, coalesce(here.value ->> 'count', '0'), coalesce(there.value ->> 'count', '0'),
         ': the row for ' || left(odd.value, 200) || CASE WHEN odd.is_missing THEN ' is missing' ELSE ' differs' END,
-        'make them the same in both partitions, or remove the reference; list a column that may differ under ignore:')
+        'make them the same with foreshard tables change, or remove the reference; list a column that may differ under ignore:')
     FROM jsonb_each(v_found) here FULL JOIN jsonb_each(p_source) there USING (key) LEFT JOIN LATERAL (
         SELECT r.key, here.value -> 'rows' -> r.key IS NULL FROM jsonb_each(nullif(there.value -> 'rows', 'null')) r
         WHERE here.value -> 'rows' IS DISTINCT FROM 'null' AND r.value IS DISTINCT FROM here.value -> 'rows' -> r.key ORDER BY 2, 1 LIMIT 1) odd (value, is_missing) ON true

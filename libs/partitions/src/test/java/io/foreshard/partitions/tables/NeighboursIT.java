@@ -330,7 +330,9 @@ class NeighboursIT {
     @Test
     void aSubscriberThatWasMadeFromADumpFollowsArrivalsAndDeletions(@TempDir Path folder) throws Exception {
         install(false);
-        regions.asSuperuser(B, "CREATE PUBLICATION everything FOR ALL TABLES");
+        regions.asSuperuser(
+                B,
+                "CREATE PUBLICATION everything FOR ALL TABLES; COMMENT ON PUBLICATION everything IS 'prepared for moves'");
         try (Connection subscriber = copyOf(B, "subscriber", folder, "--no-publications")) {
             // A subscription cannot create its slot in its own server.
             regions.asSuperuser(B, "SELECT pg_create_logical_replication_slot('follower', 'pgoutput')");

@@ -2,6 +2,7 @@ package io.foreshard.partitions.tables;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.common.base.Splitter;
@@ -101,7 +102,7 @@ class RightsIT {
     }
 
     @Test
-    void theViewOfOldRowsGetsExactlyTheRightsOfItsTable() throws SQLException {
+    void theViewOfOldRowsKeepsItsGrantsAndShowsRowsOnlyToReadersOfTheTables() throws SQLException {
         restore("0.4");
         run("app", "GRANT SELECT ON foreshard_tables.old_row TO auditor WITH GRANT OPTION");
         run("app", "GRANT SELECT (customer) ON foreshard_tables.old_row TO support");
@@ -112,6 +113,8 @@ class RightsIT {
         installWithoutNewRights();
 
         assertEquals(grants, run("app", GRANTS_OF_OLD_ROW));
+        assertEquals("0", run("support", count));
+        run("app", "GRANT SELECT ON ALL TABLES IN SCHEMA public TO support");
         assertEquals(rows, run("support", count));
     }
 
@@ -126,7 +129,7 @@ class RightsIT {
 
         assertTrue(announced.contains("old_row has row-level security"), announced);
         assertEquals("0", run("support", "SELECT count(*) FROM foreshard_tables.unpacked_row"));
-        assertFalse(warnings().contains("support"));
+        assertFalse(findings(Finding.Severity.BLOCKS).contains("support"));
     }
 
     @Test
@@ -144,7 +147,7 @@ class RightsIT {
             assertEquals(rows, run("app", count));
             assertEquals("0", run("analyst", count));
             assertEquals("t", run("analyst", "SELECT row_security_active('foreshard_tables.old_batch')"));
-            assertFalse(warnings().contains("analyst"));
+            assertFalse(findings(Finding.Severity.BLOCKS).contains("analyst"));
             server.execute("ALTER USER analyst BYPASSRLS;");
             assertEquals(rows, run("analyst", count));
         } finally {
@@ -160,13 +163,34 @@ class RightsIT {
 
         installWithoutNewRights();
 
-        String named = warnings();
-        assertTrue(named.contains("row-level security: reports, support"), named);
+        String named = findings(Finding.Severity.BLOCKS);
+        assertTrue(named.contains("not all tables of the group: reports,"), named);
+        assertEquals("0", run("support", "SELECT count(content) FROM foreshard_tables.old_row"));
         int remedy = named.indexOf("REVOKE");
         run("app", named.substring(remedy, named.indexOf(';', remedy)));
-        assertFalse(warnings().contains("can read"));
-        run("app", "GRANT SELECT ON foreshard_tables.old_row TO PUBLIC");
-        assertTrue(warnings().contains("FROM PUBLIC"));
+        assertFalse(findings(Finding.Severity.BLOCKS).contains("can read"));
+        run("app", "GRANT SELECT ON foreshard_tables.old_batch TO PUBLIC");
+        assertTrue(findings(Finding.Severity.BLOCKS).contains("FROM PUBLIC"));
+    }
+
+    @Test
+    void readersOfAllDataDoNotGetPastTheRowLevelSecurityOfTheGroup() throws SQLException {
+        restore("0.5");
+        server.execute("CREATE USER viewer IN ROLE pg_read_all_data;");
+        try {
+            run("app", "ALTER TABLE orders ENABLE ROW LEVEL SECURITY");
+            String count =
+                    "SELECT (SELECT count(*) FROM foreshard_tables.old_row) + (SELECT count(*) FROM foreshard_tables.old_batch)";
+            String rows = run("viewer", count);
+            assertNotEquals("0", rows);
+
+            installWithoutNewRights();
+
+            assertEquals("0", run("viewer", count));
+            assertEquals(rows, run("app", count));
+        } finally {
+            server.execute("DROP USER viewer;");
+        }
     }
 
     private void installWithoutNewRights() throws SQLException {
@@ -188,9 +212,13 @@ class RightsIT {
     }
 
     private String warnings() {
+        return findings(Finding.Severity.WARNING);
+    }
+
+    private String findings(Finding.Severity severity) {
         try (TableGroupInstallation installation = new TableGroupInstallation(options, SHOP, "app")) {
             return installation.survey().findings().stream()
-                    .filter(finding -> finding.severity() == Finding.Severity.WARNING)
+                    .filter(finding -> finding.severity() == severity)
                     .toList()
                     .toString();
         }

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.foreshard.configuration.GroupedTable;
 import io.foreshard.configuration.TableGroupConfiguration;
+import io.foreshard.core.Glob;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.recovery.ItemRecord;
@@ -17,6 +18,7 @@ import io.foreshard.partitions.OwnerRecords;
 import io.foreshard.partitions.Remnant;
 import io.foreshard.partitions.RemnantSearch;
 import io.foreshard.partitions.RowErasure;
+import io.foreshard.partitions.TableCustomers;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -44,6 +46,10 @@ import org.jspecify.annotations.Nullable;
  * --! expect a|b VALUE          the SQL that follows ends with this value
  * --! check                     refused if a finding blocks, or if the installed fence has a fault
  * --! compare                   refused if tables check finds that the partitions differ
+ * --! copies                    refused if tables check finds copies of shared rows that differ or lack their mark
+ * --! mark                      the same after marking them, as tables install does
+ * --! change [a|b]              runs the SQL that follows as tables change does
+ * --! forbid a|b ID             a policy keeps this customer out of that partition
  * --! warnings                  refused if the check has a warning
  * --! sequences                 what tables sequences does
  * --! catchUp                   advances the sequences as import does; refused with the outcome of one that gets a warning
@@ -121,6 +127,11 @@ final class SchemaCase {
                         partition(words), "UPDATE foreshard_tables.old_copy SET due = now() WHERE due IS NOT NULL");
                 return Move.refusal(store(words).tables().orElseThrow()::setOldCopiesAside);
             }
+            case "change" -> {
+                Optional<PartitionId> only = words.get(0).isEmpty() ? Optional.empty() : Optional.of(partition(words));
+                return regions.withInstallations(group, both -> Move.refusal(() -> SharedChange.run(both, sql, only)));
+            }
+            case "forbid" -> forbid(partition(words), words.get(1));
             case "refused" -> {
                 SQLException e = assertThrows(SQLException.class, () -> regions.run(partition(words), sql), sql);
                 assertEquals(words.get(1), e.getSQLState(), e.getMessage());
@@ -142,6 +153,8 @@ final class SchemaCase {
                         group,
                         both -> Objects.requireNonNull(both.get(TwoRegions.B))
                                 .differenceFrom(Objects.requireNonNull(both.get(TwoRegions.A))));
+            case "copies" -> problems(regions.withInstallations(group, SharedCopies::check));
+            case "mark" -> problems(regions.withInstallations(group, SharedCopies::mark));
             case "sequences" -> regions.withInstallations(group, SchemaCase::separateSequences);
             case "catchUp" -> regions.withInstallations(group, SchemaCase::catchUp);
             case "warnings" -> findings(Finding.Severity.WARNING);
@@ -175,6 +188,21 @@ final class SchemaCase {
 
     private AsyncPartitionStore store(List<String> words) {
         return (AsyncPartitionStore) regions.store(partition(words));
+    }
+
+    private void forbid(PartitionId forbidden, String id) {
+        for (PartitionId partition : TwoRegions.BOTH) {
+            store(List.of(partition.name()))
+                    .tables()
+                    .orElseThrow()
+                    .restrict(
+                            TwoRegions.GROUP,
+                            List.of(new TableCustomers.Rule(new Glob(id), partition.equals(forbidden))));
+        }
+    }
+
+    private static Optional<String> problems(List<Finding> findings) {
+        return findings.stream().map(Finding::problem).reduce((one, other) -> one + "\n" + other);
     }
 
     private void makeHome(AsyncPartitionStore store) {

@@ -1,11 +1,16 @@
 package io.foreshard.partitions.tables;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.DynamicContainer.dynamicContainer;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
 import io.foreshard.core.PartitionId;
+import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Arrays;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -58,6 +63,7 @@ class SchemaCasesIT {
                         "references",
                         "levels",
                         "shared",
+                        "copies",
                         "sequences",
                         "ranges",
                         "triggers",
@@ -92,6 +98,34 @@ class SchemaCasesIT {
                 --! expect a (270000000,0)
                 SELECT (octet_length(body), (SELECT count(*) FROM foreshard_tables.old_batch)) FROM notes;
                 """);
+    }
+
+    /** Neither writer could see a mark by looking for it. */
+    @Test
+    void aWriteToASharedRowCannotOverlapWithTheMoveThatCopiesIt() throws SQLException {
+        new SchemaCase(regions).run("""
+                a user
+                --! group tenant_id members +users
+                --! both
+                CREATE TABLE users (id int PRIMARY KEY, password text); CREATE TABLE members (tenant_id int PRIMARY KEY, user_id int REFERENCES users);
+                --! a
+                INSERT INTO users VALUES (7, 'stolen'); INSERT INTO members VALUES (1, 7);
+                --! install
+                """);
+        try (Connection writer = regions.connect(TwoRegions.A, "app")) {
+            TwoRegions.lastValue(writer, "BEGIN; UPDATE users SET password = 'new'");
+            Move early = regions.move("1", TwoRegions.B);
+            assertTrue(early.commit().isPresent());
+            TwoRegions.lastValue(writer, "COMMIT");
+            var _ = early.abort();
+
+            TwoRegions.lastValue(writer, "BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT 1");
+            assertEquals(Optional.empty(), regions.move("1", TwoRegions.B).commit());
+            SQLException late = assertThrows(
+                    SQLException.class, () -> TwoRegions.lastValue(writer, "UPDATE users SET password = 'late'"));
+            assertEquals("40001", late.getSQLState());
+        }
+        assertEquals("new", regions.run(TwoRegions.B, "SELECT password FROM users"));
     }
 
     private Stream<DynamicNode> cases(String topic) {

@@ -228,6 +228,7 @@ class UpgradeIT {
 
             us.run("CREATE VIEW departed WITH (security_barrier) AS SELECT customer FROM foreshard_tables.old_row");
             us.run("CREATE VIEW needs_a_table AS SELECT ctid AS place FROM foreshard_tables.old_row");
+            us.run("COMMENT ON TABLE products IS 'no personal data'");
             us.install();
             assertEquals(List.of(log), us.remnants().ofCustomer(MOVED));
             // Release 0.6 erases with these two.

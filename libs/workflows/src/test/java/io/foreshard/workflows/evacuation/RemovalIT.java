@@ -9,6 +9,7 @@ import io.foreshard.partitions.PartitionOptions;
 import io.foreshard.partitions.PartitionStores;
 import io.foreshard.partitions.Remnant;
 import io.foreshard.partitions.Remnant.Kind;
+import io.foreshard.partitions.RemnantSearch;
 import io.foreshard.servers.PostgresOptions;
 import io.foreshard.servers.PostgresServer;
 import io.foreshard.servers.TemporaryFolder;
@@ -49,7 +50,34 @@ class RemovalIT {
                                 new Remnant(Kind.ROWS, "public.\"Invoices\""),
                                 new Remnant(Kind.CLOSED, "public.filtered")),
                         Removal.remainingRows(store, List.of(), RULE));
+
+                findsIdsInEverySpelling(server, store.tables().orElseThrow().remnants());
             }
         }
+    }
+
+    /** The escapes are those that Python, Rails and PostgreSQL write. */
+    private static void findsIdsInEverySpelling(PostgresServer server, RemnantSearch search) {
+        server.execute("""
+                \\connect foreshard
+                DROP TABLE public."Invoices", public.filtered, private.notes;
+                CREATE TABLE public.letters (bytes bytea, parsed jsonb, raw json, list text[], body text);
+                INSERT INTO public.letters VALUES (convert_to(U&' j\\00FCrgen a\\\\b', 'UTF8'), jsonb_build_object('c', 'q"u'),
+                    '["\\u003cb\\u003eanna", "zo\\u00EB", "\\ud83d\\ude00x"]', ARRAY['c\\d'], U&'\\5BA2\\674E\\660E\\7684');
+                GRANT SELECT ON public.letters TO services""");
+        for (String id : List.of("jürgen", "a\\b", "q\"u", "anna", "zoë", "😀x", "c\\d", "李明")) {
+            assertEquals(List.of(new Remnant(Kind.MENTIONED, "public.letters")), search.tablesMentioning(id), id);
+        }
+        for (String id : List.of("jörgen", "ann", "a.b", "李华", "(")) {
+            assertEquals(List.of(), search.tablesMentioning(id), id);
+        }
+
+        server.execute("""
+                \\connect foreshard
+                REVOKE SELECT ON public.letters FROM services; GRANT SELECT (body) ON public.letters TO services;
+                SELECT lo_from_bytea(0, 'a letter to anna')""");
+        assertEquals(
+                List.of(new Remnant(Kind.UNKEYED, "pg_largeobject"), new Remnant(Kind.CLOSED, "public.letters")),
+                search.tablesMentioning("anna"));
     }
 }

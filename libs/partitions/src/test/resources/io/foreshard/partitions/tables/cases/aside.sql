@@ -212,3 +212,27 @@ UPDATE foreshard_tables.old_row SET content = content || '{"doubled": "2"}';
 --! back a
 --! expect a 2
 SELECT doubled FROM bills;
+
+--! case privileged moves set rows aside where forced row-level security hides them from the owner too
+--! group tenant_id notes
+--! both
+CREATE TABLE notes (tenant_id int PRIMARY KEY, body text);
+--! a
+INSERT INTO notes VALUES (1, 'secret');
+--! install
+--! both
+ALTER TABLE notes ENABLE ROW LEVEL SECURITY, FORCE ROW LEVEL SECURITY;
+--! move b: a table has got row-level security, which the rows that are set aside still lack
+--! install
+--! commit b
+--! aside a
+--! holding a: version 2
+--! expect a (0,0)
+SELECT ((SELECT count(*) FROM foreshard_tables.old_row), (SELECT count(*) FROM foreshard_tables.old_batch));
+--! a
+ALTER TABLE notes NO FORCE ROW LEVEL SECURITY;
+--! expect a secret
+SELECT content ->> 'body' FROM foreshard_tables.old_row;
+--! settle
+--! expect a 0
+SELECT count(*) FROM foreshard_tables.old_batch;

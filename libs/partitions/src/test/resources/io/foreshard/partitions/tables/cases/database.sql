@@ -15,7 +15,7 @@ SELECT string_agg(proname, ' ' ORDER BY proname) FROM pg_proc WHERE pronamespace
 SET ROLE writer; SELECT foreshard_tables.touch('g', '1', 1, '{10}');
 --! move b
 
---! case a publication of all tables holds up no move, unless a table has no replica identity
+--! case a publication of all tables holds moves up until it is confirmed, and every table has a replica identity
 --! group owner_id events drafts
 --! both
 CREATE TABLE events (owner_id int, id int, PRIMARY KEY (owner_id, id)); CREATE TABLE drafts (owner_id int);
@@ -24,6 +24,9 @@ INSERT INTO events VALUES (1, 10);
 --! install
 --! both postgres
 CREATE PUBLICATION everything FOR ALL TABLES;
+--! check: the publication everything passes a move on as insertions and deletions, and exports the rows that are set aside
+--! both postgres
+COMMENT ON PUBLICATION everything IS 'prepared for moves';
 --! move b: ALTER TABLE drafts REPLICA IDENTITY FULL;
 --! both
 ALTER TABLE drafts REPLICA IDENTITY FULL;
@@ -77,3 +80,34 @@ DROP TABLE unrelated;
 CREATE TABLE accounts (owner_id int NOT NULL, id int PRIMARY KEY, UNIQUE (id, owner_id));
 CREATE TABLE transfers (payer int REFERENCES accounts, payee int REFERENCES accounts);
 --! check: give transfers a column that holds the customer
+
+--! case no customer moves while a tool for schema migrations holds its lock
+--! group owner_id notes -databasechangeloglock
+--! both
+CREATE TABLE notes (owner_id int PRIMARY KEY); CREATE TABLE databasechangeloglock AS SELECT false AS locked;
+--! a
+INSERT INTO notes VALUES (1);
+--! install
+--! a postgres
+SELECT pg_advisory_lock(77431708279161 - 12345);
+--! move b: Flyway in process
+--! a postgres
+SELECT pg_advisory_unlock_all();
+--! b postgres
+SELECT pg_advisory_lock(2053462845 * 3735928559);
+--! move b: Rails in process
+--! b postgres
+SELECT pg_advisory_unlock_all(); UPDATE databasechangeloglock SET locked = true;
+--! move b: the tool of table public.databasechangeloglock holds its lock
+--! b
+UPDATE databasechangeloglock SET locked = false;
+--! move b
+
+--! case the unique index of a look-up blocks until it is confirmed
+--! group id users ?users.email
+--! both
+CREATE TABLE users (id int PRIMARY KEY, email text UNIQUE);
+--! check: each partition enforces the unique index users_email_key by itself
+--! both
+COMMENT ON INDEX users_email_key IS 'unique across regions';
+--! check

@@ -249,7 +249,7 @@ INSERT INTO products VALUES (1); INSERT INTO audit VALUES ('only here'); CREATE 
 --! case an erasure finds the id as a word in tables without the key column
 --! group owner_id notes -audit +products -notes_history -flyway_schema_history -databasechangeloglock
 --! both
-CREATE TABLE notes (owner_id int PRIMARY KEY); CREATE TABLE products (id int PRIMARY KEY);
+CREATE TABLE notes (owner_id int PRIMARY KEY); CREATE TABLE products (id int PRIMARY KEY); COMMENT ON TABLE products IS 'no personal data';
 CREATE TABLE audit (user_id int, gone int, entry jsonb, raw bytea, at timestamp); ALTER TABLE audit DROP gone; CREATE TABLE notes_history (id int);
 CREATE TABLE flyway_schema_history (installed_rank int, version text); CREATE TABLE databasechangeloglock (id int);
 --! a
@@ -258,7 +258,7 @@ INSERT INTO audit VALUES (142, '{"a42": 420}', NULL, '2026-01-01 10:42:42');
 --! install
 --! customer 42
 --! erase a
---! named a: leaves UNKEYED public.audit, UNKEYED public.products.
+--! named a: leaves UNKEYED public.audit.
 --! a
 INSERT INTO audit (user_id) VALUES (42); INSERT INTO notes_history VALUES (42);
 --! erase a: leaves MENTIONED public.audit, MENTIONED public.notes_history.

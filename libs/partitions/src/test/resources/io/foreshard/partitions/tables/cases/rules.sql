@@ -13,6 +13,7 @@ INSERT INTO notes VALUES (1); ALTER TABLE notes FORCE ROW LEVEL SECURITY;
 --! move b: table public.notes has forced row-level security only at the source
 --! b
 ALTER TABLE notes FORCE ROW LEVEL SECURITY; CREATE POLICY support ON notes FOR SELECT TO writer USING (true);
+--! install
 --! move b: has a policy FOR SELECT TO writer USING (true) only at the target [public.notes.support]
 --! b
 ALTER POLICY support ON notes RENAME TO foreshard;

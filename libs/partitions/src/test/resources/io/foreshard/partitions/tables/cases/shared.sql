@@ -179,9 +179,10 @@ INSERT INTO contents VALUES (5, 'draft'); INSERT INTO documents VALUES (1, 1, 5)
 ALTER TABLE contents ADD owner_id int;
 --! warnings: the shared table contents has the column owner_id
 --! both
+BEGIN; SET LOCAL foreshard.everywhere = on;
 UPDATE contents c SET owner_id = d.owner_id FROM documents d WHERE d.content_id = c.id;
 DELETE FROM contents WHERE owner_id IS NULL;
-ALTER TABLE contents ALTER owner_id SET NOT NULL;
+ALTER TABLE contents ALTER owner_id SET NOT NULL; COMMIT;
 --! group owner_id documents contents
 --! install
 --! b
@@ -203,10 +204,12 @@ INSERT INTO role_rights VALUES ('editor', 'write'), ('admin', 'write'); INSERT I
 --! move b
 --! expect b editor write
 UPDATE roles SET last_login = now(); SELECT string_agg(role || ' ' || may, ',') FROM role_rights;
---! a
+--! refused a FS007
 INSERT INTO role_rights VALUES ('editor', 'delete');
+--! a
+INSERT INTO role_rights VALUES ('admin', 'delete'); BEGIN; SET LOCAL foreshard.everywhere = on; INSERT INTO role_rights VALUES ('editor', 'delete'); COMMIT;
 --! large
 --! move a: missing or different at the target
---! a
+--! change
 DELETE FROM role_rights WHERE may = 'delete';
 --! move a

@@ -109,6 +109,7 @@ CREATE POLICY own ON notes USING (owner_id::text = current_setting('app.owner'))
 --! move b: ALTER ROLE mover BYPASSRLS; or, if no restrictive policy applies to that role: CREATE POLICY foreshard ON notes TO mover USING (true);
 --! both
 CREATE POLICY foreshard ON notes TO mover USING (true);
+--! install
 --! move b
 --! large
 --! move a

@@ -1,0 +1,151 @@
+package io.foreshard.partitions.tables;
+
+import static java.util.stream.Collectors.groupingBy;
+import static java.util.stream.Collectors.joining;
+
+import com.google.common.collect.Lists;
+import io.foreshard.core.PartitionId;
+import io.foreshard.partitions.tables.Finding.Severity;
+import io.foreshard.partitions.tables.SharedSession.Copy;
+import io.foreshard.partitions.tables.SharedSession.Cursor;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.PriorityQueue;
+import java.util.function.Function;
+import java.util.function.Predicate;
+
+/**
+ * Compares the rows of a group's shared tables that exist in several partitions. It reads each table once in every partition, and keeps only the ids of rows
+ * that need attention. Calls block, and throw a {@link io.foreshard.core.store.StoreException} if a partition fails or hides rows.
+ */
+public final class SharedCopies {
+
+    private static final int ROWS_PER_STATEMENT = 10_000;
+
+    private record Head(Copy copy, Cursor cursor) {}
+
+    private SharedCopies() {}
+
+    /** Marks the rows that were loaded or copied into several partitions without a mark, and returns a finding for each table whose copies differ. */
+    public static List<Finding> mark(Map<PartitionId, TableGroupInstallation> partitions) {
+        return withSessions(partitions, sessions -> survey(sessions, /* marks= */ true));
+    }
+
+    /** Returns the findings of copies that differ or lack their mark, and changes nothing. */
+    public static List<Finding> check(Map<PartitionId, TableGroupInstallation> partitions) {
+        return withSessions(partitions, sessions -> survey(sessions, /* marks= */ false));
+    }
+
+    /** The sessions are in the order of the partitions' names, so two commands take their locks in the same order. */
+    static <T> T withSessions(
+            Map<PartitionId, TableGroupInstallation> partitions, Function<List<SharedSession>, T> work) {
+        List<SharedSession> sessions = new ArrayList<>();
+        try {
+            partitions.entrySet().stream()
+                    .sorted(Map.Entry.comparingByKey())
+                    .forEach(partition -> sessions.add(partition.getValue().sharedSession()));
+            sessions.forEach(SharedSession::begin);
+            return work.apply(sessions);
+        } finally {
+            sessions.forEach(SharedSession::close);
+        }
+    }
+
+    private static List<Finding> survey(List<SharedSession> sessions, boolean marks) {
+        List<Finding> findings = new ArrayList<>();
+        for (String table : sessions.getFirst().tables()) {
+            List<List<Copy>> differing = new ArrayList<>();
+            List<List<Copy>> unmarked = new ArrayList<>();
+            // The partitions were read at different moments, so each suspect is read again.
+            for (List<String> ids : Lists.partition(suspects(sessions, table), ROWS_PER_STATEMENT)) {
+                if (marks) {
+                    markWherePresent(sessions, table, ids);
+                }
+                Collection<List<Copy>> rows = read(sessions, table, ids).values();
+                rows.stream().filter(SharedCopies::differ).forEach(differing::add);
+                rows.stream().filter(SharedCopies::lackMark).forEach(unmarked::add);
+            }
+            if (!differing.isEmpty()) {
+                findings.add(
+                        finding(
+                                table,
+                                "differ between partitions",
+                                differing,
+                                "give them the same values with foreshard tables change, or list a column that may differ under ignore:"));
+            }
+            if (!unmarked.isEmpty()) {
+                findings.add(finding(
+                        table,
+                        "are in several partitions, and can be changed in one of them alone",
+                        unmarked,
+                        "run foreshard tables install"));
+            }
+        }
+        return findings;
+    }
+
+    private static void markWherePresent(List<SharedSession> sessions, String table, List<String> ids) {
+        for (SharedSession session : sessions) {
+            session.mark(table, session.read(table, ids).stream().map(Copy::id).toList());
+            session.commit();
+        }
+    }
+
+    /** Merges the sorted rows of all partitions. */
+    private static List<String> suspects(List<SharedSession> sessions, String table) {
+        Predicate<List<Copy>> isSuspect = copies -> differ(copies) || lackMark(copies);
+        PriorityQueue<Head> heads =
+                new PriorityQueue<>(Comparator.comparingLong(head -> head.copy().hash()));
+        sessions.forEach(session -> advance(session.all(table), heads));
+        List<String> ids = new ArrayList<>();
+        while (!heads.isEmpty()) {
+            List<Copy> copies = new ArrayList<>();
+            long hash = heads.element().copy().hash();
+            while (!heads.isEmpty() && heads.element().copy().hash() == hash) {
+                Head head = heads.remove();
+                copies.add(head.copy());
+                advance(head.cursor(), heads);
+            }
+            if (isSuspect.test(copies)) {
+                ids.add(copies.getFirst().id());
+            }
+        }
+        sessions.forEach(SharedSession::commit);
+        return ids;
+    }
+
+    private static void advance(Cursor cursor, PriorityQueue<Head> heads) {
+        cursor.next().ifPresent(copy -> heads.add(new Head(copy, cursor)));
+    }
+
+    /** Returns the copies of each of these rows that some partition has, by its id. */
+    static Map<String, List<Copy>> read(List<SharedSession> sessions, String table, Collection<String> ids) {
+        return sessions.stream()
+                .flatMap(session -> session.read(table, ids).stream())
+                .collect(groupingBy(Copy::id));
+    }
+
+    static boolean differ(List<Copy> copies) {
+        return copies.stream()
+                .anyMatch(copy -> copy.checksum() != copies.getFirst().checksum());
+    }
+
+    private static boolean lackMark(List<Copy> copies) {
+        return copies.size() > 1 && !copies.stream().allMatch(Copy::isMarked);
+    }
+
+    /** Names a row with the partitions that have it. */
+    static String describe(List<Copy> copies) {
+        return copies.getFirst().id() + " in "
+                + copies.stream().map(copy -> copy.at().name()).collect(joining(", "));
+    }
+
+    private static Finding finding(String table, String what, List<List<Copy>> rows, String remedy) {
+        String problem = "rows of the shared table %s %s: %d, such as %s"
+                .formatted(table, what, rows.size(), describe(rows.getFirst()));
+        return new Finding(Severity.BLOCKS, problem, remedy);
+    }
+}

@@ -1,0 +1,129 @@
+-- Shared rows that exist in several partitions.
+
+--! case a copied user is changed in all partitions or in none, and can still log in
+--! group tenant_id members +users !users.visits
+--! both
+CREATE TABLE users (id int PRIMARY KEY, password text, last_login timestamptz, visits int, shown text GENERATED ALWAYS AS ('user ' || id::text) STORED);
+CREATE TABLE members (tenant_id int, user_id int REFERENCES users ON DELETE CASCADE ON UPDATE CASCADE, PRIMARY KEY (tenant_id, user_id));
+--! a
+INSERT INTO users VALUES (7, 'stolen'), (8, 'own'); INSERT INTO members VALUES (1, 7), (2, 7), (2, 8);
+--! install
+--! verify
+--! copy b
+--! a
+UPDATE users SET password = password || '!';
+--! cutover
+--! settle
+--! refused a FS007
+UPDATE users SET password = 'new' WHERE id = 7;
+--! refused b FS007
+DELETE FROM users;
+--! refused b FS007
+UPDATE users SET id = 9;
+--! both
+UPDATE users SET last_login = now(), visits = 1;
+--! a
+UPDATE users SET password = 'changed' WHERE id = 8; INSERT INTO users VALUES (10, 'fresh');
+--! change: the copies of a row of public.users would differ: {7} in a, b
+UPDATE users SET password = random()::text;
+--! change: a deleted row of public.users would stay elsewhere: {7} in b
+DELETE FROM users WHERE id IN (SELECT user_id FROM members WHERE tenant_id = 2);
+--! change: division by zero
+UPDATE users SET password = (1 / (SELECT count(*) FROM users WHERE id = 8))::text;
+--! expect a stolen!
+SELECT password FROM users WHERE id = 7;
+--! change
+UPDATE users SET password = 'new' WHERE id = 7;
+--! expect b new
+SELECT password FROM users;
+--! both
+ALTER TABLE users RENAME id TO number; ALTER TABLE users ADD locked boolean;
+--! refused b FS007
+UPDATE users SET locked = true;
+--! both
+BEGIN; SET LOCAL foreshard.everywhere = on; UPDATE users SET locked = true; COMMIT;
+--! copies
+--! change b
+DELETE FROM users;
+--! a
+UPDATE users SET password = 'alone' WHERE number = 7;
+
+--! case a large customer's shared rows are marked when it is frozen, also those that it has given up meanwhile
+--! group owner_id plays +tracks
+--! both
+CREATE TABLE tracks (id int, disc date, title text, PRIMARY KEY (id, disc)) PARTITION BY HASH (id);
+CREATE TABLE all_tracks PARTITION OF tracks FOR VALUES WITH (MODULUS 1, REMAINDER 0);
+CREATE TABLE plays (owner_id int NOT NULL, id int PRIMARY KEY, track int, disc date DEFAULT '2026-01-02', FOREIGN KEY (track, disc) REFERENCES tracks);
+--! a
+INSERT INTO tracks SELECT n, '2026-01-02' FROM generate_series(1, 4) n; INSERT INTO plays VALUES (1, 1, 1), (1, 2, 2);
+--! install
+--! large
+--! copy b
+--! a
+UPDATE tracks SET title = 'late' WHERE id = 1;
+--! cutover: the shared row {1,2026-01-02} of public.tracks has changed while it was copied
+--! copy b
+--! a
+DELETE FROM plays WHERE id = 2; INSERT INTO plays VALUES (1, 3, 3);
+--! cutover
+--! copies
+--! refused a FS007
+BEGIN; SET LOCAL datestyle = 'German'; UPDATE all_tracks SET title = 'gone' WHERE id = 2;
+--! a
+UPDATE tracks SET title = 'not copied' WHERE id = 4;
+--! refused a FS007
+UPDATE tracks SET title = 'played' WHERE id = 3;
+--! refused b FS007
+UPDATE tracks SET title = 'gone' WHERE id = 2;
+
+--! case an installation marks the rows that exist twice, and names those that differ
+--! group owner_id notes +tags
+--! both
+CREATE TABLE tags (name text PRIMARY KEY, colour text); CREATE TABLE notes (owner_id int PRIMARY KEY, tag text);
+INSERT INTO tags VALUES ('a "b", c', 'red'), ('todo', 'blue');
+--! a
+UPDATE tags SET colour = 'green' WHERE name = 'todo'; INSERT INTO tags VALUES ('own', 'grey'); INSERT INTO notes VALUES (1, NULL);
+--! install
+--! copies: can be changed in one of them alone: 2
+--! mark: rows of the shared table public.tags differ between partitions: 1, such as {todo} in a, b
+--! refused b FS007
+DELETE FROM tags WHERE colour = 'red';
+--! refused a FS007
+TRUNCATE tags;
+--! change b
+UPDATE tags SET colour = 'green' WHERE name = 'todo';
+--! copies
+--! a
+DELETE FROM tags WHERE name = 'own'; ALTER TABLE tags DISABLE TRIGGER USER;
+--! move b: the fence of the shared table public.tags is missing or disabled
+--! check: the fence of the shared table
+--! group owner_id notes -tags
+--! install
+--! both
+TRUNCATE tags;
+
+--! case a personal shared row does not go where one of its customers is forbidden, and is no erasure's blind spot
+--! group tenant_id members +users +addresses
+--! both
+CREATE TABLE addresses (id int PRIMARY KEY); CREATE TABLE users (id int PRIMARY KEY, address int REFERENCES addresses);
+CREATE TABLE members (tenant_id int, user_id int REFERENCES users, PRIMARY KEY (tenant_id, user_id));
+--! a
+INSERT INTO addresses VALUES (1); INSERT INTO users VALUES (7, 1), (8, 1), (9, NULL); INSERT INTO members VALUES (1, 7), (2, 8), (3, 9);
+--! install
+--! named a
+--! forbid b 2
+--! move b: a policy keeps customer 2, which uses the same shared rows, out of the target
+--! large
+--! move b: a policy keeps customer 2
+--! customer 3
+--! move b
+--! named a: leaves SHARED public.users.
+--! erase b: leaves SHARED public.users.
+--! both
+COMMENT ON TABLE addresses IS 'Offices; no personal data';
+--! customer 1
+--! move b
+--! both
+COMMENT ON TABLE users IS 'no personal data';
+--! named a
+--! erase b
