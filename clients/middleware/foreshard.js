@@ -14,6 +14,7 @@ const MOVING = ['FS002', '40001'];
 const REFUSALS = ['FS001', ...MOVING];
 const IMPOSSIBLE_CUSTOMER = '22P02';
 const NOT_INSTALLED = ['3F000', '42883'];
+const OPTIONS = ['pool', 'group', 'sequence', 'sessionKey', 'customer', 'signUp', 'lookUps', 'holdSeconds'];
 
 const watchedLayers = new WeakSet();
 const handlerWatchers = new WeakMap();
@@ -21,6 +22,7 @@ const lateRefusals = new WeakSet();
 
 // Names the customer to the proxy in a request's first pass, and holds the customer during the second.
 module.exports = function foreshard(options) {
+  checkOptions(options);
   const { pool, sequence, sessionKey = 'userId', lookUps = [], signUp = /(?!)/ } = options;
 
   async function route(req, res, next) {
@@ -54,13 +56,20 @@ module.exports = function foreshard(options) {
       return error.code === IMPOSSIBLE_CUSTOMER ? next() : next(error);
     }
     req.customer = customer;
-    req.db = options.atomic ? await transactionOf(res, pool) : heldPool(pool, hold);
+    req.db = heldPool(pool, hold);
     // The client has hung up meanwhile. A handler would wait for ever for the event that says so.
     return req.socket.destroyed ? res.end() : next();
   }
 
   return (req, res, next) => { route(req, res, next).catch(next); };
 };
+
+// A misspelled option would let requests run without their customer.
+function checkOptions(options) {
+  if (options.atomic) throw new Error('Foreshard has no option "atomic". For a transaction, send BEGIN and COMMIT to a client of req.db.connect().');
+  const unknown = Object.keys(options).find((name) => options[name] && !OPTIONS.includes(name));
+  if (unknown) throw new Error(`Foreshard has no option "${unknown}". Its options are ${OPTIONS.join(', ')}.`);
+}
 
 // Keeps a customer from moving while any work of a request has a share in it. It needs no transaction and no connection meanwhile.
 class Hold {
@@ -216,46 +225,6 @@ function onUnhandledRejection(reason) {
 
 function warn(what, error) {
   process.emitWarning(`Foreshard ${what}: ${error.message}`);
-}
-
-// The option "atomic" runs the queries of req.db in one transaction, which commits before the answer ends.
-async function transactionOf(res, pool) {
-  const db = await pool.connect();
-  const finish = finisher(db);
-  commitBeforeTheEnd(res, finish);
-  await db.query('BEGIN');
-  // A handler that outlives its request must not reach the connection, which serves another request by then.
-  return { query: (...query) => (finish.isCalled ? Promise.reject(survivable(new Error('the request has ended'))) : db.query(...query)) };
-}
-
-// Returns a function that ends the transaction once, and says whether it has ended as asked. After a swallowed error, a COMMIT rolls back.
-function finisher(db) {
-  const ignore = () => {}; // The next query reports a lost connection.
-  db.on('error', ignore);
-  return async function finish(command) {
-    if (finish.isCalled) return false;
-    finish.isCalled = true;
-    const result = await db.query(command).catch(() => null);
-    db.off('error', ignore);
-    db.release(!result);
-    return result?.command === command;
-  };
-}
-
-function commitBeforeTheEnd(res, finish) {
-  const end = res.end.bind(res);
-  res.on('close', () => finish('ROLLBACK'));
-  res.end = (...last) => {
-    res.end = () => res;
-    finish(res.statusCode >= 500 ? 'ROLLBACK' : 'COMMIT').then((isDone) => {
-      if (isDone) return end(...last);
-      if (res.headersSent) return res.destroy();
-      res.getHeaderNames().forEach((name) => res.removeHeader(name));
-      res.status(500);
-      return end();
-    });
-    return res;
-  };
 }
 
 function lookUp(req, rules) {

@@ -13,7 +13,6 @@ import logging
 import re
 import tempfile
 import time
-import weakref
 from typing import Any, Callable, Iterable, Iterator
 from urllib.parse import quote, unquote
 
@@ -22,7 +21,7 @@ from django.apps import apps
 from django.conf import settings
 from django.core.exceptions import ImproperlyConfigured, PermissionDenied, SuspiciousOperation
 from django.core.handlers.asgi import ASGIHandler
-from django.db import DEFAULT_DB_ALIAS, Error, close_old_connections, connection, connections, transaction
+from django.db import DEFAULT_DB_ALIAS, Error, close_old_connections, connection, connections
 from django.db.backends.signals import connection_created
 from django.db.models import Model
 from django.db.models.signals import pre_save
@@ -37,25 +36,8 @@ DEFAULT_HOLD_SECONDS = 300
 HOME_CHECK_SECONDS = 1
 REFUSALS = ("FS001", "FS002", "40001")
 IMPOSSIBLE_CUSTOMER = "22P02"
-NOT_ALLOWED = "42501"
-FAILED_TRANSACTION = 3
 NOT_INSTALLED = ("3F000", "42883")
-NAME = r"(\w+\.[\w.]+|role\b|schema\b|search_path\b)"
-SETS_NAME = re.compile(r"(?:^|;|\*/)\s*set\s+(?:session\s+)?\"?" + NAME + r"|set_config\s*\(\s*'" + NAME + r"'(?=[^;]{0,1000}?,\s*false\s*\))", re.IGNORECASE)
-NAMES_IN_DATABASE = r"""
-    SELECT DISTINCT lower(coalesce(found[1], found[2])) FROM (
-        SELECT CASE WHEN prosrc = '' THEN pg_get_functiondef(oid) ELSE prosrc END FROM pg_catalog.pg_proc
-        WHERE oid >= 16384 AND pronamespace::regnamespace::text NOT IN ('foreshard', 'foreshard_tables')
-        UNION ALL SELECT concat(qual, with_check) FROM pg_catalog.pg_policies
-        UNION ALL SELECT definition FROM pg_catalog.pg_views WHERE schemaname NOT IN ('pg_catalog', 'information_schema')
-    ) code (body), regexp_matches(body, '(?:current_setting|set_config)\s*\(\s*''(\w+\.[\w.]+)''|\mset\s+(?:session\s+)?"?(\w+\.[\w.]+)', 'gi') found
-    WHERE lower(coalesce(found[1], found[2])) NOT IN (SELECT lower(name) FROM pg_catalog.pg_settings WHERE context <> 'user')"""
-VALUES = "(SELECT json_object_agg(name, current_setting(name, true))::text FROM unnest(%s::text[]) name)"
-SET_AT_CONNECT = ("search_path", "role")  # The role comes last, since it may lack the right to set the others.
-SET_IN_TRANSACTION = (
-    'with the option "atomic", a request has changed a setting of its session, so code could run with the value of the previous request. '
-    "If the setting names the tenant, use SET LOCAL in the request, or set it in a middleware before Foreshard's."
-)
+OPTIONS = ("group", "model", "session_key", "customer", "sign_up", "look_ups", "hold_seconds")
 
 logger = logging.getLogger("foreshard")
 new_customer: contextvars.ContextVar[str | None] = contextvars.ContextVar("foreshard_new_customer", default=None)
@@ -68,11 +50,10 @@ class Middleware:
 
     def __init__(self, get_response: Callable[[HttpRequest], HttpResponse]) -> None:
         self.get_response = get_response
-        self.options: dict[str, Any] = settings.FORESHARD
+        self.options = checked_options()
         self.model = apps.get_model(self.options.get("model", settings.AUTH_USER_MODEL))
         function = self.options.get("customer", lambda request: None)
         self.find_customer: Callable[[HttpRequest], object] = import_string(function) if isinstance(function, str) else function
-        self.leftovers = Leftovers(self.options.get("session_settings", [])) if self.options.get("atomic") else None
         pre_save.connect(give_drawn_id, sender=self.model)
         wrap_asgi_handler()
         wrap_connection_created()
@@ -105,11 +86,10 @@ class Middleware:
 
     def serve(self, request: HttpRequest, customer: str, drawn_id: str) -> HttpResponse:
         if not customer or "\0" in customer:
-            with watching_settings(self.leftovers.set_without_customer) if self.leftovers else contextlib.nullcontext():
-                return self.get_response(request)
+            return self.get_response(request)
         group = self.options["group"]
         try:
-            hold = Hold(group, customer, self.options.get("hold_seconds", DEFAULT_HOLD_SECONDS), self.leftovers)
+            hold = Hold(group, customer, self.options.get("hold_seconds", DEFAULT_HOLD_SECONDS))
         except Error as error:
             if sql_state(error) in REFUSALS:
                 return answer(request, 421)
@@ -123,7 +103,7 @@ class Middleware:
     def serve_held(self, request: HttpRequest, hold: Hold, drawn_id: str) -> HttpResponse:
         token = new_customer.set(drawn_id)
         try:
-            response = self.serve_atomically(request, self.leftovers) if self.leftovers else self.get_response(request)
+            response = self.get_response(request)
         except BaseException:
             hold.release()
             raise
@@ -131,26 +111,6 @@ class Middleware:
             new_customer.reset(token)
         hold.release_after(request, response)
         return response
-
-    def serve_atomically(self, request: HttpRequest, leftovers: Leftovers) -> HttpResponse:
-        names: set[str] = set()
-        has_committed = False
-        try:
-            with watching_settings(names), transaction.atomic():
-                response = self.get_response(request)
-                if response.status_code >= 500:
-                    transaction.set_rollback(True)
-                    return response
-                if connection.needs_rollback or connection.connection.info.transaction_status == FAILED_TRANSACTION:
-                    select("1")  # The view has swallowed an error of the database. This fails, where a commit would roll back in silence.
-            has_committed = True
-            leftovers.note_end()
-            return response
-        finally:
-            if names:
-                warn_once(SET_IN_TRANSACTION)
-            if not has_committed:
-                leftovers.remove(names)
 
     def look_up(self, request: HttpRequest) -> dict[str, str]:
         for rule in self.options.get("look_ups", []):
@@ -178,17 +138,10 @@ class Middleware:
 class Hold:
     """Keeps a customer from moving. It needs no transaction and no connection meanwhile, so both stay the application's."""
 
-    def __init__(self, group: str, customer: str, seconds: int, leftovers: Leftovers | None = None) -> None:
+    def __init__(self, group: str, customer: str, seconds: int) -> None:
         self.group = group
         self.customer = customer
-        if leftovers:
-            # The transaction would run the receivers of connection_created next, and what they set is not a request's.
-            with connection.cursor() as cursor:
-                cursor.execute("SELECT foreshard_tables.hold(%s, %s, %s), " + VALUES, [group, customer, seconds, watched_names()])
-                self.id, values = cursor.fetchone()
-            leftovers.note_begin(values)
-        else:
-            self.id = select("foreshard_tables.hold(%s, %s, %s)", group, customer, seconds)
+        self.id = select("foreshard_tables.hold(%s, %s, %s)", group, customer, seconds)
         asgi_holds.get([]).append(self)
 
     def release_after(self, request: HttpRequest, response: HttpResponse) -> None:
@@ -229,138 +182,15 @@ class Hold:
             logger.warning("Foreshard could not release a hold: %s", error)
 
 
-class Leftovers:
-    """Keeps a rollback from bringing back what an earlier request has set for the session, such as its tenant.
-
-    A function or the driver's own connection can set it unseen, so the values are compared. They are read by statements that are sent anyway.
-    """
-
-    def __init__(self, declared: str | Iterable[str]) -> None:
-        # The application has named these, or a request has changed them and the next one has found its values.
-        self.lasting = frozenset(name.lower() for name in ([declared] if isinstance(declared, str) else declared))
-        self.set_without_customer: set[str] = set()  # Such requests send no statement of ours, so only their text shows what they leave.
-        self.at_begin: weakref.WeakKeyDictionary[object, dict[str, object]] = weakref.WeakKeyDictionary()
-        self.changed: weakref.WeakKeyDictionary[object, dict[str, object]] = weakref.WeakKeyDictionary()
-
-    def note_begin(self, text: str) -> None:
-        values = self.at_begin[connection.connection] = json.loads(text)
-        found = {name for name, value in self.changed.pop(connection.connection, {}).items() if values[name] == value}
-        if found:
-            self.lasting |= found
-            warn_once(SET_IN_TRANSACTION)
-
-    def note_end(self) -> None:
-        """Only after the commit do the values lack what SET LOCAL has set. The request has succeeded, so a failure is only logged."""
-        try:
-            values = json.loads(select(VALUES, watched_names()))
-        except Error as error:
-            logger.warning("Foreshard could not read the settings of a connection: %s", error)
-            return
-        before = self.at_begin.pop(connection.connection, {})
-        if not connection.in_atomic_block:  # A test's transaction keeps local values too.
-            self.changed[connection.connection] = {name: value for name, value in values.items() if value and value != before.get(name, value)}
-
-    def remove(self, set_by_request: set[str]) -> None:
-        """Gives the settings the values of a new connection. Making the request's own again could keep a right that the rollback has to end."""
-        # A request may change the role only for a while, and the rollback then rightly restores that of an outer middleware.
-        names = self.lasting | {name for name in set_by_request if name not in SET_AT_CONNECT or name in self.set_without_customer}
-        try:
-            if names.intersection(SET_AT_CONNECT) and not connection.in_atomic_block:
-                reconnect_without(names)
-            else:
-                for name in names.difference(SET_AT_CONNECT):
-                    select("set_config(%s, NULL, false)", name)
-        except Error:
-            discard_connection()
-
-
-@functools.lru_cache(maxsize=None)
-def watched_names() -> list[str]:
-    """Reads the names once per process, past Django's count of queries. An extension may hide some of its settings from the application's role."""
-    connection.ensure_connection()
-    names = []
-    with connection.wrap_database_errors, connection.connection.cursor() as cursor:
-        cursor.execute(NAMES_IN_DATABASE)
-        for (name,) in cursor.fetchall():
-            if is_readable(cursor, name):
-                names.append(name)
-    return [*names, *SET_AT_CONNECT]
-
-
-def is_readable(cursor: Any, name: str) -> bool:
-    begin, end = ("BEGIN", "ROLLBACK") if connection.get_autocommit() else ("SAVEPOINT foreshard", "ROLLBACK TO foreshard")
-    cursor.execute(begin)
-    try:
-        with connection.wrap_database_errors:
-            cursor.execute("SELECT current_setting(%s, true)", [name])
-        return True
-    except Error as error:
-        if sql_state(error) != NOT_ALLOWED:
-            raise
-        return False
-    finally:
-        cursor.execute(end)
-
-
-def reconnect_without(names: frozenset[str]) -> None:
-    """The default of a role or a search path may allow more than what the application sets when it connects."""
-    values = json.loads(select(VALUES, watched_names()))
-    database = connections[DEFAULT_DB_ALIAS]
-    if getattr(database, "pool", None):
-        # The pool's next session may have another tenant's values, so this one is set up again instead.
-        initial = {"role": database.settings_dict["OPTIONS"].get("assume_role")}
-        for name in names:
-            select("set_config(%s, %s, false)", name, initial.get(name))
-        connection_created.send(sender=type(database), connection=database)
-    else:
-        discard_connection()
-    with connection.cursor() as cursor:
-        for name, value in values.items():
-            if value and name not in names:
-                cursor.execute("SELECT set_config(%s, %s, false)", [name, value])
-
-
-def discard_connection() -> None:
-    if connection.connection is not None:
-        connection.connection.close()  # A pool would keep the session otherwise.
-    connection.close()
-
-
-@functools.lru_cache(maxsize=None)
-def warn_once(text: str) -> None:
-    """Warns once per process, because Django creates the middleware again for each client of a test."""
-    logger.warning("Foreshard: %s", text)
-
-
-@contextlib.contextmanager
-def watching_settings(names: set[str]) -> Iterator[None]:
-    """Collects the settings that statements make for the session: the role, the search path, and names such as app.tenant."""
-
-    def watch(execute: Callable[..., object], sql: object, parameters: Any, many: bool, context: dict[str, Any]) -> object:
-        text = statement_text(context["cursor"], sql, None if many else parameters)
-        for one, other in SETS_NAME.findall(text):
-            name = (one or other).lower()
-            names.add("search_path" if name == "schema" else name)
-        return execute(sql, parameters, many, context)
-
-    # Django's own context manager would remove a wrapper that the application has added meanwhile.
-    connection.execute_wrappers.insert(0, watch)
-    try:
-        yield
-    finally:
-        with contextlib.suppress(ValueError):
-            connection.execute_wrappers.remove(watch)
-
-
-def statement_text(cursor: Any, sql: object, parameters: Any) -> str:
-    """Has the driver write a statement out if it is composed, or if a parameter may name a setting."""
-    if isinstance(sql, str) and not (parameters and "set_config" in sql.lower()):
-        return sql
-    try:
-        text = connection.ops.compose_sql(sql, parameters) if hasattr(connection.ops, "compose_sql") else cursor.mogrify(sql, parameters)
-    except Exception:
-        return str(sql)  # Its execution will report what is wrong with it.
-    return text.decode(errors="replace") if isinstance(text, bytes) else str(text)
+def checked_options() -> dict[str, Any]:
+    """A misspelled option would let requests run without their customer."""
+    options: dict[str, Any] = settings.FORESHARD
+    if options.get("atomic"):
+        raise ImproperlyConfigured('FORESHARD has no option "atomic". For one transaction per request, set ATOMIC_REQUESTS in DATABASES.')
+    for name, value in options.items():
+        if value and name not in OPTIONS:
+            raise ImproperlyConfigured(f'FORESHARD has no option "{name}". Its options are {", ".join(OPTIONS)}.')
+    return options
 
 
 @functools.lru_cache(maxsize=None)

@@ -27,7 +27,6 @@ settings.configure(
     LOGGING={"version": 1, "handlers": {"log": {"class": "logging.StreamHandler"}}, "root": {"handlers": ["log"]}},
     FORESHARD={
         "group": "site",
-        "atomic": False,
         "model": "sessions.User",
         "customer": lambda request: request.headers.get("X-User"),
         "sign_up": "^/users$",

@@ -16,7 +16,7 @@ if (process.env.PLAIN) {
   app.use((req, res, next) => { req.db = pool; next(); });
 } else {
   const lookUps = [{ column: 'users.email', field: 'email' }];
-  app.use(foreshard({ pool, group: 'site', atomic: false, customer: async (req) => user(req), signUp: /^\/users$/, sequence: 'users_id_seq', lookUps }));
+  app.use(foreshard({ pool, group: 'site', customer: async (req) => user(req), signUp: /^\/users$/, sequence: 'users_id_seq', lookUps }));
 }
 
 const one = async (db, query, ...values) => Object.values((await db.query(query, values)).rows[0])[0];

@@ -18,7 +18,7 @@ class Site < Rails::Application
   config.logger = Logger.new($stderr)
   config.log_level = :warn
   unless ENV["PLAIN"]
-    options = { group: "site", atomic: false, customer: ->(request) { request.headers["X-User"] }, sign_up: %r{\A/users\z},
+    options = { group: "site", customer: ->(request) { request.headers["X-User"] }, sign_up: %r{\A/users\z},
                 look_ups: [{ column: "users.email", field: "email" }] }
     config.middleware.insert_after ActionDispatch::Session::CookieStore, Foreshard::Middleware, options
   end

@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Each file of {@code clients/middleware} in its framework, on a real fence. The test sends what the proxy sends; ExistingSiteIT checks the proxy's half. */
@@ -210,32 +211,42 @@ class MiddlewareIT extends MiddlewareFixture {
     }
 
     @ParameterizedTest
-    @EnumSource
-    void namesSignsUpAndRunsAtomicRequests(Framework framework) throws Exception {
-        try (ChildProcess process =
-                start(framework, regions.server(TwoRegions.A).port(), "foreshard", Map.of("ATOMIC", "1"))) {
-            awaitStart(process);
-            assertThatValuesAreHandedToTheProxy();
-            assertThatARequestIsDoneWholeOrNotAtAll(signUp(), framework != Framework.EXPRESS);
+    @CsvSource({
+        "DJANGO, atomic, ATOMIC_REQUESTS",
+        "RAILS, atomic, around_action",
+        "EXPRESS, atomic, req.db.connect()",
+        "DJANGO, lookups, look_ups",
+        "RAILS, lookups, look_ups",
+        "EXPRESS, lookups, lookUps"
+    })
+    void anUnknownOptionStopsTheStartWithTheRemedy(Framework framework, String option, String remedy) throws Exception {
+        try (ChildProcess process = startWith(framework, "{\"" + option + "\": true}")) {
+            Await.atMost(TIMEOUT).until("the end of the shop", () -> !process.isAlive());
+            String log = Files.readString(process.log());
+            assertTrue(
+                    log.lines().anyMatch(line -> line.contains("no option \"" + option) && line.contains(remedy)), log);
         }
     }
 
+    /** An unknown option that is false asks for nothing. */
     @ParameterizedTest
     @EnumSource
-    void namesSignsUpAndRunsRequestsWithoutTransactions(Framework framework) throws Exception {
-        try (ChildProcess process =
-                start(framework, regions.server(TwoRegions.A).port(), "foreshard", Map.of())) {
+    void namesSignsUpAndServesCustomersAtTheirHome(Framework framework) throws Exception {
+        try (ChildProcess process = startWith(framework, "{\"atomic\": false}")) {
             awaitStart(process);
             assertThatValuesAreHandedToTheProxy();
             User user = signUp();
-            assertEquals(user.id(), header(post("/visit", "Cookie", user.cookie(), NAMED, "false"), CUSTOMER));
-            assertEquals(200, post("/visit", user.routed()).statusCode());
-            assertEquals(500, post("/visit/failed", user.routed()).statusCode());
-            awaitNoHolds();
-            assertEquals(Optional.empty(), regions.move(user.id(), TwoRegions.B).commit());
-            assertEquals(421, post("/visit", user.routed()).statusCode());
-            assertEquals("2", regions.run(TwoRegions.B, "SELECT visits FROM users"), "the failed visit stays too");
+            // Express has no models whose creation a middleware could see.
+            if (framework != Framework.EXPRESS) {
+                var _ = post("/invite", user.routed());
+                assertEquals("1", regions.run(TwoRegions.A, "SELECT count(*) FROM users"));
+            }
+            assertThatOnlyTheHomeServes(user);
         }
+    }
+
+    private ChildProcess startWith(Framework framework, String options) throws Exception {
+        return start(framework, regions.server(TwoRegions.A).port(), "foreshard", Map.of("OPTIONS", options));
     }
 
     private User signUp() throws Exception {
@@ -258,7 +269,7 @@ class MiddlewareIT extends MiddlewareFixture {
         assertEquals(503, post("/by/abc", NAMED, "true").statusCode());
     }
 
-    private void assertThatARequestIsDoneWholeOrNotAtAll(User user, boolean hasModels) throws Exception {
+    private void assertThatOnlyTheHomeServes(User user) throws Exception {
         assertEquals(user.id(), header(post("/visit", "Cookie", user.cookie(), NAMED, "false"), CUSTOMER));
         String[] routed = user.routed();
         assertEquals(200, post("/visit", routed).statusCode());
@@ -267,19 +278,13 @@ class MiddlewareIT extends MiddlewareFixture {
                 post("/visit", "Cookie", user.cookie(), NAMED, "true").statusCode(),
                 "a session needs no sidecar at its home");
         assertEquals(500, post("/visit/failed", routed).statusCode());
-        assertEquals(500, post("/visit/swallowed", routed).statusCode());
-        // Express has no models whose creation a middleware could see.
-        if (hasModels) {
-            var _ = post("/invite", routed);
-            assertEquals("1", regions.run(TwoRegions.A, "SELECT count(*) FROM users"));
-        }
         awaitNoHolds();
         Move move = regions.move(user.id(), TwoRegions.B);
         assertEquals(Optional.empty(), move.copy().or(move::prepare));
         assertEquals(421, post("/visit", routed).statusCode());
         move.release();
         assertEquals(421, post("/visit", routed).statusCode());
-        assertEquals("2", regions.run(TwoRegions.B, "SELECT visits FROM users"));
+        assertEquals("3", regions.run(TwoRegions.B, "SELECT visits FROM users"), "the failed visit stays too");
     }
 
     private static String lookUp(HttpResponse<String> answer) {

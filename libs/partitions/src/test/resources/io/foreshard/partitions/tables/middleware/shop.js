@@ -24,7 +24,7 @@ express()
     req.session = { userId: req.get('Cookie')?.split('=')[1] };
     next();
   })
-  .use(foreshard({ pool, group: 'g', sequence: 'users_id_seq', signUp: /^\/users$/, lookUps, ...(process.env.ATOMIC && { atomic: true }) }))
+  .use(foreshard({ pool, group: 'g', sequence: 'users_id_seq', signUp: /^\/users$/, lookUps, ...JSON.parse(process.env.OPTIONS ?? '{}') }))
   .post('/gated/detached', (req, res) => {
     res.end();
     visitBehindTheGate(req);
@@ -41,7 +41,6 @@ express()
       res.cookie('user', req.customer);
     } else if (req.path.startsWith('/visit')) {
       await req.db.query('UPDATE users SET visits = visits + 1 WHERE id = $1', [req.session.userId]);
-      if (req.path.endsWith('swallowed')) await req.db.query('SELECT 1 / 0').catch(() => {});
     }
     res.sendStatus(req.path.endsWith('failed') ? 500 : 200);
   })

@@ -1,6 +1,6 @@
 """The application of MiddlewareIT in Django. Its arguments are its own port, that of PostgreSQL, and the database."""
 
-import contextlib
+import json
 import logging
 import os
 import sys
@@ -11,11 +11,10 @@ from wsgiref.simple_server import make_server
 import django
 from django.conf import settings
 from django.core.wsgi import get_wsgi_application
-from django.db import DatabaseError, connection, models
+from django.db import connection, models
 from django.db.backends.signals import connection_created
 from django.http import HttpRequest, HttpResponse, StreamingHttpResponse
 from django.urls import re_path
-from psycopg2 import sql
 
 settings.configure(
     SECRET_KEY="test",
@@ -27,8 +26,6 @@ settings.configure(
     DATABASES={"default": {"ENGINE": "django.db.backends.postgresql", "HOST": "127.0.0.1", "PORT": sys.argv[2], "NAME": sys.argv[3], "USER": "app"}},
     FORESHARD={
         "group": "g",
-        "atomic": bool(os.getenv("ATOMIC")) or None,
-        "session_settings": os.getenv("SESSION_SETTINGS", "").split(),
         "model": "sessions.User",
         "sign_up": "^/users$",
         "look_ups": [
@@ -36,9 +33,9 @@ settings.configure(
             {"column": "users.token", "path": "^/by/(.+)"},
             {"column": "users.token", "header": "Authorization"},
         ],
+        **json.loads(os.getenv("OPTIONS", "{}")),
     },
 )
-settings.DATABASES["default"]["CONN_MAX_AGE"] = int(os.getenv("CONN_MAX_AGE", "0"))
 django.setup()
 logging.basicConfig()
 
@@ -80,42 +77,15 @@ def tenant(request: HttpRequest, name: str) -> HttpResponse:
         return HttpResponse(cursor.fetchone()[0])
 
 
-def set_tenant(way: str, chosen: str) -> None:
-    if way == "parameters":
-        connection.cursor().execute("SELECT set_config('app.name', '', true), set_config(%s, %s, %s)", ["app.tenant", chosen, False])
-    elif way == "composed":
-        connection.cursor().execute(sql.SQL("SET app.tenant = {}").format(sql.Literal(chosen)))
-    elif way == "function":
-        connection.cursor().callproc("choose", [chosen])
-    elif way == "driver":
-        connection.connection.cursor().execute(f"SET app.tenant = {int(chosen)}")
-    elif way in SETS:
-        connection.cursor().execute(SETS[way] + str(int(chosen)))
-    else:
-        connection.cursor().execute(f"SET {way} app.tenant = {int(chosen)}")
-
-
 def view(request: HttpRequest) -> HttpResponse:
     if request.path in ("/users", "/invite"):
         request.session["_auth_user_id"] = User.objects.create(email=request.POST["email"]).pk
-    elif request.path.startswith("/set/"):
-        set_tenant(request.path.split("/")[2], request.headers["Foreshard-Customer"])
-    elif request.path == "/show":
-        with connection.cursor() as cursor:
-            cursor.execute("SELECT settings()")
-            return HttpResponse(cursor.fetchone()[0])
     elif request.path.startswith("/visit"):
         connection.cursor().execute("UPDATE users SET visits = visits + 1 WHERE id = %s", [request.session["_auth_user_id"]])
-    if request.path.endswith("swallowed"):
-        with contextlib.suppress(DatabaseError):
-            connection.cursor().execute("SELECT 1 / 0")
     return HttpResponse(status=500 if request.path.endswith("failed") else 200)
 
 
-SETS = {"role": "SET ROLE tenant_", "localrole": "SET LOCAL ROLE tenant_", "path": "SET search_path = public, tenant_"}
 tenants = ["nobody"]
-if os.getenv("AT_CONNECT"):
-    connection_created.connect(lambda **_: connection.cursor().execute("SET ROLE shop"), weak=False)
 if os.getenv("RECEIVER"):
     connection_created.connect(choose_tenant)
 urlpatterns = [re_path("^tenant/(.+)", tenant), re_path("^gated/(.+)", gated), re_path("", view)]
