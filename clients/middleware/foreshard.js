@@ -3,22 +3,32 @@
 
 const querystring = require('node:querystring');
 const { finished } = require('node:stream');
-const { setTimeout: pause } = require('node:timers/promises');
+const { setImmediate: nextTurn, setTimeout: pause } = require('node:timers/promises');
 
 const MAX_VALUE = 256;
 const MAX_BODY_BYTES = 2 ** 32;
 const HANG_UP_MILLIS = 10_000;
 const HOME_CHECK_MILLIS = 1000;
 const RETRY_MILLIS = [25, 50, 100, 200, 400, 800, 1600, 3200];
+const ELSEWHERE = 'FS001';
 const MOVING = ['FS002', '40001'];
-const REFUSALS = ['FS001', ...MOVING];
 const IMPOSSIBLE_CUSTOMER = '22P02';
 const NOT_INSTALLED = ['3F000', '42883'];
 const OPTIONS = ['pool', 'group', 'sequence', 'sessionKey', 'customer', 'signUp', 'lookUps', 'holdSeconds'];
 
 const watchedLayers = new WeakSet();
 const handlerWatchers = new WeakMap();
-const lateRefusals = new WeakSet();
+
+// The customer is in another partition or is moving, so this database may lack its rows.
+class CustomerAway extends Error {
+  name = 'CustomerAway';
+
+  constructor({ group, customer }, reason, cause) {
+    const home = (cause?.code === ELSEWHERE && cause.detail) || null;
+    super(`customer ${customer} of ${group} ${reason}${home ? `; try the partition ${home}` : ''}`, { cause });
+    Object.assign(this, { home, code: cause?.code });
+  }
+}
 
 // Names the customer to the proxy in a request's first pass, and holds the customer during the second.
 module.exports = function foreshard(options) {
@@ -49,10 +59,7 @@ module.exports = function foreshard(options) {
     try {
       holdDuringRequest(req, res, hold, await hold.share());
     } catch (error) {
-      if (REFUSALS.includes(error.code)) return answer(req, res, 421);
-      if (NOT_INSTALLED.includes(error.code)) {
-        throw new Error(`The fence is missing or older than this middleware: run foreshard tables install ${options.group}`, { cause: error });
-      }
+      if (error instanceof CustomerAway) return answer(req, res, 421);
       return error.code === IMPOSSIBLE_CUSTOMER ? next() : next(error);
     }
     req.customer = customer;
@@ -61,8 +68,26 @@ module.exports = function foreshard(options) {
     return req.socket.destroyed ? res.end() : next();
   }
 
-  return (req, res, next) => { route(req, res, next).catch(next); };
+  const middleware = (req, res, next) => { route(req, res, next).catch(next); };
+  middleware.hold = (customer, work) => holdDuringWork(options, customer, work);
+  return middleware;
 };
+module.exports.CustomerAway = CustomerAway;
+
+// Keeps the customer of a job or a timer from moving until the work's promise has settled, or rejects with CustomerAway.
+async function holdDuringWork(options, customer, work) {
+  if (!['string', 'number', 'bigint'].includes(typeof customer) || customer === '') {
+    throw new TypeError(`Foreshard needs the id of a customer, not ${JSON.stringify(customer)}`);
+  }
+  const hold = new Hold(options, String(customer));
+  const release = await hold.sharePatiently();
+  try {
+    return await work(heldPool(options.pool, hold));
+  } finally {
+    await release();
+    await hold.confirm();
+  }
+}
 
 // A misspelled option would let requests run without their customer.
 function checkOptions(options) {
@@ -71,18 +96,30 @@ function checkOptions(options) {
   if (unknown) throw new Error(`Foreshard has no option "${unknown}". Its options are ${OPTIONS.join(', ')}.`);
 }
 
-// Keeps a customer from moving while any work of a request has a share in it. It needs no transaction and no connection meanwhile.
+// Keeps a customer from moving while any work of a request or a job has a share in it. It needs no transaction and no connection meanwhile.
 class Hold {
   constructor({ pool, group, holdSeconds = 300 }, customer) {
-    Object.assign(this, { pool, group, holdSeconds, customer, shares: 0, taken: null });
+    Object.assign(this, { pool, group, holdSeconds, customer, shares: 0, taken: null, expires: Infinity });
   }
 
   // Resolves to the function that returns the share. That takes effect a turn later, so the work's next step can take its own share first.
   async share() {
-    this.taken ??= this.select('hold($1, $2, $3)', this.group, this.customer, this.holdSeconds);
+    this.taken ??= this.take();
     const id = await this.counted(this.taken);
     let returned;
-    return () => { returned ??= setImmediate(() => this.returnShare(id)); };
+    return () => (returned ??= nextTurn().then(() => this.returnShare(id)));
+  }
+
+  async take() {
+    this.expires = performance.now() + this.holdSeconds * 1000;
+    try {
+      return await this.select('hold($1, $2, $3)', this.group, this.customer, this.holdSeconds);
+    } catch (error) {
+      if (error.code === ELSEWHERE) throw new CustomerAway(this, 'is not at home here', error);
+      if (MOVING.includes(error.code)) throw new CustomerAway(this, 'is moving', error);
+      if (!NOT_INSTALLED.includes(error.code)) throw error;
+      throw new Error(`The fence is missing or older than this middleware: run foreshard tables install ${this.group}`, { cause: error });
+    }
   }
 
   counted(taken) {
@@ -94,23 +131,29 @@ class Hold {
     });
   }
 
-  returnShare(id) {
+  async returnShare(id) {
     this.shares -= 1;
     if (this.shares > 0) return;
     this.taken = null;
-    this.select('release_hold($1)', id).catch((error) => warn('could not release a hold', error));
+    await this.select('release_hold($1)', id).catch((error) => warn('could not release a hold', error));
   }
 
-  // No proxy repeats work that begins after the answer, so it waits here to see whether the move happens.
+  // No proxy repeats a job or work that begins after the answer, so it waits here to see whether the move happens.
   async sharePatiently(pauses = RETRY_MILLIS) {
     try {
       return await this.share();
     } catch (error) {
-      if (!REFUSALS.includes(error.code)) throw error;
+      if (!(error instanceof CustomerAway)) throw error;
       if (!MOVING.includes(error.code) || pauses.length === 0) throw survivable(error);
       await pause(pauses[0]);
       return this.sharePatiently(pauses.slice(1));
     }
+  }
+
+  // A move can overtake work that outlasts its hold, and that work then finds no rows.
+  async confirm() {
+    if (performance.now() < this.expires || await this.isAtHome()) return;
+    throw survivable(new CustomerAway(this, `has begun to move during work that took longer than holdSeconds (${this.holdSeconds})`));
   }
 
   isAtHome() {
@@ -191,7 +234,7 @@ function heldPool(pool, hold) {
     const release = await hold.sharePatiently();
     return work(release).catch((error) => { release(); throw error; });
   }
-  const query = (...values) => withShare(async (release) => pool.query(...values).finally(release));
+  const query = (...values) => withShare(async (release) => pool.query(...values).finally(() => { release(); }));
   const connect = () => withShare(async (release) => {
     const client = await pool.connect();
     after(client, 'release', release);
@@ -213,13 +256,12 @@ function withCallback(promising) {
 
 // Node ends a process at a rejection that nobody handles. A move must not cause that, so these alone become warnings.
 function survivable(error) {
-  lateRefusals.add(error);
   if (!process.listeners('unhandledRejection').includes(onUnhandledRejection)) process.on('unhandledRejection', onUnhandledRejection);
   return error;
 }
 
 function onUnhandledRejection(reason) {
-  if (lateRefusals.has(reason)) warn('refused a query after the end of its request', reason);
+  if (reason instanceof CustomerAway) warn('refused work outside a request', reason);
   else if (process.listenerCount('unhandledRejection') === 1) throw reason;
 }
 

@@ -13,6 +13,7 @@ import logging
 import re
 import tempfile
 import time
+import uuid
 from typing import Any, Callable, Iterable, Iterator
 from urllib.parse import quote, unquote
 
@@ -21,7 +22,7 @@ from django.apps import apps
 from django.conf import settings
 from django.core.exceptions import ImproperlyConfigured, PermissionDenied, SuspiciousOperation
 from django.core.handlers.asgi import ASGIHandler
-from django.db import DEFAULT_DB_ALIAS, Error, close_old_connections, connection, connections
+from django.db import DEFAULT_DB_ALIAS, Error, close_old_connections, connection, connections, transaction
 from django.db.backends.signals import connection_created
 from django.db.models import Model
 from django.db.models.signals import pre_save
@@ -34,7 +35,9 @@ MAX_BODY_BYTES = 1 << 32
 BLOCK_BYTES = 1 << 16
 DEFAULT_HOLD_SECONDS = 300
 HOME_CHECK_SECONDS = 1
-REFUSALS = ("FS001", "FS002", "40001")
+RETRY_SECONDS = (0.025, 0.05, 0.1, 0.2, 0.4, 0.8, 1.6, 3.2)
+ELSEWHERE = "FS001"
+MOVING = ("FS002", "40001")
 IMPOSSIBLE_CUSTOMER = "22P02"
 NOT_INSTALLED = ("3F000", "42883")
 OPTIONS = ("group", "model", "session_key", "customer", "sign_up", "look_ups", "hold_seconds")
@@ -43,6 +46,26 @@ logger = logging.getLogger("foreshard")
 new_customer: contextvars.ContextVar[str | None] = contextvars.ContextVar("foreshard_new_customer", default=None)
 deferred_signals: contextvars.ContextVar[list[Callable[[], object]]] = contextvars.ContextVar("foreshard_deferred_signals")
 asgi_holds: contextvars.ContextVar[list[Hold]] = contextvars.ContextVar("foreshard_asgi_holds")
+
+
+class CustomerAway(Exception):
+    """The customer is in another partition or is moving, so this database may lack its rows."""
+
+    home: str | None = None
+
+
+@contextlib.contextmanager
+def hold(customer: str | int | uuid.UUID) -> Iterator[None]:
+    """Keeps the customer of a job or a thread from moving during the block, or raises CustomerAway."""
+    if not isinstance(customer, (str, int, uuid.UUID)) or customer == "":
+        raise ValueError(f"Foreshard needs the id of a customer, not {customer!r}")
+    held = Hold(checked_options(), str(customer))
+    held.take_patiently()
+    try:
+        yield
+    finally:
+        held.release()
+        held.confirm()
 
 
 class Middleware:
@@ -87,29 +110,28 @@ class Middleware:
     def serve(self, request: HttpRequest, customer: str, drawn_id: str) -> HttpResponse:
         if not customer or "\0" in customer:
             return self.get_response(request)
-        group = self.options["group"]
+        held = Hold(self.options, customer)
         try:
-            hold = Hold(group, customer, self.options.get("hold_seconds", DEFAULT_HOLD_SECONDS))
+            held.take()
+        except CustomerAway:
+            return answer(request, 421)
         except Error as error:
-            if sql_state(error) in REFUSALS:
-                return answer(request, 421)
-            if sql_state(error) == IMPOSSIBLE_CUSTOMER:
-                return self.get_response(request)
-            if sql_state(error) in NOT_INSTALLED:
-                raise ImproperlyConfigured(f"The fence is missing or older than this middleware: run foreshard tables install {group}") from error
-            raise
-        return self.serve_held(request, hold, drawn_id)
+            if sql_state(error) != IMPOSSIBLE_CUSTOMER:
+                raise
+            return self.get_response(request)
+        asgi_holds.get([]).append(held)
+        return self.serve_held(request, held, drawn_id)
 
-    def serve_held(self, request: HttpRequest, hold: Hold, drawn_id: str) -> HttpResponse:
+    def serve_held(self, request: HttpRequest, held: Hold, drawn_id: str) -> HttpResponse:
         token = new_customer.set(drawn_id)
         try:
             response = self.get_response(request)
         except BaseException:
-            hold.release()
+            held.release()
             raise
         finally:
             new_customer.reset(token)
-        hold.release_after(request, response)
+        held.release_after(request, response)
         return response
 
     def look_up(self, request: HttpRequest) -> dict[str, str]:
@@ -138,11 +160,49 @@ class Middleware:
 class Hold:
     """Keeps a customer from moving. It needs no transaction and no connection meanwhile, so both stay the application's."""
 
-    def __init__(self, group: str, customer: str, seconds: int) -> None:
-        self.group = group
+    def __init__(self, options: dict[str, Any], customer: str) -> None:
+        self.group = options["group"]
+        self.seconds = int(options.get("hold_seconds", DEFAULT_HOLD_SECONDS))
         self.customer = customer
-        self.id = select("foreshard_tables.hold(%s, %s, %s)", group, customer, seconds)
-        asgi_holds.get([]).append(self)
+        self.id: object = None
+        self.expires = 0.0
+
+    def take(self) -> None:
+        self.expires = time.monotonic() + self.seconds
+        try:
+            self.id = select("foreshard_tables.hold(%s, %s, %s)", self.group, self.customer, self.seconds)
+        except Error as error:
+            if sql_state(error) == ELSEWHERE:
+                raise self.away("is not at home here", diagnosis(error).message_detail) from error
+            if sql_state(error) in MOVING:
+                raise self.away("is moving") from error
+            if sql_state(error) in NOT_INSTALLED:
+                raise ImproperlyConfigured(f"The fence is missing or older than this middleware: run foreshard tables install {self.group}") from error
+            raise
+
+    def take_patiently(self) -> None:
+        """No proxy repeats a job or a thread, so it waits here to see whether the move happens. A refusal must not end the caller's transaction."""
+        for pause in (*RETRY_SECONDS, None):
+            try:
+                with transaction.atomic() if connection.in_atomic_block else contextlib.nullcontext():
+                    return self.take()
+            except CustomerAway as away:
+                if pause is None or sql_state(away.__cause__) not in MOVING:
+                    raise
+                time.sleep(pause)
+
+    def confirm(self) -> None:
+        """A move can overtake work that outlasts its hold, and that work then finds no rows."""
+        if time.monotonic() >= self.expires and not self.is_at_home():
+            raise self.away(f"has begun to move during work that took longer than hold_seconds ({self.seconds})")
+
+    def is_at_home(self) -> bool:
+        return bool(select("foreshard_tables.is_home(%s, %s::text)", self.group, self.customer))
+
+    def away(self, reason: str, home: str | None = None) -> CustomerAway:
+        error = CustomerAway(f"customer {self.customer} of {self.group} {reason}" + (f"; try the partition {home}" if home else ""))
+        error.home = home or None
+        return error
 
     def release_after(self, request: HttpRequest, response: HttpResponse) -> None:
         """A streamed body and the callbacks of a response belong to the request. An event stream has no end to wait for."""
@@ -167,12 +227,12 @@ class Hold:
         for event in events:
             yield event
             if time.monotonic() - checked >= HOME_CHECK_SECONDS:
-                if not select("foreshard_tables.is_home(%s, %s::text)", self.group, self.customer):
+                if not self.is_at_home():
                     return
                 checked = time.monotonic()
 
     def release(self) -> None:
-        """The request's work is done, so a failure is only logged. The hold then expires."""
+        """The work is done, so a failure is only logged. The hold then expires."""
         hold_id, self.id = self.id, None
         if hold_id is None:
             return
@@ -263,9 +323,9 @@ def wrap_asgi_handler() -> None:
 
 
 def release_remaining(holds: list[Hold]) -> None:
-    for hold in holds:
-        if hold.id is not None:
-            hold.release()
+    for held in holds:
+        if held.id is not None:
+            held.release()
             close_old_connections()
 
 
@@ -286,8 +346,12 @@ def select(expression: str, *parameters: object) -> Any:
         return cursor.fetchone()[0]
 
 
-def sql_state(error: Exception) -> object:
-    return getattr(getattr(error.__cause__, "diag", None), "sqlstate", None)
+def diagnosis(error: BaseException | None) -> Any:
+    return getattr(error and error.__cause__, "diag", None)
+
+
+def sql_state(error: BaseException | None) -> object:
+    return getattr(diagnosis(error), "sqlstate", None)
 
 
 def give_drawn_id(sender: type[Model], instance: Model, **_: object) -> None:

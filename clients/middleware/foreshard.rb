@@ -1,14 +1,50 @@
 # frozen_string_literal: true
 
+require "active_support/lazy_load_hooks"
 require "erb"
-require "json"
 require "rack/body_proxy"
 
 # Foreshard's middleware for Rails. docs/guides/existing-applications.md explains it and its options.
 module Foreshard
+  # The customer is in another partition or is moving, so this database may lack its rows.
+  class CustomerAway < StandardError
+    attr_reader :home
+
+    def initialize(message = nil, home = nil)
+      @home = home.presence
+      super(@home ? "#{message}; try the partition #{@home}" : message)
+    end
+  end
+
+  class << self
+    # These are the middleware's. Rails creates it in every process, also in a worker.
+    attr_accessor :options
+  end
+
+  # Keeps the customer of a job or a thread from moving during the block, or raises CustomerAway.
+  def self.hold(customer, &block)
+    raise ArgumentError, "Foreshard needs the id of a customer, not #{customer.inspect}" unless [String, Integer].include?(customer.class) && customer != ""
+    raise "Foreshard.hold needs Foreshard::Middleware among the application's middlewares" unless options
+
+    Hold.new(options, customer.to_s).during(&block)
+  end
+
+  # Names the customer for the jobs that the block queues.
+  def self.working_for(customer)
+    outer = Thread.current[:foreshard_customer]
+    Thread.current[:foreshard_customer] = customer
+    yield
+  ensure
+    Thread.current[:foreshard_customer] = outer
+  end
+
   # Bypasses the query cache, and leaves the thread without a connection if it had none.
   def self.select(model, expression, *values)
     model.connection_pool.with_connection { |connection| connection.execute("SELECT #{model.sanitize_sql([expression, *values])}").values.dig(0, 0) }
+  end
+
+  def self.error_field(error, field = PG::PG_DIAG_SQLSTATE)
+    error.cause.try(:result)&.error_field(field)
   end
 
   # Gives the row of a new customer the id under which it has signed up. Any other, such as an invited user, may exist in another region already.
@@ -24,28 +60,67 @@ module Foreshard
     end
   end
 
+  # Lets a job hold the customer for which it was queued. A callback would come too late: Active Job loads the arguments first, and many jobs discard
+  # themselves if a record is missing.
+  module Job
+    attr_reader :foreshard_customer
+
+    def serialize
+      super.merge({ "foreshard_customer" => foreshard_customer || Thread.current[:foreshard_customer] }.compact)
+    end
+
+    def deserialize(data)
+      @foreshard_customer = data["foreshard_customer"]
+      super
+    end
+
+    def perform_now
+      return super if foreshard_customer.nil? || foreshard_customer == Thread.current[:foreshard_customer]
+
+      begin
+        Foreshard.hold(foreshard_customer) { super }
+      rescue CustomerAway => e
+        rescue_with_handler(e) || raise
+      end
+    end
+
+    ActiveSupport.on_load(:active_job) { prepend Job }
+  end
+
   # Keeps a customer from moving. It needs no transaction and no connection meanwhile, so both stay the application's.
   class Hold
-    REFUSALS = %w[FS001 FS002 40001].freeze
-    IMPOSSIBLE_CUSTOMER = "22P02"
+    RETRY_SECONDS = [0.025, 0.05, 0.1, 0.2, 0.4, 0.8, 1.6, 3.2].freeze
+    ELSEWHERE = "FS001"
+    MOVING = %w[FS002 40001].freeze
     NOT_INSTALLED = %w[3F000 42883].freeze
 
-    def initialize(model, group, customer)
-      @model = model
-      @group = group
+    def initialize(options, customer)
+      @model = options[:model].constantize
+      @group = options.fetch(:group)
+      @seconds = options[:hold_seconds]
       @customer = customer
     end
 
-    # Returns whether the request may be served here. The application itself answers for an id that no customer can have.
-    def take(seconds)
-      @id = Foreshard.select(@model, "foreshard_tables.hold(?, ?, ?)", @group, @customer, seconds)
-      true
+    def take
+      @expires = Process.clock_gettime(Process::CLOCK_MONOTONIC) + @seconds.to_i
+      @id = Foreshard.select(@model, "foreshard_tables.hold(?, ?, ?)", @group, @customer, @seconds)
     rescue ActiveRecord::StatementInvalid => e
-      state = e.cause.try(:result)&.error_field(PG::PG_DIAG_SQLSTATE)
-      return false if REFUSALS.include?(state)
-      raise "The fence is missing or older than this middleware: run foreshard tables install #{@group}" if NOT_INSTALLED.include?(state)
+      case Foreshard.error_field(e)
+      when ELSEWHERE then raise away("is not at home here", Foreshard.error_field(e, PG::PG_DIAG_MESSAGE_DETAIL))
+      when *MOVING then raise away("is moving")
+      when *NOT_INSTALLED then raise "The fence is missing or older than this middleware: run foreshard tables install #{@group}"
+      else raise
+      end
+    end
 
-      state == IMPOSSIBLE_CUSTOMER || raise
+    def during(&block)
+      take_patiently
+      begin
+        Foreshard.working_for(@customer, &block)
+      ensure
+        release
+        confirm
+      end
     end
 
     # A streamed body and the server's callbacks belong to the request. An event stream and a hijacked connection have no end to wait for.
@@ -61,7 +136,7 @@ module Foreshard
       [status, headers, body]
     end
 
-    # The request's work is done, so a failure is only logged. The hold then expires.
+    # The work is done, so a failure is only logged. The hold then expires.
     def release
       Foreshard.select(@model, "foreshard_tables.release_hold(?)", @id) if @id
       @id = nil
@@ -71,11 +146,30 @@ module Foreshard
 
     def at_home?
       Foreshard.select(@model, "foreshard_tables.is_home(?, CAST(? AS text))::text", @group, @customer) == "true"
-    rescue ActiveRecord::ConnectionTimeoutError
-      true # The streams may occupy the whole pool. That is no reason to end one, and the next check asks again.
     end
 
     private
+
+    # No proxy repeats a job or a thread, so it waits here to see whether the move happens. A refusal must not end the caller's transaction.
+    def take_patiently(pauses = RETRY_SECONDS.dup)
+      @model.connection_pool.with_connection(&:transaction_open?) ? @model.transaction(requires_new: true) { take } : take
+    rescue CustomerAway => e
+      raise if pauses.empty? || !MOVING.include?(Foreshard.error_field(e.cause))
+
+      sleep pauses.shift
+      retry
+    end
+
+    # A move can overtake work that outlasts its hold, and that work then finds no rows.
+    def confirm
+      return if Process.clock_gettime(Process::CLOCK_MONOTONIC) < @expires || at_home?
+
+      raise away("has begun to move during work that took longer than hold_seconds (#{@seconds})")
+    end
+
+    def away(reason, home = nil)
+      CustomerAway.new("customer #{@customer} of #{@group} #{reason}", home)
+    end
 
     def event_stream?(headers)
       (headers["Content-Type"] || headers["content-type"]).to_s.start_with?("text/event-stream")
@@ -123,6 +217,8 @@ module Foreshard
       loop do
         sleep HOME_CHECK_SECONDS
         break if @ended || !@hold.at_home?
+      rescue ActiveRecord::ConnectionTimeoutError
+        next # The streams may occupy the whole pool. That is no reason to end one, and the next check asks again.
       end
     end
   end
@@ -165,12 +261,13 @@ module Foreshard
   class Middleware
     MAX_BODY_BYTES = 1 << 32
     BLOCK_BYTES = 1 << 16
+    IMPOSSIBLE_CUSTOMER = "22P02"
     DEFAULTS = { model: "User", session_key: "user_id", look_ups: [], sign_up: /(?!)/, hold_seconds: 300 }.freeze
     OPTIONS = [:group, :customer, *DEFAULTS.keys].freeze
 
     def initialize(app, options)
       @app = app
-      @options = DEFAULTS.merge(checked(options))
+      @options = Foreshard.options = DEFAULTS.merge(checked(options))
       @look_ups = LookUps.new(@options[:look_ups])
     end
 
@@ -224,8 +321,18 @@ module Foreshard
       return @app.call(env) if customer.empty? || customer.include?("\0")
 
       model.include(DrawnId) unless model < DrawnId
-      hold = Hold.new(model, @options.fetch(:group), customer)
-      hold.take(@options[:hold_seconds]) ? serve_held(env, hold, drawn_id) : answer(env, 421)
+      hold = Hold.new(@options, customer)
+      take_or_answer(env, hold) || Foreshard.working_for(customer) { serve_held(env, hold, drawn_id) }
+    end
+
+    # Takes the hold, or else returns the response. The application itself answers for an id that no customer can have.
+    def take_or_answer(env, hold)
+      hold.take
+      nil
+    rescue CustomerAway
+      answer(env, 421)
+    rescue ActiveRecord::StatementInvalid => e
+      Foreshard.error_field(e) == IMPOSSIBLE_CUSTOMER ? @app.call(env) : raise
     end
 
     # The application can also leave by "throw", as Warden does, which no "rescue" would see.

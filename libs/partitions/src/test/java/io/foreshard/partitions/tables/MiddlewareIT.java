@@ -9,6 +9,7 @@ import io.foreshard.servers.Await;
 import io.foreshard.servers.ChildProcess;
 import io.foreshard.servers.PgBouncerServer;
 import io.foreshard.servers.Programs;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.net.http.HttpResponse;
@@ -19,6 +20,7 @@ import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.Future;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -66,9 +68,76 @@ class MiddlewareIT extends MiddlewareFixture {
             assertEquals(Optional.empty(), regions.move("7", TwoRegions.B).commit());
             Files.delete(gate);
             Await.atMost(TIMEOUT)
-                    .until("the warning", () -> Files.readString(process.log()).contains("Foreshard refused a query"));
+                    .until("the warning", () -> Files.readString(process.log()).contains("Foreshard refused work"));
             assertEquals(200, post("/", NAMED, "false").statusCode());
         }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aJobHoldsItsCustomerWaitsForAMoveAndFailsAfterIt(Framework framework) throws Exception {
+        try (ChildProcess process = startWith(framework, "{}")) {
+            awaitStart(process);
+            queueAJob();
+            Move aborted = regions.move("7", TwoRegions.B);
+            assertEquals(Optional.empty(), aborted.copy().or(aborted::prepare));
+            long refusals = refusalsOfAMovingCustomer();
+            Future<HttpResponse<String>> job = work("/work?transaction=1");
+            Await.atMost(TIMEOUT).until("the job's refusal", () -> job.isDone() || refusalsOfAMovingCustomer() > refusals);
+            assertEquals(Optional.empty(), aborted.abort());
+            Files.delete(awaitTheGate());
+            assertEquals("done", job.get().body());
+
+            Future<HttpResponse<String>> holding = work("/work");
+            Path gate = awaitTheGate();
+            assertThatTheMoveIsRefused();
+            Files.delete(gate);
+            assertEquals("done", holding.get().body());
+
+            moveForGood();
+            assertEquals("away b", work("/work").get().body());
+            assertEquals("away b", work("/work?transaction=1").get().body());
+            assertEquals("2", regions.run(TwoRegions.B, "SELECT visits FROM users"));
+        }
+    }
+
+    /** Its update finds no row, and succeeds. */
+    @ParameterizedTest
+    @CsvSource({"DJANGO, hold_seconds", "RAILS, hold_seconds", "EXPRESS, holdSeconds"})
+    void aJobThatAMoveOvertakesFails(Framework framework, String option) throws Exception {
+        try (ChildProcess process = startWith(framework, "{\"" + option + "\": 1}")) {
+            awaitStart(process);
+            queueAJob();
+            Future<HttpResponse<String>> job = work("/work");
+            Path gate = awaitTheGate();
+            Await.atMost(TIMEOUT)
+                    .until("the expiry", () -> "0".equals(regions.run(TwoRegions.A, "SELECT count(*) FROM foreshard_tables.holds_of('7')")));
+            moveForGood();
+            Files.delete(gate);
+            assertEquals("away ", job.get().body());
+        }
+    }
+
+    private void queueAJob() throws Exception {
+        regions.run(TwoRegions.A, "INSERT INTO users (id) VALUES (7)");
+        assertEquals(200, post("/queue", FOUND, "true", CUSTOMER, "7").statusCode());
+        awaitNoHolds();
+    }
+
+    /** A request without a customer stands for the worker. */
+    private Future<HttpResponse<String>> work(String path) {
+        return http.sendAsync(request(path, NAMED, "false"), HttpResponse.BodyHandlers.ofString());
+    }
+
+    private long refusalsOfAMovingCustomer() throws IOException {
+        return Files.readAllLines(regions.server(TwoRegions.A).log()).stream()
+                .filter(line -> line.contains("is being migrated"))
+                .count();
+    }
+
+    private void moveForGood() {
+        Move move = regions.move("7", TwoRegions.B);
+        assertEquals(Optional.empty(), move.commit().or(move::cleanUp));
     }
 
     /** Servers report a hang-up by a message, by cancelling the request's task, or by an error. No single one does all three. */
@@ -189,8 +258,12 @@ class MiddlewareIT extends MiddlewareFixture {
     private Path sendToTheGate(String moment) {
         var _ = http.sendAsync(
                 request("/gated/" + moment, FOUND, "true", CUSTOMER, "7"), HttpResponse.BodyHandlers.discarding());
+        return awaitTheGate();
+    }
+
+    private Path awaitTheGate() {
         Path gate = folder.resolve("waiting");
-        Await.atMost(TIMEOUT).until("the gate " + moment, () -> Files.exists(gate));
+        Await.atMost(TIMEOUT).until("the gate", () -> Files.exists(gate));
         return gate;
     }
 

@@ -11,11 +11,13 @@ const lookUps = [
   { column: 'users.token', path: /^\/by\/(.+)/ },
   { column: 'users.token', header: 'Authorization' },
 ];
+const middleware = foreshard({ pool, group: 'g', sequence: 'users_id_seq', signUp: /^\/users$/, lookUps, ...JSON.parse(process.env.OPTIONS ?? '{}') });
+const queue = [];
 
-async function visitBehindTheGate(req) {
+async function visitBehindTheGate(db) {
   fs.writeFileSync('waiting', '');
   while (fs.existsSync('waiting')) await pause(10);
-  await req.db.query('UPDATE users SET visits = visits + 1');
+  await db.query('UPDATE users SET visits = visits + 1');
 }
 
 express()
@@ -24,15 +26,23 @@ express()
     req.session = { userId: req.get('Cookie')?.split('=')[1] };
     next();
   })
-  .use(foreshard({ pool, group: 'g', sequence: 'users_id_seq', signUp: /^\/users$/, lookUps, ...JSON.parse(process.env.OPTIONS ?? '{}') }))
+  .use(middleware)
+  .post('/queue', (req, res) => {
+    queue.push(req.customer);
+    res.end();
+  })
+  .post('/work', (req, res, next) => middleware.hold(queue.at(-1), visitBehindTheGate).then(
+    () => res.send('done'),
+    (error) => (error instanceof foreshard.CustomerAway ? res.send(`away ${error.home ?? ''}`) : next(error)),
+  ))
   .post('/gated/detached', (req, res) => {
     res.end();
-    visitBehindTheGate(req);
+    visitBehindTheGate(req.db);
   })
   .use('/gated/:moment', async (req, res) => {
     if (req.params.moment === 'afterwards') res.end();
     if (req.params.moment === 'stream') res.write('ok');
-    await visitBehindTheGate(req);
+    await visitBehindTheGate(req.db);
     res.end();
   })
   .use(async (req, res) => {

@@ -1,5 +1,6 @@
 """The application of MiddlewareIT in Django. Its arguments are its own port, that of PostgreSQL, and the database."""
 
+import contextlib
 import json
 import logging
 import os
@@ -9,9 +10,10 @@ from typing import Iterator
 from wsgiref.simple_server import make_server
 
 import django
+import foreshard
 from django.conf import settings
 from django.core.wsgi import get_wsgi_application
-from django.db import connection, models
+from django.db import connection, models, transaction
 from django.db.backends.signals import connection_created
 from django.http import HttpRequest, HttpResponse, StreamingHttpResponse
 from django.urls import re_path
@@ -64,6 +66,18 @@ def gated(request: HttpRequest, moment: str) -> HttpResponse:
     return (StreamingHttpResponse if moment == "stream" else HttpResponse)(visit_behind_the_gate())
 
 
+def work(request: HttpRequest) -> HttpResponse:
+    """Runs the queued job. A refusal has to leave the worker's transaction usable."""
+    with transaction.atomic() if "transaction" in request.GET else contextlib.nullcontext():
+        try:
+            with foreshard.hold(queue[-1]):
+                list(visit_behind_the_gate())
+        except foreshard.CustomerAway as away:
+            User.objects.exists()
+            return HttpResponse(f"away {away.home or ''}")
+    return HttpResponse("done")
+
+
 def choose_tenant(**_: object) -> None:
     logging.warning("the receiver runs")
     connection.cursor().execute("SET app.tenant = %s", [tenants[-1]])
@@ -80,13 +94,16 @@ def tenant(request: HttpRequest, name: str) -> HttpResponse:
 def view(request: HttpRequest) -> HttpResponse:
     if request.path in ("/users", "/invite"):
         request.session["_auth_user_id"] = User.objects.create(email=request.POST["email"]).pk
+    elif request.path == "/queue":
+        queue.append(request.headers["Foreshard-Customer"])
     elif request.path.startswith("/visit"):
         connection.cursor().execute("UPDATE users SET visits = visits + 1 WHERE id = %s", [request.session["_auth_user_id"]])
     return HttpResponse(status=500 if request.path.endswith("failed") else 200)
 
 
 tenants = ["nobody"]
+queue: list[str] = []
 if os.getenv("RECEIVER"):
     connection_created.connect(choose_tenant)
-urlpatterns = [re_path("^tenant/(.+)", tenant), re_path("^gated/(.+)", gated), re_path("", view)]
+urlpatterns = [re_path("^tenant/(.+)", tenant), re_path("^gated/(.+)", gated), re_path("^work", work), re_path("", view)]
 make_server("127.0.0.1", int(sys.argv[1]), get_wsgi_application()).serve_forever()

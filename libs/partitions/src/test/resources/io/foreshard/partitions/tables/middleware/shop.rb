@@ -3,14 +3,39 @@
 # The application of MiddlewareIT on the libraries of Rails. Its arguments are its own port, that of PostgreSQL, and the database.
 require "logger"
 require "action_controller"
+require "active_job"
 require "active_record"
+require "global_id"
 require "rack/session/cookie"
 require "foreshard"
 
 ActiveRecord::Base.establish_connection(adapter: "postgresql", host: "127.0.0.1", port: ARGV[1], database: ARGV[2], username: "app", pool: 20,
                                         prepared_statements: false)
 
-class User < ActiveRecord::Base; end
+GlobalID.app = "shop"
+ActiveJob::Base.queue_adapter = :test
+
+class User < ActiveRecord::Base
+  include GlobalID::Identification
+end
+
+# It discards itself if its record is missing, as the jobs of Active Storage do.
+class VisitJob < ActiveJob::Base
+  discard_on(ActiveJob::DeserializationError) { Thread.current[:outcome] = "discarded" }
+  rescue_from(Foreshard::CustomerAway) { |away| Thread.current[:outcome] = "away #{away.home}" }
+
+  def perform(_user)
+    visit_behind_the_gate
+    Thread.current[:outcome] = "done"
+  end
+end
+
+# Runs the queued job. A refusal has to leave the worker's transaction usable.
+def work
+  ActiveJob::Base.execute(VisitJob.queue_adapter.enqueued_jobs.last)
+  User.exists?
+  Thread.current[:outcome]
+end
 
 def visit_behind_the_gate
   File.write("waiting", "")
@@ -27,9 +52,12 @@ end
 shop = lambda do |env|
   request = ActionDispatch::Request.new(env)
   next [200, {}, gated_body(File.basename(request.path))] if request.path.start_with?("/gated/")
+  next [200, {}, [request.params["transaction"] ? User.transaction { work } : work]] if request.path == "/work"
 
   if %w[/users /invite].include?(request.path)
     request.session["user_id"] = User.create!(email: request.params["email"]).id
+  elsif request.path == "/queue"
+    VisitJob.perform_later(User.find(env["HTTP_FORESHARD_CUSTOMER"]))
   elsif request.path.start_with?("/visit")
     User.where(id: request.session["user_id"]).update_all("visits = visits + 1")
   end
