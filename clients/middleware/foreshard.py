@@ -225,11 +225,11 @@ class Hold:
         """Ends an event stream whose customer has left, so that the client connects again and reaches the new home."""
         checked = time.monotonic()
         for event in events:
-            yield event
             if time.monotonic() - checked >= HOME_CHECK_SECONDS:
                 if not self.is_at_home():
                     return
                 checked = time.monotonic()
+            yield event
 
     def release(self) -> None:
         """The work is done, so a failure is only logged. The hold then expires."""

@@ -200,8 +200,9 @@ module Foreshard
     def each
       watcher = Thread.new { watch }
       @body.each do |event|
-        yield event
         break unless watcher.alive?
+
+        yield event
       end
     ensure
       @ended = true

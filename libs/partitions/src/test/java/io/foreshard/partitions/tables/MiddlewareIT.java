@@ -83,7 +83,8 @@ class MiddlewareIT extends MiddlewareFixture {
             assertEquals(Optional.empty(), aborted.copy().or(aborted::prepare));
             long refusals = refusalsOfAMovingCustomer();
             Future<HttpResponse<String>> job = work("/work?transaction=1");
-            Await.atMost(TIMEOUT).until("the job's refusal", () -> job.isDone() || refusalsOfAMovingCustomer() > refusals);
+            Await.atMost(TIMEOUT)
+                    .until("the job's refusal", () -> job.isDone() || refusalsOfAMovingCustomer() > refusals);
             assertEquals(Optional.empty(), aborted.abort());
             Files.delete(awaitTheGate());
             assertEquals("done", job.get().body());
@@ -111,10 +112,30 @@ class MiddlewareIT extends MiddlewareFixture {
             Future<HttpResponse<String>> job = work("/work");
             Path gate = awaitTheGate();
             Await.atMost(TIMEOUT)
-                    .until("the expiry", () -> "0".equals(regions.run(TwoRegions.A, "SELECT count(*) FROM foreshard_tables.holds_of('7')")));
+                    .until(
+                            "the expiry",
+                            () -> "0"
+                                    .equals(regions.run(
+                                            TwoRegions.A, "SELECT count(*) FROM foreshard_tables.holds_of('7')")));
             moveForGood();
             Files.delete(gate);
             assertEquals("away ", job.get().body());
+        }
+    }
+
+    /** Each event counts the users. Express closes such a stream without waiting for an event. */
+    @ParameterizedTest
+    @EnumSource(names = {"DJANGO", "RAILS"})
+    void anEventStreamSendsNothingThatItHasReadAfterAMove(Framework framework) throws Exception {
+        regions.run(TwoRegions.A, "INSERT INTO users (id) VALUES (7)");
+        try (ChildProcess process = startWith(framework, "{}")) {
+            awaitStart(process);
+            Future<HttpResponse<String>> events = http.sendAsync(
+                    request("/gated/events", FOUND, "true", CUSTOMER, "7"), HttpResponse.BodyHandlers.ofString());
+            Path gate = awaitTheGate();
+            moveForGood();
+            Files.delete(gate);
+            assertEquals("1;", events.get().body());
         }
     }
 

@@ -50,15 +50,28 @@ class User(models.Model):
         db_table = "users"
 
 
-def visit_behind_the_gate() -> Iterator[str]:
+def wait_at_the_gate() -> None:
     open("waiting", "w").close()
     while os.path.exists("waiting"):
         time.sleep(0.01)
+
+
+def visit_behind_the_gate() -> Iterator[str]:
+    wait_at_the_gate()
     connection.cursor().execute("UPDATE users SET visits = visits + 1")
     yield "ok"
 
 
+def rare_events() -> Iterator[str]:
+    yield f"{User.objects.count()};"
+    wait_at_the_gate()
+    time.sleep(foreshard.HOME_CHECK_SECONDS)
+    yield f"{User.objects.count()};"
+
+
 def gated(request: HttpRequest, moment: str) -> HttpResponse:
+    if moment == "events":
+        return StreamingHttpResponse(rare_events(), content_type="text/event-stream")
     if moment == "afterwards":
         response = HttpResponse()
         response._resource_closers.append(lambda: list(visit_behind_the_gate()))

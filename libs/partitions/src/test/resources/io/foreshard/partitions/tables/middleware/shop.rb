@@ -37,9 +37,13 @@ def work
   Thread.current[:outcome]
 end
 
-def visit_behind_the_gate
+def wait_at_the_gate
   File.write("waiting", "")
   sleep 0.01 while File.exist?("waiting")
+end
+
+def visit_behind_the_gate
+  wait_at_the_gate
   User.update_all("visits = visits + 1").to_s
 end
 
@@ -49,8 +53,16 @@ def gated_body(moment)
   moment == "stream" ? Enumerator.new { |body| body << visit_behind_the_gate } : [visit_behind_the_gate]
 end
 
+rare_events = Enumerator.new do |events|
+  events << "#{User.count};"
+  wait_at_the_gate
+  Thread.list.select { |thread| thread.backtrace&.any?(/foreshard\.rb.*watch/) }.each(&:join)
+  events << "#{User.count};"
+end
+
 shop = lambda do |env|
   request = ActionDispatch::Request.new(env)
+  next [200, { "content-type" => "text/event-stream" }, rare_events] if request.path == "/gated/events"
   next [200, {}, gated_body(File.basename(request.path))] if request.path.start_with?("/gated/")
   next [200, {}, [request.params["transaction"] ? User.transaction { work } : work]] if request.path == "/work"
 
