@@ -57,6 +57,7 @@ final class SessionChanges {
             Pattern.compile("(?:,|=>)" + LITERAL.formatted("true|'(?:t|true|on)'") + "$");
     private static final Pattern TEMPORARY = Pattern.compile(
             "\\b(?:create|replace|into|local|global)\\s++temp(?:orary)?\\s++(?!\\(|values)|\\bpg_temp\\.");
+    private static final Pattern SESSION_LOCK = Pattern.compile("pg_(?:try_)?advisory_lock(?:_shared)?");
     private static final Pattern DROPPED_AT_COMMIT = Pattern.compile("on\\s++commit\\s++drop");
 
     private final Set<String> settings = new HashSet<>();
@@ -211,6 +212,11 @@ final class SessionChanges {
 
     boolean hasTemporaryTables() {
         return hasTemporaryTables;
+    }
+
+    /** Whether an advisory lock was asked for that outlasts its transaction. */
+    boolean hasSessionLocks() {
+        return calls.stream().anyMatch(SESSION_LOCK.asMatchPredicate());
     }
 
     /** The words before a parenthesis, in lower case. Any of them may be a function that changes the session. */

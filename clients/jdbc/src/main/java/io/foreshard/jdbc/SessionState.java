@@ -37,6 +37,9 @@ final class SessionState {
             SELECT bool_or(pg_catalog.pg_relation_size(oid) > 0) FROM pg_catalog.pg_class
             WHERE relnamespace = pg_catalog.pg_my_temp_schema() AND relkind NOT IN ('i', 'I', 'S')""";
 
+    private static final String HOLDS_LOCKS =
+            "SELECT FROM pg_catalog.pg_locks WHERE locktype = 'advisory' AND pid = pg_catalog.pg_backend_pid()";
+
     private static final Pattern NAMES_A_TABLE = Pattern.compile("(?i)\\b(?:from|into|update|table)\\b");
 
     private static final Pattern ROLLS_BACK = Pattern.compile("(?im)(?:^|;|\\*/)\\s*+(?:rollback|abort)\\b");
@@ -64,6 +67,7 @@ final class SessionState {
     private boolean hasWorked;
     private boolean isSaved;
     private boolean hasLostUnknownSettings;
+    private boolean hasLostLocks;
     private LostTables lostTables = LostTables.NONE;
 
     SessionState(String customer, Pools pools) {
@@ -78,6 +82,7 @@ final class SessionState {
      * @throws SQLException a transient one if the work may need state that was lost
      */
     void workBegins(PartitionSession session, List<String> sql) throws SQLException {
+        requireLocks();
         if (hasLostSettings() || lostTables != LostTables.NONE) {
             SessionChanges next = new SessionChanges();
             sql.forEach(next::add);
@@ -127,10 +132,15 @@ final class SessionState {
                 if (changes.hasTemporaryTables() && lostTables == LostTables.NONE) {
                     lostTables = temporaryTablesOf(session);
                 }
+                hasLostLocks |= changes.hasSessionLocks() && holdsLocks(session);
                 session.end(true);
                 return null;
             });
             isSaved = true;
+            if (hasLostLocks) {
+                // In its pool, the session would keep the locks for ever.
+                former.abort();
+            }
         } catch (SQLException e) {
             LOG.warn(
                     "the settings of a session at partition {} could not be read",
@@ -168,6 +178,7 @@ final class SessionState {
             CatalogCode.addCalledFunctions(next, changes);
             lostSettings.addAll(changes.settings());
             lostTables = changes.hasTemporaryTables() ? LostTables.WITH_ROWS : LostTables.NONE;
+            hasLostLocks |= changes.hasSessionLocks();
             saved = List.of();
             unseen.forget();
             isSaved = true;
@@ -201,6 +212,24 @@ final class SessionState {
                 "the connection of customer '" + customer + "' cannot continue with its settings, because " + cause
                         + "; nothing was done, so try again on a new connection",
                 "08006");
+    }
+
+    /** The loss is reported once, so that the application can take the locks again. */
+    private void requireLocks() throws SQLException {
+        if (hasLostLocks) {
+            hasLostLocks = false;
+            throw new SQLTransactionRollbackException(
+                    "the connection of customer '" + customer + "' continues on another session, without its advisory"
+                            + " locks; nothing was done, so take them again, or use pg_advisory_xact_lock",
+                    "40001");
+        }
+    }
+
+    private static boolean holdsLocks(PartitionSession session) throws SQLException {
+        try (PreparedStatement query = session.driver().prepareStatement(HOLDS_LOCKS);
+                ResultSet locks = query.executeQuery()) {
+            return locks.next();
+        }
     }
 
     /** The loss is reported once, so that the application can create the tables again. */

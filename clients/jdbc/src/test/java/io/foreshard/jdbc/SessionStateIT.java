@@ -230,7 +230,7 @@ class SessionStateIT {
                 case "with a query" ->
                     assertThrows(
                             SQLTransientConnectionException.class,
-                            () -> execute(connection, "ROLLBACK; SELECT body FROM tenancy.secrets"));
+                            () -> execute(connection, "ROLLBACK TO early; SELECT body FROM tenancy.secrets"));
                 default -> execute(connection, "ROLLBACK TO early");
             }
             assertKeepsFailing(connection);
@@ -270,6 +270,26 @@ class SessionStateIT {
                 connection.commit();
                 partitions.movers.move(customer);
             }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"released", "held", "broken"})
+    void the_loss_of_an_advisory_lock_is_reported_once(String lock) throws SQLException {
+        try (Connection connection = connect();
+                Connection former = partitions.plain().getConnection()) {
+            execute(connection, "SELECT pg_advisory_lock(" + customer + ")");
+            switch (lock) {
+                case "released" -> execute(connection, "SELECT pg_advisory_unlock_all()");
+                case "broken" -> breakSession(connection);
+                default -> {}
+            }
+            partitions.movers.move(customer);
+            if (!lock.equals("released")) {
+                assertThrows(SQLTransactionRollbackException.class, () -> execute(connection, "SELECT 1"));
+            }
+            execute(connection, "SELECT 1");
+            execute(former, "SET lock_timeout = '20s'; SELECT pg_advisory_lock(" + customer + ")");
         }
     }
 
