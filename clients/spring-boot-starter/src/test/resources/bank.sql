@@ -6,3 +6,6 @@ CREATE TABLE holders (id bigint PRIMARY KEY, login text NOT NULL UNIQUE, email t
 CREATE TABLE deposits (id bigint PRIMARY KEY, holder_id bigint NOT NULL REFERENCES holders, amount bigint NOT NULL CHECK (amount > 0));
 CREATE TABLE branches (id bigserial PRIMARY KEY);
 ALTER SEQUENCE branches_id_seq INCREMENT 16;
+
+--changeset bank:2 runAlways:true
+UPDATE holders SET login = login WHERE false;

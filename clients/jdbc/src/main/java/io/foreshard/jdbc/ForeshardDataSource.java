@@ -28,12 +28,9 @@ import org.jspecify.annotations.Nullable;
 public final class ForeshardDataSource extends AbstractDataSource implements AutoCloseable {
 
     private final Shared shared;
-    private final ScopeGuard guard;
+    private final ScopeGuard guard = new ScopeGuard();
+    private final GroupedTables tables = new GroupedTables();
     private final @Nullable DataSource withoutCustomer;
-
-    @SuppressWarnings(
-            "ThreadLocalUsage") // each data source has its own scopes, and the outermost one removes the entry
-    private final ThreadLocal<@Nullable String> scopes = new ThreadLocal<>();
 
     private ForeshardDataSource(Builder builder) {
         this.withoutCustomer = builder.withoutCustomer;
@@ -43,7 +40,6 @@ public final class ForeshardDataSource extends AbstractDataSource implements Aut
                 new Pools(new PoolSettings(builder.user, builder.password, builder.maximumWait, builder.pool, homes)),
                 builder.reportAccesses ? Optional.of(new AccessReports(builder.sidecar)) : Optional.empty(),
                 builder.maximumWait);
-        this.guard = new ScopeGuard(scopes::get, builder.strictScopes);
     }
 
     /**
@@ -56,29 +52,34 @@ public final class ForeshardDataSource extends AbstractDataSource implements Aut
 
     /**
      * Says for which customer this thread works, until the scope is closed. Scopes can be nested, but a connection keeps the customer for
-     * whom it was obtained; see {@link Builder#strictScopes}.
+     * whom it was obtained, and refuses statements in another scope with {@code 25000}.
      */
     public Scope customer(String customer) {
-        String before = scopes.get();
-        scopes.set(checked(customer));
-        return () -> {
-            if (before == null) {
-                scopes.remove();
-            } else {
-                scopes.set(before);
-            }
-        };
+        return guard.open(checked(customer));
     }
 
-    /** Returns a task that works for this thread's present customer on whichever thread runs it. Without a scope, it returns the task itself. */
+    /**
+     * Says that this thread works for whichever customers are in the database of {@link Builder#withoutCustomer}, until the scope is closed. It suits a job
+     * or a report that runs once for each partition. Tasks of other threads do not inherit this scope.
+     */
+    public Scope localCustomers() {
+        return guard.open(null);
+    }
+
+    /** Returns the customer for whom this thread works. */
+    public Optional<String> currentCustomer() {
+        return guard.customer();
+    }
+
+    /** Returns a task that works for this thread's present customer on whichever thread runs it. Without a customer, it returns the task itself. */
     @SuppressWarnings("try") // the scope has an effect, though nothing refers to it
     public Runnable withCurrentCustomer(Runnable task) {
-        String current = scopes.get();
-        if (current == null) {
+        Optional<String> current = currentCustomer();
+        if (current.isEmpty()) {
             return task;
         }
         return () -> {
-            try (Scope scope = customer(current)) {
+            try (Scope scope = customer(current.get())) {
                 task.run();
             }
         };
@@ -105,7 +106,7 @@ public final class ForeshardDataSource extends AbstractDataSource implements Aut
         return new AbstractDataSource() {
             @Override
             public Connection getConnection() {
-                return CustomerConnection.open(id, shared, ScopeGuard.ignoringScopes());
+                return CustomerConnection.open(id, shared, ScopeGuard.IGNORING_SCOPES);
             }
         };
     }
@@ -140,15 +141,16 @@ public final class ForeshardDataSource extends AbstractDataSource implements Aut
 
     @Override
     public Connection getConnection() throws SQLException {
-        String customer = scopes.get();
-        if (customer != null) {
-            return CustomerConnection.open(customer, shared, guard);
+        Optional<String> customer = currentCustomer();
+        if (customer.isPresent()) {
+            return CustomerConnection.open(customer.get(), shared, guard);
         }
         if (withoutCustomer == null) {
-            throw new SQLException("this thread works for no customer: call customer(id) first, or give the builder"
-                    + " a data source for such work with withoutCustomer");
+            throw new SQLException(
+                    "this thread works for no customer: call customer(id) first, or give the builder"
+                            + " a data source for such work with withoutCustomer, which Spring's starter makes from spring.datasource.url");
         }
-        return UnscopedConnection.around(withoutCustomer.getConnection(), guard);
+        return UnscopedConnection.around(withoutCustomer.getConnection(), guard, tables);
     }
 
     @Override
@@ -176,7 +178,6 @@ public final class ForeshardDataSource extends AbstractDataSource implements Aut
         private BiConsumer<Home, HikariConfig> pool = (home, config) -> {};
         private @Nullable DataSource withoutCustomer;
         private boolean reportAccesses = true;
-        private boolean strictScopes = true;
 
         private Builder(String sidecar, String group) {
             this.sidecar = address(sidecar);
@@ -220,8 +221,8 @@ public final class ForeshardDataSource extends AbstractDataSource implements Aut
         }
 
         /**
-         * Serves threads that work for no customer, for instance while Hibernate starts. A thread that has lost its scope, as in an
-         * executor, also gets this one database, and finds no rows there of customers who live elsewhere.
+         * Serves threads that work for no customer, from one partition. Their statements on the group's tables are refused with {@code 25000}, except in
+         * the scope of {@link ForeshardDataSource#localCustomers} and in the schema migrations of Flyway, Liquibase, Hibernate and Spring's scripts.
          */
         public Builder withoutCustomer(DataSource newWithoutCustomer) {
             this.withoutCustomer = newWithoutCustomer;
@@ -234,16 +235,6 @@ public final class ForeshardDataSource extends AbstractDataSource implements Aut
          */
         public Builder reportAccesses(boolean newReportAccesses) {
             this.reportAccesses = newReportAccesses;
-            return this;
-        }
-
-        /**
-         * Whether a connection refuses statements inside the scope of a customer for whom it was not obtained, which is the default. They could run where that
-         * customer has no rows, and succeed. A statement is refused with {@code 25000} before it is sent, so its transaction stays usable. With false, none
-         * is refused, and the first is logged as a warning.
-         */
-        public Builder strictScopes(boolean newStrictScopes) {
-            this.strictScopes = newStrictScopes;
             return this;
         }
 

@@ -1,38 +1,47 @@
 package io.foreshard.jdbc;
 
 import java.sql.SQLException;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Supplier;
+import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
- * Notices a statement inside the scope of another customer than its connection's. Such a statement could run where the scope's customer has no rows, and
- * succeed. Thread-safe.
+ * Keeps the scope of each thread, and refuses a statement on a connection that was obtained for other work. Such a statement could run where the scope's
+ * customer has no rows, and succeed. Thread-safe.
  */
 final class ScopeGuard {
 
-    private static final String INVALID_TRANSACTION_STATE = "25000";
+    static final String INVALID_TRANSACTION_STATE = "25000";
 
-    private static final Logger LOG = LoggerFactory.getLogger(ScopeGuard.class);
+    /** No scope is ever opened on this guard, so it suits a connection that no scope affects. */
+    static final ScopeGuard IGNORING_SCOPES = new ScopeGuard();
 
-    private final Supplier<@Nullable String> scopes;
-    private final boolean isStrict;
-    private final AtomicBoolean hasWarned = new AtomicBoolean();
+    /** @param customer null if the thread works for the local customers */
+    private record Work(@Nullable String customer) {}
 
-    /**
-     * @param scopes returns the customer of the calling thread's scope, or null if it has none
-     * @param isStrict whether such statements are refused; otherwise the first one is logged
-     */
-    ScopeGuard(Supplier<@Nullable String> scopes, boolean isStrict) {
-        this.scopes = scopes;
-        this.isStrict = isStrict;
+    @SuppressWarnings(
+            "ThreadLocalUsage") // each data source has its own scopes, and the outermost one removes the entry
+    private final ThreadLocal<@Nullable Work> scopes = new ThreadLocal<>();
+
+    /** @param customer null for work over the local customers */
+    ForeshardDataSource.Scope open(@Nullable String customer) {
+        Work before = scopes.get();
+        scopes.set(new Work(customer));
+        return () -> {
+            if (before == null) {
+                scopes.remove();
+            } else {
+                scopes.set(before);
+            }
+        };
     }
 
-    /** Returns a guard for a connection that no scope affects. */
-    static ScopeGuard ignoringScopes() {
-        return new ScopeGuard(() -> null, false);
+    boolean hasScope() {
+        return scopes.get() != null;
+    }
+
+    Optional<String> customer() {
+        return Optional.ofNullable(scopes.get()).map(Work::customer);
     }
 
     /**
@@ -41,27 +50,18 @@ final class ScopeGuard {
      * @param customer for whom the connection was obtained, or null if for none
      */
     void check(@Nullable String customer) throws SQLException {
-        String ofScope = scopes.get();
-        if (ofScope == null || ofScope.equals(customer)) {
+        Work work = scopes.get();
+        if (work == null || Objects.equals(work.customer(), customer)) {
             return;
         }
-        if (isStrict) {
-            throw mismatch(ofScope, customer);
-        }
-        if (!hasWarned.getAndSet(true)) {
-            LOG.warn(
-                    "a statement may miss its customer's rows; this is logged once, and strictScopes(true) refuses such statements",
-                    mismatch(ofScope, customer));
-        }
-    }
-
-    private static SQLException mismatch(String ofScope, @Nullable String customer) {
-        String connection = customer == null
-                ? "was obtained without a customer: open the scope before the transaction begins"
-                : "for customer '" + customer
-                        + "': a transaction serves one customer, so begin a new one inside the scope";
-        return new SQLException(
-                "this thread works for customer '" + ofScope + "', but the connection " + connection,
+        throw new SQLException(
+                "this thread works for "
+                        + (work.customer() == null ? "the local customers" : "customer '" + work.customer() + "'")
+                        + ", but the connection was obtained "
+                        + (customer == null ? "without a customer" : "for customer '" + customer + "'")
+                        + ": open the scope before the transaction begins, or begin a new one inside the scope."
+                        + " With Spring's starter, move the annotation to the method that begins the transaction,"
+                        + " or to the controller's method if spring.jpa.open-in-view is on",
                 INVALID_TRANSACTION_STATE);
     }
 }

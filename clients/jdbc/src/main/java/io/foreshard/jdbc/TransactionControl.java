@@ -50,6 +50,7 @@ final class TransactionControl {
     Object run(Wait wait, List<String> sql, PartitionSession.Work work) throws SQLException {
         sessions.checkOpen();
         guard.check(customer);
+        TransactionEnds.check(sql);
         long since = System.nanoTime();
         PartitionSession session = enter(wait);
         PartitionSession.Work statement = same -> runStatement(session, wait, sql, work, since);

@@ -3,6 +3,7 @@ package io.foreshard.spring.boot;
 import com.zaxxer.hikari.HikariDataSource;
 import io.foreshard.jdbc.ForeshardDataSource;
 import io.foreshard.spring.FindCustomer;
+import io.foreshard.spring.ForLocalCustomers;
 import io.foreshard.spring.NewCustomer;
 import java.lang.reflect.Method;
 import java.sql.Connection;
@@ -27,7 +28,7 @@ import org.springframework.dao.TransientDataAccessResourceException;
 import org.springframework.expression.EvaluationContext;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
-/** Opens the customer's scope around the methods that have {@link FindCustomer} or {@link NewCustomer}. Thread-safe. */
+/** Opens a scope around the methods that have {@link FindCustomer}, {@link NewCustomer} or {@link ForLocalCustomers}. Thread-safe. */
 @SuppressWarnings("try") // a scope has an effect, though nothing refers to it
 final class CustomerAdvice extends StaticMethodMatcherPointcut implements MethodInterceptor {
 
@@ -54,11 +55,16 @@ final class CustomerAdvice extends StaticMethodMatcherPointcut implements Method
         CustomerMethod method = methods.computeIfAbsent(
                 AopUtils.getMostSpecificMethod(call.getMethod(), target.getClass()),
                 specific -> CustomerMethod.of(specific).orElseThrow());
+        if (method.isLocal()) {
+            return proceedLocally(call);
+        }
         EvaluationContext arguments = method.contextOf(target, call.getArguments());
         Optional<String> found = find(method, arguments);
         NewCustomer creation = method.creation();
         if (creation == null) {
-            return found.isPresent() ? proceedFor(found.get(), call) : call.proceed();
+            // If nobody has the value, any database gives the method the same answer.
+            Optional<String> customer = found.or(source.get()::currentCustomer);
+            return customer.isPresent() ? proceedFor(customer.get(), call) : proceedLocally(call);
         }
         if (found.isEmpty()) {
             return create(signUp(draw(creation)), call);
@@ -107,6 +113,12 @@ final class CustomerAdvice extends StaticMethodMatcherPointcut implements Method
 
     private @Nullable Object proceedFor(String customer, MethodInvocation call) throws Throwable {
         try (var scope = source.get().customer(customer)) {
+            return call.proceed();
+        }
+    }
+
+    private @Nullable Object proceedLocally(MethodInvocation call) throws Throwable {
+        try (var scope = source.get().localCustomers()) {
             return call.proceed();
         }
     }

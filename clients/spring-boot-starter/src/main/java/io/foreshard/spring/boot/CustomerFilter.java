@@ -16,7 +16,6 @@ import java.sql.SQLTransientException;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -37,7 +36,6 @@ final class CustomerFilter implements Filter {
 
     private final ForeshardDataSource source;
     private final List<CustomerResolver> resolvers;
-    private final AtomicBoolean hasWarned = new AtomicBoolean();
 
     CustomerFilter(ForeshardDataSource source, List<CustomerResolver> resolvers) {
         this.source = source;
@@ -57,9 +55,19 @@ final class CustomerFilter implements Filter {
             try (var scope = source.customer(customer)) {
                 chain.doFilter(request, response);
             }
+        } else if (namesUnknownCustomer((HttpServletRequest) request)) {
+            try (var scope = source.localCustomers()) {
+                chain.doFilter(request, response);
+            }
         } else {
             chain.doFilter(request, response);
         }
+    }
+
+    /** If nobody has the value in a header or the path, any database gives the application the same answer, such as a 404. */
+    private boolean namesUnknownCustomer(HttpServletRequest request) {
+        return resolvers.stream()
+                .anyMatch(resolver -> resolver instanceof OriginResolver origin && origin.looksUpInput(request));
     }
 
     /** Notes the request's customer, and returns false if it has answered the request instead. */
@@ -70,7 +78,7 @@ final class CustomerFilter implements Filter {
             if (customer.filter(id -> id.isEmpty() || id.contains(":")).isPresent()) {
                 return refuse(response, HttpServletResponse.SC_BAD_REQUEST, "expected a customer's id without a colon");
             }
-            customer.ifPresentOrElse(id -> request.setAttribute(CUSTOMER, id), () -> warnIfLoggedIn(request));
+            customer.ifPresent(id -> request.setAttribute(CUSTOMER, id));
             return true;
         } catch (SQLTransientException e) {
             LOG.warn("a request is answered with 503: {}", e.getMessage());
@@ -101,13 +109,6 @@ final class CustomerFilter implements Filter {
         response.setContentType("text/plain");
         response.getWriter().println(reason);
         return false;
-    }
-
-    private void warnIfLoggedIn(HttpServletRequest request) {
-        if (!hasWarned.get() && request.getUserPrincipal() != null && !hasWarned.getAndSet(true)) {
-            LOG.warn(
-                    "a request of a logged-in user has no customer, and sees only this region's rows: check foreshard.customer-from; this is logged once");
-        }
     }
 
     /** Spring MVC calls both methods on the thread that runs a controller's callable or streamed body, whichever executor the application has. */

@@ -2,6 +2,7 @@ package io.foreshard.spring.boot;
 
 import io.foreshard.jdbc.ForeshardDataSource;
 import io.foreshard.spring.FindCustomer;
+import io.foreshard.spring.ForLocalCustomers;
 import io.foreshard.spring.NewCustomer;
 import java.lang.reflect.Method;
 import java.sql.SQLException;
@@ -26,7 +27,7 @@ import org.springframework.expression.spel.standard.SpelExpressionParser;
 
 /** What the annotations of one method say about its customer. Immutable. */
 record CustomerMethod(
-        Method method, List<Clue> clues, @Nullable NewCustomer creation) {
+        Method method, List<Clue> clues, @Nullable NewCustomer creation, boolean isLocal) {
 
     private static final ParameterNameDiscoverer NAMES = new DefaultParameterNameDiscoverer();
     private static final Pattern BUILT_IN_VARIABLE = Pattern.compile("[ap]\\d+|this|root");
@@ -40,9 +41,15 @@ record CustomerMethod(
                 .map(find -> new Clue(find.column(), parse(find.value(), method)))
                 .toList();
         NewCustomer creation = AnnotatedElementUtils.findMergedAnnotation(method, NewCustomer.class);
-        return clues.isEmpty() && creation == null
-                ? Optional.empty()
-                : Optional.of(new CustomerMethod(method, clues, creation));
+        boolean isLocal = AnnotatedElementUtils.hasAnnotation(method, ForLocalCustomers.class);
+        boolean hasCustomer = !clues.isEmpty() || creation != null;
+        if (isLocal && hasCustomer) {
+            throw new IllegalStateException(method + " has @ForLocalCustomers beside @FindCustomer or @NewCustomer:"
+                    + " it works either for the local customers or for one");
+        }
+        return isLocal || hasCustomer
+                ? Optional.of(new CustomerMethod(method, clues, creation, isLocal))
+                : Optional.empty();
     }
 
     private static Expression parse(String text, Method method) {

@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.springframework.aop.Advisor;
 import org.springframework.aop.support.DefaultPointcutAdvisor;
-import org.springframework.beans.factory.BeanFactory;
+import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.BeanDefinition;
@@ -56,7 +56,6 @@ public class ForeshardAutoConfiguration {
         ForeshardDataSource.Builder builder = ForeshardDataSource.builder(properties.sidecar(), properties.group())
                 .pool(pools::configure)
                 .maximumWait(properties.maximumWait())
-                .strictScopes(properties.strictScopes())
                 .reportAccesses(properties.reportAccesses());
         pools.regional().ifPresent(builder::withoutCustomer);
         return builder.build();
@@ -81,8 +80,8 @@ public class ForeshardAutoConfiguration {
 
     @Bean
     static CustomerExecutors foreshardExecutors(
-            BeanFactory beans, ObjectProvider<DataSource> sources, ObjectProvider<ForeshardProperties> properties) {
-        return new CustomerExecutors(beans, () -> WrappedSources.among(sources), properties::getObject);
+            ObjectProvider<DataSource> sources, ObjectProvider<ForeshardProperties> properties) {
+        return new CustomerExecutors(() -> WrappedSources.among(sources), properties::getObject);
     }
 
     @Bean
@@ -92,9 +91,8 @@ public class ForeshardAutoConfiguration {
     }
 
     @Bean
-    @ConditionalOnProperty(name = "foreshard.cache-warnings", matchIfMissing = true)
-    CacheWarnings foreshardCacheWarnings() {
-        return new CacheWarnings();
+    ApplicationCaches foreshardCaches(ListableBeanFactory beans, ForeshardProperties properties) {
+        return new ApplicationCaches(beans, properties.safeCaches());
     }
 
     @Configuration(proxyBeanMethods = false)

@@ -19,11 +19,9 @@ record ForeshardProperties(
         @DefaultValue List<Origin> customerFrom,
         @DefaultValue("-99") int filterOrder,
         @DefaultValue("10s") Duration maximumWait,
-        @DefaultValue("true") boolean strictScopes,
         @DefaultValue("true") boolean reportAccesses,
-        @DefaultValue("true") boolean cacheWarnings,
-        @DefaultValue("true") boolean executorWarnings,
-        @DefaultValue("true") boolean libraryWarnings,
+        @DefaultValue List<String> safeCaches,
+        @DefaultValue List<String> safeLibraries,
         @DefaultValue("false") boolean localSessions,
         @DefaultValue List<String> executors,
         @DefaultValue Map<String, String> urls) {

@@ -4,8 +4,6 @@ import com.zaxxer.hikari.HikariDataSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.beans.DirectFieldAccessor;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.core.Ordered;
@@ -13,15 +11,15 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.support.TransactionTemplate;
+import org.springframework.util.PatternMatchUtils;
 
 /**
  * Looks after libraries that keep tables of their own. Such a library would write to a customer's home during a request, and read the region's database
  * before and after it. Spring Session is given the region's database for both. The others may share the application's transactions, so only the application
- * can choose, and they get a warning. Thread-safe.
+ * can choose, and they stop the start until it has. Thread-safe.
  */
 final class LibraryTables implements BeanPostProcessor {
 
-    private static final Logger LOG = LoggerFactory.getLogger(LibraryTables.class);
     private static final String SESSIONS = "org.springframework.session.jdbc.JdbcIndexedSessionRepository";
     private static final int SESSION_FILTER_ORDER = Ordered.HIGHEST_PRECEDENCE + 50;
     private static final String STATEMENTS = "jdbcOperations";
@@ -59,7 +57,7 @@ final class LibraryTables implements BeanPostProcessor {
         if (type.equals(SESSIONS) && properties.get().filterOrder() > SESSION_FILTER_ORDER) {
             keepSessionsInRegion(new DirectFieldAccessor(bean), name);
         } else if (OTHERS.stream().anyMatch(type::startsWith)) {
-            warn(name);
+            requireSafe(name);
         }
         return bean;
     }
@@ -71,18 +69,18 @@ final class LibraryTables implements BeanPostProcessor {
                 || !repository.isWritableProperty(TRANSACTIONS)
                 || !repository.isReadableProperty(STATEMENTS)
                 || !(repository.getPropertyValue(STATEMENTS) instanceof JdbcTemplate statements)) {
-            warn(name);
+            requireSafe(name);
         } else if (WrappedSources.unwrap(statements.getDataSource()).isPresent()) {
             RegionalSessions.connect(repository, regional.get());
         }
     }
 
-    private void warn(String name) {
-        if (properties.get().libraryWarnings()) {
-            LOG.warn(
-                    "The bean '{}' may keep tables of its own. With Foreshard's data source, it writes them at the customer's home during a request,"
-                            + " and reads this region's at other times. Give it a data source of its own, and set foreshard.library-warnings=false.",
-                    name);
+    private void requireSafe(String name) {
+        if (!PatternMatchUtils.simpleMatch(properties.get().safeLibraries().toArray(String[]::new), name)) {
+            throw new IllegalStateException("""
+                    The bean '%s' may keep tables of its own. With Foreshard's data source, it would write them at the customer's home during a request, \
+                    and read this region's at other times. Give it a data source of its own, or add its tables to the group if each row belongs to a customer. \
+                    Then, or if it uses no tables, add the bean's name to foreshard.safe-libraries""".formatted(name));
         }
     }
 

@@ -22,6 +22,13 @@ record OriginResolver(ForeshardProperties.Origin origin, ForeshardDataSource sou
         return value.isEmpty() || origin.column() == null ? value : source.find(origin.column(), value.get());
     }
 
+    /** Whether the client has sent a value to look up. One that nobody has is the application's to refuse, while an unknown login is a fault. */
+    boolean looksUpInput(HttpServletRequest request) {
+        return origin.column() != null
+                && (origin.path() != null || (origin.header() != null && request.getUserPrincipal() == null))
+                && valueIn(request).isPresent();
+    }
+
     private Optional<?> valueIn(HttpServletRequest request) {
         if (origin.header() != null) {
             // A key may follow a scheme such as "Bearer".

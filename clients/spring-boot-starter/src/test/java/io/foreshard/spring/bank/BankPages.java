@@ -1,5 +1,6 @@
 package io.foreshard.spring.bank;
 
+import io.foreshard.spring.ForLocalCustomers;
 import jakarta.persistence.EntityManager;
 import java.security.Principal;
 import java.util.List;
@@ -39,6 +40,29 @@ class BankPages {
             case "replace-undeclared" -> holders.replaceUndeclared(form);
             default -> holders.save(form);
         };
+    }
+
+    @RequestMapping("/count/undeclared")
+    public long count() {
+        return entities.createQuery("SELECT count(*) FROM Holder", Long.class).getSingleResult();
+    }
+
+    @RequestMapping("/count/local")
+    @ForLocalCustomers
+    public long localCount() {
+        return count();
+    }
+
+    @RequestMapping("/count/branches")
+    public long branches() {
+        return entities.createQuery("SELECT count(*) FROM Branch", Long.class).getSingleResult();
+    }
+
+    @RequestMapping("/profiles/{login}")
+    public long profiles(@PathVariable String login) {
+        return entities.createQuery("SELECT count(*) FROM Holder WHERE login = ?1", Long.class)
+                .setParameter(1, login)
+                .getSingleResult();
     }
 
     @RequestMapping("/my/token")

@@ -1,5 +1,6 @@
 package io.foreshard.spring.bank;
 
+import jakarta.persistence.Cacheable;
 import jakarta.persistence.Entity;
 import jakarta.persistence.GeneratedValue;
 import jakarta.persistence.Id;
@@ -8,6 +9,7 @@ import jakarta.persistence.Table;
 
 /** Its generator names the sequence of a serial column, which has a step of 16 once it is separated. */
 @Entity
+@Cacheable
 @Table(name = "branches")
 class Branch {
 

@@ -1,12 +1,10 @@
 package io.foreshard.spring.boot;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
 import io.foreshard.jdbc.ForeshardDataSource;
-import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -16,10 +14,14 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.boot.autoconfigure.task.TaskExecutionAutoConfiguration;
+import org.springframework.cache.annotation.Cacheable;
+import org.springframework.cache.annotation.EnableCaching;
+import org.springframework.cache.concurrent.ConcurrentMapCacheManager;
+import org.springframework.cache.support.NoOpCacheManager;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
+import org.springframework.core.NestedExceptionUtils;
 import org.springframework.core.task.AsyncTaskExecutor;
 import org.springframework.core.task.SimpleAsyncTaskExecutor;
 import org.springframework.core.task.TaskDecorator;
@@ -33,13 +35,9 @@ import org.springframework.security.provisioning.JdbcUserDetailsManager;
 class OtherLibrariesTest {
 
     private final AnnotationConfigApplicationContext context = new AnnotationConfigApplicationContext();
-    private final Logger log = (Logger) LoggerFactory.getLogger(LibraryTables.class.getPackageName());
-    private final ListAppender<ILoggingEvent> warnings = new ListAppender<>();
 
     @BeforeEach
     void wrapTheDataSource() {
-        warnings.start();
-        log.addAppender(warnings);
         context.getBeanFactory().addBeanPostProcessor(new BeanPostProcessor() {
             @Override
             public Object postProcessAfterInitialization(Object bean, String name) {
@@ -50,7 +48,6 @@ class OtherLibrariesTest {
 
     @AfterEach
     void close() {
-        log.detachAppender(warnings);
         context.close();
     }
 
@@ -70,8 +67,16 @@ class OtherLibrariesTest {
         }
     }
 
-    private List<Object> beansWithWarnings() {
-        return warnings.list.stream().map(event -> event.getArgumentArray()[0]).toList();
+    /** @param refusal a part of the message, or empty if the application starts */
+    private void assertStart(String property, String refusal) {
+        if (refusal.isEmpty()) {
+            start(property);
+            return;
+        }
+        String message = NestedExceptionUtils.getMostSpecificCause(
+                        assertThrows(RuntimeException.class, () -> start(property)))
+                .toString();
+        assertTrue(message.contains(refusal), message);
     }
 
     /** Spring Boot 3 applies neither of two decorators. */
@@ -90,11 +95,10 @@ class OtherLibrariesTest {
 
         assertEquals("connection of customer 7", connectionOfTask("applicationTaskExecutor"));
         assertEquals(applied, runs.get());
-        assertEquals(List.of(), beansWithWarnings());
     }
 
     @Test
-    void anExecutorOfTheApplicationIsNamedOrWarnedOf() throws Exception {
+    void anExecutorOfTheApplicationKeepsTheCustomerIfItIsNamed() throws Exception {
         context.registerBean("mails", ThreadPoolTaskExecutor.class);
         context.registerBean(
                 "exports",
@@ -108,18 +112,56 @@ class OtherLibrariesTest {
         assertEquals("connection of customer 7", connectionOfTask("mails"));
         assertEquals("connection of customer 7", connectionOfTask("exports"));
         assertEquals("none", connectionOfTask("audits"));
-        assertEquals(List.of("plain", "timers", "audits"), beansWithWarnings());
+    }
+
+    @Test
+    void aNamedExecutorThatCannotKeepTheCustomerStopsTheStart() {
+        context.registerBean("plain", Executor.class, () -> Runnable::run);
+
+        assertStart("foreshard.executors=plain", "withCurrentCustomer");
     }
 
     @ParameterizedTest
-    @CsvSource({"true, [users]", "false, []"})
-    void aLibraryWithTablesOfItsOwnIsWarnedOf(boolean warns, String beans) {
+    @CsvSource({"'', 'users'' may keep tables'", "other, foreshard.safe-libraries", "users, ''"})
+    void aLibraryWithTablesOfItsOwnStopsTheStartUntilItIsDeclaredSafe(String safe, String refusal) {
         context.registerBean(
                 "users",
                 JdbcUserDetailsManager.class,
                 () -> new JdbcUserDetailsManager(context.getBean(DataSource.class)));
-        start("foreshard.library-warnings=" + warns);
 
-        assertEquals(beans, beansWithWarnings().toString());
+        assertStart("foreshard.safe-libraries=" + safe, refusal);
+    }
+
+    @EnableCaching
+    static class Cached {
+
+        @Cacheable({"logins", "rates"})
+        public String find(String key) {
+            return key;
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"'', 'on for [logins, rates]'", "rates, on for [logins]", "'rates,log*', ''"})
+    void aCacheStopsTheStartUntilItIsDeclaredSafe(String safe, String refusal) {
+        context.registerBean(Cached.class);
+        context.registerBean("caches", ConcurrentMapCacheManager.class, () -> new ConcurrentMapCacheManager());
+
+        assertStart("foreshard.safe-caches=" + safe, refusal);
+    }
+
+    @Test
+    void aManagerWhoseCachesAreUnknownStopsTheStart() {
+        context.registerBean("caches", ConcurrentMapCacheManager.class, () -> new ConcurrentMapCacheManager());
+
+        assertStart("foreshard.safe-caches=", "on for [caches]");
+    }
+
+    @Test
+    void cachingThatIsSwitchedOffNeedsNoDeclaration() {
+        context.registerBean(Cached.class);
+        context.registerBean(NoOpCacheManager.class);
+
+        assertStart("foreshard.safe-caches=", "");
     }
 }

@@ -1,5 +1,6 @@
 package io.foreshard.spring.desk;
 
+import io.foreshard.spring.ForLocalCustomers;
 import jakarta.persistence.EntityManager;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -52,6 +53,7 @@ class TicketService {
 
     @Scheduled(fixedDelay = 500)
     @SchedulerLock(name = "reminders")
+    @ForLocalCustomers
     public void remind() {
         sql.update("UPDATE tickets SET reminders = reminders + 1 WHERE reminders = 0 AND closed_by IS NOT NULL AND "
                 + jobCondition);

@@ -1,7 +1,6 @@
 package io.foreshard.stack.residency;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import java.io.IOException;
 import java.util.ArrayList;
@@ -77,11 +76,6 @@ class HelpDeskIT {
     void stop() throws Exception {
         instances.forEach(DeskInstance::close);
         deployment.close();
-    }
-
-    @Test
-    void it_starts_without_a_warning_of_the_starter() throws IOException {
-        assertFalse(with.log().contains("-warnings=false"), with.log());
     }
 
     @Test

@@ -40,6 +40,7 @@ class SignUpIT {
             "us",
             "--spring.jpa.open-in-view=true",
             "--spring.jpa.properties.hibernate.cache.use_second_level_cache=true",
+            "--foreshard.safe-caches=*.Branch",
             "--foreshard.customer-from[0].principal=name",
             "--foreshard.customer-from[0].column=bank.holders.id");
 
@@ -270,11 +271,34 @@ class SignUpIT {
         }
     }
 
+    /** The instance starts after the set-up, so its migrations use tables of groups. */
     @Test
-    void it_is_healthy_without_a_customer_and_warns_of_a_second_level_cache() throws Exception {
-        assertTrue(europeanBank.get(200, "/actuator/health").contains("UP"));
-        assertTrue(americanBank.log().contains("second-level cache is on"));
-        assertFalse(europeanBank.log().contains("second-level cache is on"));
+    void without_a_customer_it_uses_the_tables_of_the_group_only_where_that_is_declared() throws Exception {
+        try (BankInstance bank = new BankInstance(deployment, "eu")) {
+            deployment.await("the bank", bank::hasStarted);
+            americanBank.create(200, "register", "ned", "ned@example.org");
+
+            assertTrue(bank.get(200, "/actuator/health").contains("UP"));
+            assertEquals("0", bank.get(200, "/count/branches"));
+            bank.get(500, "/count/undeclared");
+            assertTrue(bank.log().contains("its statement on bank.holders would miss"));
+            assertEquals(
+                    deployment.sql("eu-1", "SELECT count(*) FROM bank.holders"),
+                    List.of(bank.get(200, "/count/local")));
+            assertEquals("1", bank.get(200, "/profiles/ned"));
+            assertEquals("0", bank.get(200, "/profiles/nobody"));
+            bank.logIn(401, "nobody", "secret");
+        }
+    }
+
+    @Test
+    void a_second_level_cache_that_is_not_declared_safe_stops_the_start() throws Exception {
+        try (BankInstance bank = new BankInstance(
+                deployment, "eu", "--spring.jpa.properties.hibernate.cache.use_second_level_cache=true")) {
+            deployment.await(
+                    "the refusal", () -> bank.log().contains("has the regions [io.foreshard.spring.bank.Branch]"));
+            assertFalse(bank.log().contains("Started BankApplication"));
+        }
     }
 
     @Test
