@@ -19,18 +19,24 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the customer who has a value in a column of {@code lookUps}, by asking all partitions. Strangers choose the values, so the questions are limited,
- * and a value that was found before is still answered while that limit is reached or a partition is away. The values may be secrets: only their hashes are
- * kept, and no message quotes one. Thread-safe; nothing blocks.
+ * Finds the only customer who has a value in a column of {@code lookUps}. No constraint spans the partitions, so it asks all of them at the same time, and needs
+ * the answer of each. The values may be secrets: only their hashes are kept, and no message quotes one. Thread-safe; nothing blocks.
+ *
+ * <p>Strangers choose the values, so the questions are limited. While that limit is reached or a partition is unavailable, only values that were found before
+ * are answered: for an hour, or for as long as another partition confirms their customer.
  */
 public final class CustomerLookUps implements AutoCloseable {
     static final int QUESTIONS_PER_SECOND = 200;
@@ -38,16 +44,22 @@ public final class CustomerLookUps implements AutoCloseable {
     private static final int MAX_CACHED = 50_000;
     private static final int CONNECTIONS = 4;
     private static final Duration FOUND_HOLDS = Duration.ofMinutes(1);
+
+    /** A value that is in steady use is asked for again before it expires, so that no request waits for a distant partition. */
+    private static final Duration RENEWED_AFTER = Duration.ofSeconds(45);
+
     private static final Duration UNKNOWN_HOLDS = Duration.ofSeconds(1);
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
+    private static final Duration TIMEOUT_OF_KNOWN = Duration.ofSeconds(1);
     private static final Duration MAX_OUTAGE = Duration.ofHours(1);
+    private static final Duration FOUND_IS_KEPT = Duration.ofDays(7);
 
     private final Map<String, TableGroupConfiguration> groups;
     private final List<Partition> partitions;
     private final RateLimiter questions = RateLimiter.create(QUESTIONS_PER_SECOND);
     private final Cache<HashCode, Found> found = Caffeine.newBuilder()
             .maximumSize(MAX_CACHED)
-            .expireAfterWrite(MAX_OUTAGE)
+            .expireAfterWrite(FOUND_IS_KEPT)
             .build();
     private final Cache<HashCode, CompletableFuture<Optional<String>>> latest = Caffeine.newBuilder()
             .maximumSize(MAX_CACHED)
@@ -66,7 +78,11 @@ public final class CustomerLookUps implements AutoCloseable {
         }
     }
 
-    private record Found(String customer, long atNanos) {}
+    private record Found(String customer, long atNanos) {
+        boolean isYoungerThan(Duration age) {
+            return System.nanoTime() - atNanos < age.toNanos();
+        }
+    }
 
     /** Each partition has its own threads, so that a silent one holds up no other. */
     private static final class Partition {
@@ -86,22 +102,23 @@ public final class CustomerLookUps implements AutoCloseable {
                     DaemonThreads.named("look-up-" + options.id()));
         }
 
-        CompletableFuture<List<String>> ask(Query query) {
-            return options.reachability().whileUp(() -> send(query));
+        CompletableFuture<List<String>> ask(Query query, Duration timeout) {
+            return options.reachability()
+                    .whileUp(() -> send(query))
+                    .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS);
         }
 
         private CompletableFuture<List<String>> send(Query query) {
             try {
                 return CompletableFuture.<List<String>>supplyAsync(
-                                () -> pool.read(connection -> Statements.list(
-                                        connection,
-                                        "SELECT foreshard_tables.look_up_customers(?, ?, ?)",
-                                        row -> row.getString(1),
-                                        query.group(),
-                                        query.column(),
-                                        query.value())),
-                                threads)
-                        .orTimeout(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+                        () -> pool.read(connection -> Statements.list(
+                                connection,
+                                "SELECT foreshard_tables.look_up_customers(?, ?, ?)",
+                                row -> row.getString(1),
+                                query.group(),
+                                query.column(),
+                                query.value())),
+                        threads);
             } catch (RejectedExecutionException full) {
                 return CompletableFuture.failedFuture(options.overloaded());
             }
@@ -113,7 +130,6 @@ public final class CustomerLookUps implements AutoCloseable {
         }
     }
 
-    /** @param partitions the nearest first, which decides if several have the value */
     public CustomerLookUps(Map<String, TableGroupConfiguration> groups, List<PartitionOptions> partitions) {
         this(groups, partitions, PostgresPool::new);
     }
@@ -157,13 +173,19 @@ public final class CustomerLookUps implements AutoCloseable {
             return ask(query);
         }
         Found known = found.getIfPresent(hash);
-        if (known == null) {
-            return latest.get(hash, same -> ask(query)).copy();
+        if (known != null && known.isYoungerThan(RENEWED_AFTER)) {
+            return CompletableFuture.completedFuture(Optional.of(known.customer()));
         }
-        Optional<String> customer = Optional.of(known.customer());
-        return System.nanoTime() - known.atNanos() < FOUND_HOLDS.toNanos()
-                ? CompletableFuture.completedFuture(customer)
-                : latest.get(hash, same -> ask(query)).exceptionally(failure -> customer);
+        CompletableFuture<Optional<String>> asked = latest.get(hash, same -> ask(query));
+        if (known != null && known.isYoungerThan(FOUND_HOLDS)) {
+            return CompletableFuture.completedFuture(Optional.of(known.customer()));
+        }
+        return asked.exceptionallyCompose(failure -> {
+            Found last = found.getIfPresent(hash);
+            return last != null && last.isYoungerThan(MAX_OUTAGE)
+                    ? CompletableFuture.completedFuture(Optional.of(last.customer()))
+                    : asked;
+        });
     }
 
     private CompletableFuture<Optional<String>> ask(Query query) {
@@ -173,28 +195,39 @@ public final class CustomerLookUps implements AutoCloseable {
                     "more than " + QUESTIONS_PER_SECOND + " new values are looked up per second",
                     null));
         }
-        CompletableFuture<List<String>> answer = CompletableFuture.completedFuture(List.of());
-        for (Partition partition : partitions) {
-            answer = firstWithCustomers(answer, partition.ask(query));
-        }
-        return answer.thenApply(customers -> {
-            Optional<String> customer = customers.stream()
-                    .findAny()
-                    .filter(id -> customers.size() == 1
-                            && ItemId.violation(id, query.group()).isEmpty());
-            customer.ifPresentOrElse(
-                    id -> found.put(query.hash(), new Found(id, System.nanoTime())),
-                    () -> found.invalidate(query.hash()));
-            return customer;
-        });
+        Duration timeout = found.getIfPresent(query.hash()) == null ? TIMEOUT : TIMEOUT_OF_KNOWN;
+        List<CompletableFuture<List<String>>> answers = partitions.stream()
+                .map(partition -> partition.ask(query, timeout))
+                .toList();
+        return CompletableFuture.allOf(answers.toArray(CompletableFuture<?>[]::new))
+                .handle((_, failure) -> conclude(query, customersIn(answers), failure));
     }
 
-    /** If neither has a customer, the failure of either is the result. */
-    private static CompletableFuture<List<String>> firstWithCustomers(
-            CompletableFuture<List<String>> near, CompletableFuture<List<String>> far) {
-        return near.exceptionally(failure -> List.of())
-                .thenCompose(
-                        first -> first.isEmpty() ? far.thenCompose(second -> second.isEmpty() ? near : far) : near);
+    /** A customer who is being moved is in two partitions, and counts once. */
+    private static Set<String> customersIn(List<CompletableFuture<List<String>>> answers) {
+        return answers.stream()
+                .filter(answer -> !answer.isCompletedExceptionally())
+                .flatMap(answer -> answer.resultNow().stream())
+                .collect(Collectors.toSet());
+    }
+
+    /** @param failure that of a partition which has not answered, and in which another customer may have the value */
+    private Optional<String> conclude(Query query, Set<String> customers, @Nullable Throwable failure) {
+        HashCode hash = query.hash();
+        Found known = found.getIfPresent(hash);
+        boolean isConfirmed = known != null && customers.contains(known.customer());
+        if (failure != null && customers.size() < 2 && !isConfirmed) {
+            if (!customers.isEmpty()) {
+                found.invalidate(hash);
+            }
+            throw failure instanceof CompletionException wrapped ? wrapped : new CompletionException(failure);
+        }
+        Optional<String> customer = customers.stream()
+                .findAny()
+                .filter(id -> customers.size() == 1
+                        && ItemId.violation(id, query.group()).isEmpty());
+        customer.ifPresentOrElse(id -> found.put(hash, new Found(id, System.nanoTime())), () -> found.invalidate(hash));
+        return customer;
     }
 
     @Override

@@ -4,9 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.foreshard.core.PartitionId;
 import io.foreshard.servers.Await;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -45,9 +48,17 @@ class CustomerLookUpsIT {
             assertEquals("nobody", find(lookUps, "checks.code", "' OR true --"));
             assertThrows(IllegalArgumentException.class, () -> find(lookUps, "users.id", "1"));
 
+            insertPastTheFence(regions, TwoRegions.A, "(5, 'both'), (6, 'moving'), (7, 'near')");
+            insertPastTheFence(regions, TwoRegions.B, "(8, 'both'), (6, 'moving')");
+            assertEquals("nobody", find(lookUps, "users.email", "both"));
+            assertEquals("6", find(lookUps, "users.email", "moving"));
+
             regions.server(TwoRegions.B).close();
             assertEquals("failed", find(lookUps, "users.email", "cy@example.org"));
-            assertEquals("2", find(lookUps, "users.email", "BO@example.org"));
+            assertEquals("failed", find(lookUps, "users.email", "near"), "the other partition may have it too");
+            assertEquals("failed", find(lookUps, "users.email", "both"));
+            var confirmed = lookUps.find(new CustomerLookUps.Query("g", "users.email", "bo@EXAMPLE.org"), true);
+            assertEquals(Optional.of("2"), confirmed.join());
             long began = System.nanoTime();
             long asked = IntStream.range(0, 5_000)
                     .mapToObj(n -> lookUps.find(new CustomerLookUps.Query("g", "users.email", "guess" + n), false))
@@ -59,6 +70,13 @@ class CustomerLookUpsIT {
                     asked <= 200 * (2 + (System.nanoTime() - began) / 1e9), asked + " values reached the partitions");
             assertEquals("1", find(lookUps, "checks.code", CODE));
         }
+    }
+
+    private static void insertPastTheFence(TwoRegions regions, PartitionId partition, String users)
+            throws SQLException {
+        var _ = regions.asSuperuser(
+                partition,
+                "BEGIN; SET LOCAL foreshard.moving = 'on'; INSERT INTO users VALUES " + users + "; COMMIT");
     }
 
     private static String find(CustomerLookUps lookUps, String column, String value) {
