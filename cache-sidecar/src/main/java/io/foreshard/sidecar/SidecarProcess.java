@@ -16,11 +16,13 @@ import io.foreshard.controlplane.client.SessionLease;
 import io.foreshard.controlplane.controls.ListeningAddress;
 import io.foreshard.controlplane.controls.PolicyAcks;
 import io.foreshard.controlplane.controls.PolicyRegister;
+import io.foreshard.controlplane.homes.FollowedGroups;
 import io.foreshard.controlplane.members.Election;
 import io.foreshard.controlplane.members.KeyLayoutRegister;
 import io.foreshard.controlplane.members.KeyRuleRegister;
 import io.foreshard.controlplane.shardmap.ShardMapReader;
 import io.foreshard.core.DefaultRule;
+import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.Region;
@@ -52,6 +54,7 @@ import io.foreshard.sidecar.command.HomeCommands;
 import io.foreshard.sidecar.command.KeySpace;
 import io.foreshard.sidecar.items.ChangeLogWatermarks;
 import io.foreshard.sidecar.items.ChangePartitioner;
+import io.foreshard.sidecar.items.Key;
 import io.foreshard.sidecar.items.RegionalCache;
 import io.foreshard.sidecar.memory.HeapShare;
 import io.foreshard.sidecar.policy.LocalStarts;
@@ -329,7 +332,7 @@ final class SidecarProcess implements Service {
         }
         ItemId spelled = itemOf(key, configuration.tables().keySet());
         Map<String, Object> home = directory
-                .locate(directory.itemOf(0, spelled.key().getBytes(UTF_8)), 0)
+                .locate(directory.itemOf(0, spelled.key().getBytes(UTF_8)))
                 .join();
         return JSON.valueToTree(home).toString();
     }
@@ -377,8 +380,21 @@ final class SidecarProcess implements Service {
                 configuration.tables().keySet(),
                 keyRules::holds,
                 starts::startsHere);
-        HomeCommands.Report report = (key, write, home, micros) ->
+        AskedGroups asked = new AskedGroups(new FollowedGroups(etcd));
+        if (!configuration.tables().isEmpty()) {
+            supervisor.start(asked.marking());
+        }
+        HomeCommands.Report report = new HomeCommands.Report() {
+            @Override
+            public void accessed(Key key, boolean write, Home home, long micros) {
                 metrics.reported(key, write, plane.homes().tierOf(home.partition()), micros);
+            }
+
+            @Override
+            public void askedForHome(String group) {
+                asked.add(group);
+            }
+        };
         return new HomeCommands(
                 keys, homes, partitions, partitions.spellings()::of, newHomes.signUps(policies, homes), report);
     }

@@ -13,6 +13,7 @@ import io.foreshard.configuration.document.ConfigurationDocument;
 import io.foreshard.controlplane.client.ConfiguredEtcd;
 import io.foreshard.controlplane.client.EtcdClient;
 import io.foreshard.controlplane.client.EtcdOptions;
+import io.foreshard.controlplane.homes.FollowedGroups;
 import io.foreshard.controlplane.shardmap.ShardMap;
 import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
@@ -304,17 +305,11 @@ class SidecarProcessIT {
                         SOON,
                         () -> connection.call("FORESHARD.HOME", key).equals(home));
             }
-            await(
-                    "a look-up",
-                    SOON,
-                    () -> connection
-                            .call("FORESHARD.FIND", "accounts.id:accounts", "09")
-                            .equals(bulk("9")));
             assertTrue(
                     connection
-                            .call("FORESHARD.FIND", "accounts.id:accounts", "8")
+                            .call("FORESHARD.FIND", "accounts.id:accounts", "09")
                             .startsWith("-UNAVAILABLE"),
-                    "us-2 is away");
+                    "another customer may have the value in us-2, which is down");
             assertTrue(connection
                     .call("FORESHARD.FIND", "accounts.name:accounts", "8")
                     .startsWith("-ERR expected a column"));
@@ -325,7 +320,36 @@ class SidecarProcessIT {
             assertTrue(connection.call("FORESHARD.HOME", "FOUR:accounts").contains(bulk("eu-1")));
             assertEquals("+OK\r\n", connection.call("FORESHARD.ACCESS", "04:accounts", "READ", "1"));
             assertEquals("accounts", world.awaitAccess("4").getItemId());
+            assertThatOnlyApplicationsMarkGroups(configuration, connection, uuid);
         }
+    }
+
+    /** Both groups have been asked for. A report of an access and a tool's question show no application that follows. */
+    private static void assertThatOnlyApplicationsMarkGroups(
+            ForeshardConfiguration configuration, RawConnection connection, String uuid) throws Exception {
+        Set<String> groups = configuration.tables().keySet();
+        try (EtcdClient etcd = EtcdClient.open(ConfiguredEtcd.options(configuration.etcd(), SidecarWorld.EU))) {
+            FollowedGroups followed = new FollowedGroups(etcd);
+            await("both marks", SOON, () -> followed.unfollowedAmong(groups).isEmpty());
+            awaitLostMark(followed, connection);
+
+            followed.unmark("devices");
+            connection.call("FORESHARD.ACCESS", uuid + ":devices", "READ", "1");
+            connection.call("CLIENT", "NO-TOUCH", "ON");
+            connection.call("FORESHARD.HOME", uuid + ":devices");
+            connection.call("CLIENT", "NO-TOUCH", "OFF");
+            awaitLostMark(followed, connection);
+            awaitLostMark(followed, connection); // the round before has ended
+            assertEquals(Set.of("devices"), followed.unfollowedAmong(groups));
+        }
+    }
+
+    private static void awaitLostMark(FollowedGroups followed, RawConnection connection) throws Exception {
+        followed.unmark("accounts");
+        await("the lost mark", SOON, () -> {
+            connection.call("FORESHARD.HOME", "4:accounts");
+            return followed.unfollowedAmong(Set.of("accounts")).isEmpty();
+        });
     }
 
     private static void installGroups(ForeshardConfiguration configuration, String tables) throws SQLException {

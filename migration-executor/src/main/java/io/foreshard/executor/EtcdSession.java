@@ -10,6 +10,7 @@ import io.foreshard.controlplane.client.StepRecord;
 import io.foreshard.controlplane.controls.ControlKeys;
 import io.foreshard.controlplane.controls.OperatorControls;
 import io.foreshard.controlplane.controls.PartitionRegions;
+import io.foreshard.controlplane.homes.FollowedGroups;
 import io.foreshard.controlplane.members.Election;
 import io.foreshard.controlplane.members.Membership;
 import io.foreshard.controlplane.migrations.CleanUpObstacles;
@@ -48,16 +49,20 @@ final class EtcdSession {
     private final EtcdClient client;
     private final ControlPlane plane;
     private final PartitionRegions regions;
+    private final Set<String> tableGroups;
 
     private volatile Optional<DefaultRule> rule = Optional.empty();
     private volatile OperatorControls controls = OperatorControls.NONE;
     private volatile Set<String> members = Set.of();
+    private volatile Set<String> unfollowedGroups;
 
     /** It does not wait for etcd. The lease is the caller's to close, because it has to end before what may take long. */
     EtcdSession(ForeshardConfiguration configuration, ExecutorIdentity self, Resources resources) {
         this.self = self;
         this.options = StartOptions.ofExecutor(configuration);
         this.resources = resources;
+        this.tableGroups = Set.copyOf(configuration.tables().keySet());
+        this.unfollowedGroups = tableGroups;
         this.client = resources.add(EtcdClient.open(ConfiguredEtcd.options(configuration.etcd(), self.region())));
         this.regions = new PartitionRegions(client, configuration.toTopology());
         Duration ttl = Duration.ofSeconds(
@@ -93,6 +98,11 @@ final class EtcdSession {
 
     OperatorControls controls() {
         return controls;
+    }
+
+    /** Returns the table groups in which nothing may move automatically, which are all of them until etcd has answered. */
+    Set<String> unfollowedGroups() {
+        return unfollowedGroups;
     }
 
     boolean isEvacuating(PartitionId partition) {
@@ -159,6 +169,7 @@ final class EtcdSession {
 
     private void refreshRule() {
         plane.map().rule().ifPresent(found -> rule = Optional.of(found));
+        unfollowedGroups = new FollowedGroups(client).unfollowedAmong(tableGroups);
     }
 
     /**

@@ -104,7 +104,8 @@ final class StartUp {
 
     private void publish() {
         Election election = session.election(ShardMapPublisher.ELECTION);
-        var status = new StatusPublisher(configuration, engine.stores(), session::controls, election, outbox);
+        var status = new StatusPublisher(
+                configuration, engine.stores(), session::controls, session::unfollowedGroups, election, outbox);
         supervisor.start(status.task());
         supervisor.start(engine.stores().stamping(session.client(), election));
         supervisor.start(new ObstaclePublisher(session.plane(), engine.runner()).task());

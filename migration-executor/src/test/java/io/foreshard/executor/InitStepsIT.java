@@ -113,7 +113,9 @@ class InitStepsIT {
             assertEquals(List.of(), Membership.list(etcd));
 
             assertEquals(
-                    List.of("etcd 1", "ap-1 1", "eu-1 1", "us-1 1", "etcd 2", "etcd 3", "etcd 4", "etcd 5", "etcd 6"),
+                    List.of(
+                            "etcd 1", "ap-1 1", "eu-1 1", "us-1 1", "etcd 2", "etcd 3", "etcd 4", "etcd 5", "etcd 6",
+                            "etcd 7"),
                     init());
 
             awaitLog(executor, "takes requests");
@@ -200,7 +202,7 @@ class InitStepsIT {
         assertRefused(REMEDY, "policy", "list");
         succeed("policy", "remove", "gone");
 
-        assertEquals(List.of("etcd 3", "etcd 4", "etcd 5", "etcd 6"), init());
+        assertEquals(List.of("etcd 3", "etcd 4", "etcd 5", "etcd 6", "etcd 7"), init());
         assertEquals(List.of("kept"), new PolicyRegister(etcd).read().names());
     }
 
@@ -213,7 +215,7 @@ class InitStepsIT {
         delete(keys.initStep());
         Instant before = Instant.now().minusMillis(1);
 
-        assertEquals(List.of("etcd 1", "etcd 2", "etcd 3", "etcd 4", "etcd 5", "etcd 6"), init());
+        assertEquals(List.of("etcd 1", "etcd 2", "etcd 3", "etcd 4", "etcd 5", "etcd 6", "etcd 7"), init());
 
         var pauses = new ControlKeys(etcd).entries();
         assertEquals(
@@ -265,7 +267,7 @@ class InitStepsIT {
         succeed("map", "restore");
         assertRefused(REMEDY, "pause");
 
-        assertEquals(List.of("etcd 1", "etcd 2", "etcd 3", "etcd 4", "etcd 5", "etcd 6"), init());
+        assertEquals(List.of("etcd 1", "etcd 2", "etcd 3", "etcd 4", "etcd 5", "etcd 6", "etcd 7"), init());
         succeed("pause");
     }
 

@@ -9,9 +9,12 @@ import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.configuration.document.ConfigurationDocument;
 import io.foreshard.controlplane.client.EtcdClient;
 import io.foreshard.controlplane.client.Ops;
+import io.foreshard.controlplane.homes.FollowedGroups;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.operations.Operations;
+import io.foreshard.schemas.PartitionStatus;
+import io.foreshard.schemas.codec.Topic;
 import io.foreshard.servers.PostgresServer;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -23,6 +26,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterAll;
@@ -121,6 +125,11 @@ class TableCommandsIT {
         assertThrows(SQLException.class, () -> sql(servers.us, "INSERT INTO customers VALUES (44, 'Ed')"));
         assertEquals(0, run("adopt", "shop", "--partition", "eu-1").code());
         assertEquals(1, run("tables", "remove", "shop", "--dry-run").code(), "customer 7 is elsewhere");
+        assertFalse(isFollowedAfterTheUpgrade(), "an adoption moves nobody");
+        TestClient.await(
+                "the group's row",
+                SOON,
+                () -> run("status", "--timeout", "1").out().contains("the planner only advises, until"));
         // 15 bytes per row: the copy takes longer than executor.stepTimeout.
         assertEquals(0, run("limit", "copy-bytes-per-second", "100000").code());
         try (RunningExecutor executor = RunningExecutor.start(configuration)) {
@@ -159,6 +168,7 @@ class TableCommandsIT {
                     () -> run("map", "get", "7:shop").out().startsWith("7:shop\teu-1"));
             assertEquals(0, executor.frozen());
             assertThatUnreadableRowsAreNotTakenForNoData();
+            assertThatThePlannerLearnsOfTheUpgrade();
         }
         sql(servers.eu, "CREATE SEQUENCE public.numbers");
         sql(servers.us, "CREATE SEQUENCE public.numbers");
@@ -168,6 +178,32 @@ class TableCommandsIT {
         assertFalse(run("tables", "check", "shop").out().contains("CREATE INDEX"));
         assertThatAnInstallationOutlastsATransaction();
         assertThatASilentPartitionIsUnknown();
+    }
+
+    private void assertThatThePlannerLearnsOfTheUpgrade() throws Exception {
+        var statuses = new TopicLog<>(configuration, Topic.PARTITION_STATUS, PartitionStatus.class);
+        try {
+            TestClient.await("an unfollowed group", SOON, () -> reports(statuses, List.of("shop")));
+            assertFalse(reports(statuses, List.of()), "the operator's commands are no application");
+            assertTrue(isFollowedAfterTheUpgrade());
+            TestClient.await("a followed group", SOON, () -> reports(statuses, List.of()));
+        } finally {
+            statuses.close();
+        }
+    }
+
+    private static boolean reports(TopicLog<PartitionStatus> statuses, List<String> unfollowed) {
+        return statuses.records().stream().anyMatch(status -> unfollowed.equals(status.getUnfollowedGroups()));
+    }
+
+    private boolean isFollowedAfterTheUpgrade() {
+        try (TestClient client = new TestClient(configuration)) {
+            EtcdClient etcd = client.etcd();
+            var _ = etcd.change(
+                    "lose the steps", List.of(), Ops.delete(etcd.keys().initStep()));
+            assertEquals(0, run("init").code());
+            return new FollowedGroups(etcd).unfollowedAmong(Set.of("shop")).isEmpty();
+        }
     }
 
     /** After a restore, init may need a repair first, and the repair an installation. */
@@ -203,7 +239,13 @@ class TableCommandsIT {
     }
 
     private void assertThatARemovalSaysWhatStays() {
-        Outcome removed = run("tables", "remove", "shop");
+        Outcome removed;
+        try (TestClient client = new TestClient(configuration)) {
+            FollowedGroups followed = new FollowedGroups(client.etcd());
+            followed.mark("shop");
+            removed = run("tables", "remove", "shop");
+            assertEquals(Set.of("shop"), followed.unfollowedAmong(Set.of("shop")));
+        }
         assertEquals(0, removed.code(), removed.err());
         assertTrue(
                 removed.out().contains("stays   eu-1: the step of sequence orders_id_seq"),

@@ -95,10 +95,15 @@ public final class HomeCommands {
         }
     }
 
-    /** Logs an access that an application made at this home. */
+    /** Takes what applications do. */
     @FunctionalInterface
     public interface Report {
+
+        /** Logs an access that an application made at this home. */
         void accessed(Key key, boolean write, Home home, long micros);
+
+        /** Notes that an application has asked for a home in this table group, and therefore follows its customers. It must not block. */
+        default void askedForHome(String group) {}
     }
 
     public HomeCommands(
@@ -120,12 +125,27 @@ public final class HomeCommands {
         return keys;
     }
 
-    /**
-     * An item's home and its address, by name.
-     *
-     * @param minEpoch the map is read anew if it knows only older homes; the answer may still be older
-     */
-    public CompletableFuture<Map<String, Object>> locate(ItemId item, long minEpoch) {
+    /** Returns an item's home and its address, by name, to an application. */
+    public CompletableFuture<Map<String, Object>> locate(ItemId item) {
+        noteQuestion(item);
+        return locate(item, 0);
+    }
+
+    private void noteQuestion(ItemId item) {
+        if (keys.tableGroups().contains(item.itemId())) {
+            report.askedForHome(item.itemId());
+        }
+    }
+
+    /** A tool such as {@code foreshard import} sends CLIENT NO-TOUCH ON, and its questions say nothing about the application. */
+    private void noteQuestion(ItemId item, ClientSession session) {
+        if (session.isDemand()) {
+            noteQuestion(item);
+        }
+    }
+
+    /** @param minEpoch the map is read anew if it knows only older homes; the answer may still be older */
+    private CompletableFuture<Map<String, Object>> locate(ItemId item, long minEpoch) {
         return spelling.of(item)
                 .thenCompose(spelled -> homeOf(spelled, minEpoch))
                 .thenApply(this::describe);
@@ -137,6 +157,7 @@ public final class HomeCommands {
 
     /** As {@link #locate} or {@link #signUp}, for a request that a proxy is about to forward. Its first attempt is logged, without a latency. */
     CompletableFuture<Map<String, Object>> route(ItemId item, ForwardingRoutes.Question question) {
+        noteQuestion(item);
         return spelling.of(item)
                 .thenCompose(spelled -> (question.signUp() ? firstHome(spelled) : homeOf(spelled, 0))
                         .thenApply(home -> {
@@ -185,6 +206,7 @@ public final class HomeCommands {
             throw new CommandException("ERR expected customerId:tableGroup");
         }
         ItemId item = item(arguments);
+        noteQuestion(item, arguments.session());
         return new Plan.Inquiry(() -> signUp(item).thenApply(HomeCommands::pairs));
     }
 
@@ -212,6 +234,7 @@ public final class HomeCommands {
         }
         ItemId item = item(arguments);
         long minEpoch = arguments.count() > 2 ? arguments.integer(2) : 0;
+        noteQuestion(item, arguments.session());
         return new Plan.Inquiry(() -> locate(item, minEpoch).thenApply(HomeCommands::pairs));
     }
 

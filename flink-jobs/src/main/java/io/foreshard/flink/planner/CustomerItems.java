@@ -38,6 +38,7 @@ final class CustomerItems {
     private final ItemTimers itemTimers;
     private final RecentIds recentIds;
     private final CustomerQueue advised;
+    private final CustomerQueue unfollowed;
     private final Duration timeToLive;
     private final int maximumItems;
 
@@ -49,6 +50,7 @@ final class CustomerItems {
         this.nextSweep = cache.valueState(new ValueStateDescriptor<>("timer", Types.LONG));
         this.recentIds = new RecentIds(cache);
         this.advised = new CustomerQueue(context, "advised");
+        this.unfollowed = new CustomerQueue(context, "unfollowed");
         this.timeToLive = timeToLive;
         this.maximumItems = maximumItems;
     }
@@ -61,6 +63,11 @@ final class CustomerItems {
     /** Returns the customers whose decisions were only advice, and have to be taken again once the planner acts. */
     CustomerQueue advised() {
         return advised;
+    }
+
+    /** Returns the customers whose moves were only advice because no application follows a table group. Nothing visits them while that lasts. */
+    CustomerQueue unfollowed() {
+        return unfollowed;
     }
 
     /** Whether a record of this id has been taken in before. */
@@ -152,6 +159,7 @@ final class CustomerItems {
         count.clear();
         recentIds.clear();
         advised.remove();
+        unfollowed.remove();
         items.clear();
     }
 

@@ -35,6 +35,7 @@ final class DecisionEmitter {
 
     private static final Logger LOG = LoggerFactory.getLogger(DecisionEmitter.class);
 
+    private final PlacementConstraintsState demands;
     private final PlacementConstraints constraints;
     private final PlannerMetrics metrics;
     private final Mode mode;
@@ -43,9 +44,11 @@ final class DecisionEmitter {
     private final Map<Region, List<Prefetch>> prefetches = new TreeMap<>();
     private final List<LedgerEntry> entries = new ArrayList<>();
     private boolean advised;
+    private boolean awaitsApplication;
 
-    DecisionEmitter(PlacementConstraints constraints, PlannerMetrics metrics, Mode mode, Instant now) {
-        this.constraints = constraints;
+    DecisionEmitter(PlacementConstraintsState demands, PlannerMetrics metrics, Mode mode, Instant now) {
+        this.demands = demands;
+        this.constraints = demands.constraints();
         this.metrics = metrics;
         this.mode = mode;
         this.now = now;
@@ -71,9 +74,14 @@ final class DecisionEmitter {
         return asked;
     }
 
-    /** Returns whether a move or a hint has become advice. */
+    /** Returns whether a move or a hint has become advice because of the mode. */
     boolean hasAdvised() {
         return advised;
+    }
+
+    /** Returns whether a move has become advice because no application follows its rows. */
+    boolean awaitsApplication() {
+        return awaitsApplication;
     }
 
     private boolean move(PlannedItem item, Move move, @Nullable String group) {
@@ -83,8 +91,9 @@ final class DecisionEmitter {
             item.placement().withdrawMove();
             return false;
         }
-        if (mode == Mode.ADVISE) {
-            advised = true;
+        if (mode == Mode.ADVISE || !demands.unfollowedGroupsOf(move.item()).isEmpty()) {
+            advised |= mode == Mode.ADVISE;
+            awaitsApplication |= mode == Mode.ACT;
             advise(item, move, target.get());
             return false;
         }

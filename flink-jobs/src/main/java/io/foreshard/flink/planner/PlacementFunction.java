@@ -33,6 +33,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import org.apache.flink.api.common.functions.OpenContext;
 import org.apache.flink.runtime.state.FunctionInitializationContext;
 import org.apache.flink.runtime.state.FunctionSnapshotContext;
@@ -117,7 +118,8 @@ final class PlacementFunction
         moves = new RecentMoves(getRuntimeContext(), settings.itemTimeToLive());
         explanations = new PlacementReports(
                 new PlacementExplainer(settings.placement(), demands.constraints(), decider),
-                settings.placement().rules());
+                settings.placement().rules(),
+                demands);
     }
 
     private OptionalLong startWithoutState() {
@@ -132,7 +134,11 @@ final class PlacementFunction
         if (record.value() instanceof CustomerQuery ofAll) {
             eraseAll(ofAll, context);
         }
+        Set<String> unfollowed = demands.unfollowedGroups();
         demands.put(record);
+        if (!demands.unfollowedGroups().containsAll(unfollowed)) {
+            items.unfollowed().moveAllTo(items.advised(), context);
+        }
         upgrade.runIfDue(
                 context,
                 CustomerItems.countDescriptor(),
@@ -172,8 +178,7 @@ final class PlacementFunction
                 items.putWithoutTimer(item);
             } else {
                 Instant now = item.advance(context.currentWatermark());
-                DecisionEmitter emitter =
-                        new DecisionEmitter(demands.constraints(), metrics, DecisionEmitter.Mode.ACT, now);
+                DecisionEmitter emitter = new DecisionEmitter(demands, metrics, DecisionEmitter.Mode.ACT, now);
                 finish(item, decider.onTick(item.placement(), now), now, emitter, items::putWithoutTimer);
                 emitter.requests().forEach(out::collect);
                 emitter.hints().forEach(hint -> context.output(PlannerGraph.HINTS, hint));
@@ -293,7 +298,8 @@ final class PlacementFunction
         // A score or a tick of the present may have overtaken old runs, which must still move nothing.
         Instant happened = record.value() instanceof AccessRun ? Instant.ofEpochMilli(eventMillis) : now;
         DecisionEmitter.Mode mode = mode(happened, context.currentProcessingTime());
-        if (mode != DecisionEmitter.Mode.ACT) {
+        if (mode != DecisionEmitter.Mode.ACT
+                || !demands.unfollowedGroupsOf(item.placement().item()).isEmpty()) {
             item.placement().holdBack();
         }
         Optional<Region> asked = item.askedFor(now);
@@ -302,7 +308,7 @@ final class PlacementFunction
         if (followed.isEmpty() || item.placement().home().epoch() != epochBefore) {
             item.learnedHome(settings.timeScale().toEventMillis(context.currentProcessingTime()));
         }
-        DecisionEmitter emitter = new DecisionEmitter(demands.constraints(), metrics, mode, now);
+        DecisionEmitter emitter = new DecisionEmitter(demands, metrics, mode, now);
         emitter.book(ledger.observe(item, record, asked, now));
         finish(item, decisions, now, emitter, changed -> items.put(changed, context.timerService()));
         items.remember(record.id());
@@ -365,7 +371,7 @@ final class PlacementFunction
         long eventMillis = behind ? watermark : timestamp;
         Instant now = Instant.ofEpochMilli(eventMillis);
         DecisionEmitter emitter =
-                new DecisionEmitter(demands.constraints(), metrics, mode(now, context.currentProcessingTime()), now);
+                new DecisionEmitter(demands, metrics, mode(now, context.currentProcessingTime()), now);
         for (String itemId : items.wokenAt(timestamp, context.timerService())) {
             // One by one: an item that is moved with another one changes while the others are looked at.
             Optional<PlannedItem> item = items.find(itemId);
@@ -418,11 +424,14 @@ final class PlacementFunction
         Optional<Move> leader = emitter.take(item, decisions, group.orElse(null));
         item.tickAt(decider.nextTick(item.placement(), now));
         writer.write(item);
+        if (leader.isPresent() && group.isPresent()) {
+            follow(leader.get(), group.get(), now, emitter, writer);
+        }
         if (emitter.hasAdvised()) {
             items.advised().add();
         }
-        if (leader.isPresent() && group.isPresent()) {
-            follow(leader.get(), group.get(), now, emitter, writer);
+        if (emitter.awaitsApplication()) {
+            items.unfollowed().add();
         }
     }
 

@@ -33,6 +33,15 @@ public final class CustomerQueue {
         mark.clear();
     }
 
+    /** Moves all customers into another queue. That is no bounded step, but it reads only their marks. */
+    public void moveAllTo(CustomerQueue other, KeyedBroadcastProcessFunction<String, ?, ?, ?>.Context context)
+            throws Exception {
+        context.applyToKeyedState(descriptor, (customerId, unused) -> {
+            remove();
+            other.add();
+        });
+    }
+
     /** Returns whether a step has left the queue empty, and nothing was added since. */
     public boolean isDrained() {
         return drained;

@@ -8,14 +8,18 @@ import io.foreshard.flink.TestCustomers;
 import io.foreshard.schemas.LedgerEntry;
 import io.foreshard.schemas.LedgerKind;
 import io.foreshard.schemas.MigrationRequest;
+import io.foreshard.schemas.PartitionStatus;
 import io.foreshard.schemas.PlacementPolicy;
 import io.foreshard.schemas.QueryKind;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.apache.flink.runtime.checkpoint.OperatorSubtaskState;
 import org.apache.flink.streaming.util.OperatorSnapshotUtil;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Advice is written once, and holds up neither other decisions nor the move itself. */
 class AdviceHarnessTest {
@@ -161,6 +165,70 @@ class AdviceHarnessTest {
     void aRequestIsNotCalledAdviceAfterTheSwitchToAdvise() throws Exception {
         try (PlacementHarness harness = PlacementHarness.restore(ADVISE, savepoint(ACT))) {
             assertEquals("MOVING", cause(harness.reach(VISIT.plusSeconds(30))));
+        }
+    }
+
+    private static Map<String, Object> withGroups() {
+        return Map.of(
+                "partitions.eu-west-1.kind",
+                "postgres",
+                "partitions.us-east-1.kind",
+                "postgres",
+                "tables.shop.key",
+                "id",
+                "tables.shop.tables",
+                List.of("shops"),
+                "tables.crm.key",
+                "id",
+                "tables.crm.tables",
+                List.of("contacts"));
+    }
+
+    private static PlacementHarness status(
+            PlacementHarness harness, String partition, long millis, String... unfollowed) throws Exception {
+        return harness.demand(PlannerRecord.of(
+                new PartitionStatus(partition, "eu-west", millis, true, 1L, 0L, 0L, 100L, false, List.of(unfollowed))));
+    }
+
+    /** A whole customer takes the rows of both groups along. */
+    @ParameterizedTest
+    @CsvSource({"shop, 1", "*, 0"})
+    void rowsAreOnlyAdvisedUntilAnApplicationFollowsThem(String itemId, int movesWithShop) throws Exception {
+        ItemId item = new ItemId(DOC.customerId(), itemId);
+        Map<String, Object> settings = withGroups();
+        try (PlacementHarness before = QueriesHarnessTest.usedAtHome(settings, item)) {
+            before.reach(VISIT.plusSeconds(1)).give(QueriesHarnessTest.run(item, "us-east", VISIT, 64));
+            assertEquals(List.of(), requested(before), "no executor has reported yet");
+            status(status(before, "removed", 1, "shop", "crm"), "eu-west-1", 2, "shop", "crm");
+            assertEquals(List.of(), requested(before));
+            assertEquals(List.of("us-east"), advised(before));
+            assertEquals("UNFOLLOWED", cause(before));
+
+            try (PlacementHarness harness = PlacementHarness.restore(settings, before.snapshot())) {
+                status(harness.reach(VISIT.plusSeconds(30)), "eu-west-1", 3, "crm");
+                assertEquals(movesWithShop, requested(harness).size());
+                status(harness, "eu-west-1", 4);
+                assertEquals(List.of("us-east-1"), requested(harness));
+                assertEquals(List.of(), advised(harness));
+            }
+        }
+    }
+
+    @Test
+    void keysMoveBesideAnUnfollowedGroupAndTakeNoRowsAlong() throws Exception {
+        Map<String, Object> settings = new HashMap<>(withGroups());
+        settings.put("planner.groupMoves", true);
+        try (PlacementHarness harness = QueriesHarnessTest.usedAtHome(settings, DOC)) {
+            ItemId rows = new ItemId(DOC.customerId(), "shop");
+            harness.give(QueriesHarnessTest.run(rows, "eu-west", MIDNIGHT, 2));
+            harness.reach(VISIT.plusSeconds(1)).give(QueriesHarnessTest.run(DOC, "us-east", VISIT, 64));
+            assertEquals(
+                    List.of("doc"),
+                    harness.requests().stream().map(MigrationRequest::getItemId).toList());
+            assertEquals(List.of("us-east"), advised(harness));
+
+            harness.ask(QueryKind.ERASE, DOC.customerId());
+            assertEquals(0, harness.stateEntries());
         }
     }
 

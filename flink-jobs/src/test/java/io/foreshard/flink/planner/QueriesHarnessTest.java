@@ -164,7 +164,8 @@ class QueriesHarnessTest {
 
     @Test
     void aRegionWhosePartitionDrainsHasNoRoom() throws Exception {
-        PartitionStatus draining = new PartitionStatus("us-east-1", "us-east", 0L, true, 1L, 0L, 100L, 100L, true);
+        PartitionStatus draining =
+                new PartitionStatus("us-east-1", "us-east", 0L, true, 1L, 0L, 100L, 100L, true, null);
         try (PlacementHarness harness = visit(usedAtHome(DEFAULTS, DOC).demand(PlannerRecord.of(draining)), DOC)) {
             assertEquals("NO_ROOM", standing(harness, DOC).getCause());
         }

@@ -12,14 +12,20 @@ import io.foreshard.schemas.codec.RecordCodec;
 import io.foreshard.schemas.codec.RecordKeys;
 import io.foreshard.schemas.codec.Topic;
 import java.time.InstantSource;
+import java.util.List;
+import java.util.Set;
 import java.util.function.Supplier;
 
-/** While this executor is elected, publishes the status of every partition. Thread-safe; does not block. */
+/**
+ * While this executor is elected, publishes the status of every partition. The planner has no access to etcd, so each status also names the table
+ * groups that no application follows. Thread-safe; does not block.
+ */
 public final class StatusPublisher {
 
     private final ForeshardConfiguration configuration;
     private final Stores stores;
     private final Supplier<OperatorControls> controls;
+    private final Supplier<Set<String>> unfollowedGroups;
     private final Election election;
     private final Outbox outbox;
     private final RecordCodec<PartitionStatus> codec = RecordCodec.of(PartitionStatus.class);
@@ -29,11 +35,13 @@ public final class StatusPublisher {
             ForeshardConfiguration configuration,
             Stores stores,
             Supplier<OperatorControls> controls,
+            Supplier<Set<String>> unfollowedGroups,
             Election election,
             Outbox outbox) {
         this.configuration = configuration;
         this.stores = stores;
         this.controls = controls;
+        this.unfollowedGroups = unfollowedGroups;
         this.election = election;
         this.outbox = outbox;
     }
@@ -63,6 +71,7 @@ public final class StatusPublisher {
                 .setCapacityBytes(partition.capacityBytes())
                 .setLatencyMicros(status.latencyMicros())
                 .setDraining(takesNothing)
+                .setUnfollowedGroups(List.copyOf(unfollowedGroups.get()))
                 .build();
         var _ = outbox.send(Topic.PARTITION_STATUS, RecordKeys.of(record), codec.encode(record));
     }

@@ -3,6 +3,7 @@ package io.foreshard.executor.residency;
 import io.foreshard.configuration.PartitionConfiguration;
 import io.foreshard.controlplane.client.ControlPlaneException;
 import io.foreshard.controlplane.client.EtcdClient;
+import io.foreshard.controlplane.homes.FollowedGroups;
 import io.foreshard.controlplane.migrations.MigrationRecordStore;
 import io.foreshard.controlplane.migrations.ParkedRecords;
 import io.foreshard.controlplane.shardmap.ShardMap;
@@ -107,7 +108,9 @@ final class Balancing {
         }
         RelocationTargets measured = measureRegion();
         if (measured.stateOf(partition).bytes() > partition.capacityBytes()) {
-            carryOut(plan(measured));
+            Set<String> unfollowed = new FollowedGroups(etcd)
+                    .unfollowedAmong(destinations.configuration().tables().keySet());
+            carryOut(plan(measured, unfollowed), unfollowed);
         }
     }
 
@@ -133,12 +136,15 @@ final class Balancing {
                 id -> measured.getOrDefault(id, RelocationTargets.Space.UNREACHABLE));
     }
 
-    private void carryOut(CapacityMoves plan) throws InterruptedException {
+    private void carryOut(CapacityMoves plan, Set<String> unfollowed) throws InterruptedException {
         if (plan.customers().isEmpty()) {
             stuck.warn(
-                    "{} is over its capacity, and no other partition of {} can take one of its customers",
+                    "{} is over its capacity, and no other partition of {} can take one of its customers{}",
                     partition.id(),
-                    partition.region());
+                    partition.region(),
+                    unfollowed.isEmpty()
+                            ? ""
+                            : "; those with rows in " + unfollowed + " stay until an application asks for their homes");
             dueAtNanos = ticker.nanos() + PAUSE_WITHOUT_ROOM.toNanos();
             return;
         }
@@ -162,11 +168,12 @@ final class Balancing {
                                 && record.sourceHome().partition().equals(partition.id()));
     }
 
-    private CapacityMoves plan(RelocationTargets measured) {
+    private CapacityMoves plan(RelocationTargets measured, Set<String> unfollowed) {
         CapacityMoves plan = new CapacityMoves(
                 measured.stateOf(partition),
                 new Targets(measured.chooser(), destinations.policies().of()),
-                destinations.configuration().controlGroup());
+                destinations.configuration().controlGroup(),
+                unfollowed);
         String cursor = ItemPage.START;
         do {
             ItemPage page = store.listAll(cursor, PAGE);

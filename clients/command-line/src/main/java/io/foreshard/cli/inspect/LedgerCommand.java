@@ -102,7 +102,8 @@ public final class LedgerCommand extends DeploymentCommand {
 
     private void print(Advice advice) {
         if (advice.moves().isEmpty()) {
-            out().println("The ledger has no open advice. The planner gives advice while planner.mode is advise.");
+            out().println(
+                            "The ledger has no open advice. The planner gives advice while planner.mode is advise, and for a table group that no application follows.");
             return;
         }
         TextTable table = new TextTable("TIME", "ITEM", "FROM", "TO", "SAVING", "HOME", "REASON");

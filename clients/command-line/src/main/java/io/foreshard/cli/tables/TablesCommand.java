@@ -8,6 +8,7 @@ import io.foreshard.configuration.PartitionConfiguration;
 import io.foreshard.controlplane.client.EtcdClient;
 import io.foreshard.controlplane.controls.PolicyRegister;
 import io.foreshard.controlplane.homes.EvacuationRegister;
+import io.foreshard.controlplane.homes.FollowedGroups;
 import io.foreshard.controlplane.shardmap.ShardMap;
 import io.foreshard.core.DefaultRule;
 import io.foreshard.core.PartitionId;
@@ -251,9 +252,20 @@ public final class TablesCommand extends CommandGroup {
                 }
             });
             if (!dryRun) {
+                unmark();
                 printLeftovers();
             }
             return 0;
+        }
+
+        /** No application can follow a group without its fence, so a later installation has to wait for one again. The owner of the tables may have no access to etcd. */
+        private void unmark() {
+            try (EtcdClient etcd = deployment.etcd()) {
+                new FollowedGroups(etcd).unmark(groupName());
+            } catch (RuntimeException e) {
+                err().println(VisibleText.of("WARNING etcd may still say that an application follows the group: "
+                        + e.getMessage() + "; run this command again before you install the group again"));
+            }
         }
 
         /** The removal has succeeded, so a failure here does not change the exit code. */

@@ -10,7 +10,7 @@ import java.util.Optional;
 public record StepRecord(EtcdClient client) {
 
     /** The number of steps that this release knows, and needs. */
-    public static final int LATEST = 6;
+    public static final int LATEST = 7;
 
     /** The field of {@link EtcdKeys#keyLayout}. That conversion has no number, because the processes start without it. */
     public static final String LAYOUT = "layout";

@@ -10,9 +10,11 @@ import io.foreshard.controlplane.client.Json;
 import io.foreshard.controlplane.client.Ops;
 import io.foreshard.controlplane.controls.ControlEntry;
 import io.foreshard.controlplane.controls.PolicyRegister;
+import io.foreshard.controlplane.homes.FollowedGroups;
 import io.foreshard.controlplane.members.Membership;
 import io.foreshard.controlplane.shardmap.MapCodec;
 import io.foreshard.controlplane.shardmap.ShardMap;
+import io.foreshard.core.ItemId;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -93,6 +95,27 @@ public record EtcdConversion(EtcdClient client) {
                 .map(entry -> EtcdKeys.text(entry.getKey()).substring(prefix.length()))
                 .filter(name -> !known.contains(name))
                 .toList();
+    }
+
+    /** Marks the table groups in which a migration has moved a customer. The entries that an adoption writes name no migration. */
+    public void markGroupsWithMoves() {
+        FollowedGroups followed = new FollowedGroups(client);
+        Set<String> open = followed.unfollowedAmong(new ShardMap(client)
+                .rule()
+                .map(rule -> rule.tableGroups().keySet())
+                .orElse(Set.of()));
+        EtcdKeys keys = client.keys();
+        for (int bucket = 0; bucket < EtcdKeys.BUCKETS && !open.isEmpty(); bucket++) {
+            String prefix = keys.mapBucket(bucket) + "i/";
+            for (KeyValue entry : client.list(prefix)) {
+                String name = ItemId.parse(EtcdKeys.text(entry.getKey()).substring(prefix.length()))
+                        .itemId();
+                if (open.contains(name) && MapCodec.entry(entry).migrationId().isPresent()) {
+                    followed.mark(name);
+                    open.remove(name);
+                }
+            }
+        }
     }
 
     /** Gives this time to each pause that has none. One that an operator has changed meanwhile has a time, and one that cannot be read stays as it is. */

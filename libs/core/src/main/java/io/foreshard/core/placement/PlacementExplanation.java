@@ -34,6 +34,8 @@ public record PlacementExplanation(
         NO_ROOM("That changes when a partition of that region accepts items again."),
         NAMED_ITEMS("That changes when those items have moved there by their own accesses."),
         ADVISING("That changes when the planner is restarted with planner.mode set to act."),
+        UNFOLLOWED(
+                "That changes when a data source or a proxy asks a sidecar for a home in that group. You can still move it by hand."),
         CATCHING_UP("That changes when the planner has caught up with the clock."),
         DUE("The planner asks for the move when it next looks at the item."),
         MOVING("The request is given up if it has not been carried out by its deadline."),

@@ -16,7 +16,8 @@ import java.util.Set;
 
 /**
  * Decides which customers leave a partition that is over its capacity, until it is below the share at which it accepts items again. A customer goes as a whole,
- * within its region, and only where it fits. The control group and customers with an excluded item stay.
+ * within its region, and only where it fits. The control group stays, and so do customers with an excluded item or with rows in a table group that no
+ * application follows.
  *
  * <p>A store is too large to be passed in, so the caller offers one customer after the other until the plan is complete. Not thread-safe.
  */
@@ -27,15 +28,18 @@ public final class CapacityMoves {
     private final PartitionId source;
     private final Targets targets;
     private final ControlGroup controlGroup;
+    private final Set<String> unfollowedGroups;
     private final Set<String> customers = new LinkedHashSet<>();
     private final Map<ItemId, PartitionId> planned = new HashMap<>();
     private final Map<PartitionId, Long> arrivingBytes = new HashMap<>();
     private long excessBytes;
 
-    public CapacityMoves(PartitionState source, Targets targets, ControlGroup controlGroup) {
+    public CapacityMoves(
+            PartitionState source, Targets targets, ControlGroup controlGroup, Set<String> unfollowedGroups) {
         this.source = source.partition();
         this.targets = targets;
         this.controlGroup = controlGroup;
+        this.unfollowedGroups = Set.copyOf(unfollowedGroups);
         this.excessBytes = source.bytes()
                 - (long) (source.capacityBytes() * targets.chooser().headroom());
     }
@@ -79,6 +83,7 @@ public final class CapacityMoves {
 
     private boolean hasToStay(String customerId, Set<ItemId> items) {
         return controlGroup.contains(customerId)
+                || items.stream().map(ItemId::itemId).anyMatch(unfollowedGroups::contains)
                 || items.stream()
                         .flatMap(item -> targets.policyOf().apply(item).stream())
                         .anyMatch(OperatorPolicy::excluded);

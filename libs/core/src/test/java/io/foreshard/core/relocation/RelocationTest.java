@@ -150,7 +150,8 @@ class RelocationTest {
     }
 
     private CapacityMoves relieve(long bytes, double controlShare, long... customers) {
-        CapacityMoves plan = new CapacityMoves(holds(EU_1, bytes), targets, new ControlGroup("salt", controlShare));
+        CapacityMoves plan =
+                new CapacityMoves(holds(EU_1, bytes), targets, new ControlGroup("salt", controlShare), Set.of());
         for (int i = 0; i < customers.length && !plan.isComplete(); i++) {
             plan.offer("c" + i, Map.of(new ItemId("c" + i, "cart"), customers[i]));
         }
@@ -182,6 +183,17 @@ class RelocationTest {
 
         assertEquals(List.of("c2"), relieve(2_000, 0, 100, 100, 100).customers());
         assertEquals(List.of(), relieve(2_000, 1, 100, 100, 100).customers());
+    }
+
+    @Test
+    void aCustomerWithRowsThatNoApplicationFollowsStaysInAFullPartition() {
+        CapacityMoves plan =
+                new CapacityMoves(holds(EU_1, 2_000), targets, new ControlGroup("salt", 0), Set.of("shop"));
+
+        plan.offer("c0", Map.of(new ItemId("c0", "cart"), 100L, new ItemId("c0", "shop"), 100L));
+        plan.offer("c1", Map.of(new ItemId("c1", "cart"), 100L));
+
+        assertEquals(List.of("c1"), plan.customers());
     }
 
     private CustomerSteps toEurope(Trigger trigger) {

@@ -5,6 +5,7 @@ import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.configuration.PartitionConfiguration;
 import io.foreshard.controlplane.controls.PolicyRegister;
 import io.foreshard.controlplane.homes.ErasureRegister;
+import io.foreshard.controlplane.homes.FollowedGroups;
 import io.foreshard.controlplane.members.KeyRuleRegister;
 import io.foreshard.controlplane.members.Membership;
 import io.foreshard.core.Region;
@@ -34,6 +35,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -66,7 +68,7 @@ public record StatusSurvey(
         PendingAnswer<Controls> controls = PendingAnswer.ask(threads, () -> Controls.read(servers, Instant.now()));
         PendingAnswer<Part> deadLetters = ask(Kind.DEAD_LETTERS, "dead letters", this::deadLetters);
         PendingAnswer<List<Part>> erasures = PendingAnswer.ask(threads, this::erasures);
-
+        PendingAnswer<List<Part>> groups = PendingAnswer.ask(threads, this::unfollowedGroups);
         PendingAnswer<List<Part>> policies = PendingAnswer.ask(threads, this::policies);
 
         List<Part> parts = new ArrayList<>();
@@ -80,6 +82,7 @@ public record StatusSurvey(
         Optional<LiveMoves> live = ofMoves.await(why -> parts.add(unknown(Kind.MOVES, "moves", why)));
         live.map(StatusSurvey::judge).ifPresent(parts::add);
         erasures.await(why -> parts.add(unknown(Kind.MOVES, "erasures", why))).ifPresent(parts::addAll);
+        groups.await(why -> parts.add(unknown(Kind.MOVES, "table groups", why))).ifPresent(parts::addAll);
         policies.await(why -> parts.add(unknown(Kind.POLICIES, "policies", why)))
                 .ifPresent(parts::addAll);
 
@@ -248,6 +251,23 @@ public record StatusSurvey(
         return findings.isEmpty()
                 ? List.of()
                 : List.of(new Part(Kind.POLICIES, "policies", Health.WARNING, String.join("; ", findings)));
+    }
+
+    /** Every group begins like this, so it needs no attention. */
+    private List<Part> unfollowedGroups() {
+        Set<String> groups = servers.configuration().tables().keySet();
+        if (groups.isEmpty()) {
+            return List.of();
+        }
+        return new FollowedGroups(servers.etcd())
+                .unfollowedAmong(groups).stream()
+                        .map(group -> new Part(
+                                Kind.MOVES,
+                                "table group " + group,
+                                Health.OK,
+                                "the planner only advises, until a data source or a proxy asks a sidecar for one of"
+                                        + " its homes; see: foreshard ledger --advice"))
+                        .toList();
     }
 
     private List<Part> erasures() {

@@ -60,7 +60,12 @@ public final class InitSteps {
                         new ControlKeys(servers.etcd())::deleteStandIns,
                         store -> false),
                 // Up to release 0.6, a narrower policy lifted a wider residency without naming it.
-                new Step("every exemption from a residency is explicit", this::nameExemptions, store -> false));
+                new Step("every exemption from a residency is explicit", this::nameExemptions, store -> false),
+                // Up to release 0.6, the planner moved the customers of every table group.
+                new Step(
+                        "table groups that have moved a customer count as followed",
+                        etcd::markGroupsWithMoves,
+                        store -> false));
     }
 
     /**

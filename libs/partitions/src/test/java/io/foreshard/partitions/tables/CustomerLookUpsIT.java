@@ -75,8 +75,7 @@ class CustomerLookUpsIT {
     private static void insertPastTheFence(TwoRegions regions, PartitionId partition, String users)
             throws SQLException {
         var _ = regions.asSuperuser(
-                partition,
-                "BEGIN; SET LOCAL foreshard.moving = 'on'; INSERT INTO users VALUES " + users + "; COMMIT");
+                partition, "BEGIN; SET LOCAL foreshard.moving = 'on'; INSERT INTO users VALUES " + users + "; COMMIT");
     }
 
     private static String find(CustomerLookUps lookUps, String column, String value) {
