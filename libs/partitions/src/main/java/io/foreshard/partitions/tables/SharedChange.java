@@ -70,6 +70,8 @@ public final class SharedChange {
     private static Set<Row> execute(SharedSession session, String sql) {
         try {
             Statements.run(session.connection(), sql);
+            // Deferred triggers may write further rows, and a deferred check must not fail between the commits.
+            Statements.run(session.connection(), "SET CONSTRAINTS ALL IMMEDIATE");
         } catch (SQLException e) {
             throw new StoreException(
                     StoreException.Code.BROKEN,
@@ -115,7 +117,7 @@ public final class SharedChange {
     private void requireEqual(String table, List<Copy> copies) {
         if (SharedCopies.differ(copies)) {
             throw refused("the copies of a row of " + table + " would differ: " + SharedCopies.describe(copies)
-                    + "; write values instead of calls such as now(), and select rows by their primary key");
+                    + "; write values instead of calls such as now() or the default of an id, and select rows by their primary key");
         }
         Row row = new Row(table, copies.getFirst().id());
         boolean isDeletedSomewhere =
@@ -131,7 +133,6 @@ public final class SharedChange {
     }
 
     private void commit() {
-        sessions.forEach(session -> session.call("SET CONSTRAINTS ALL IMMEDIATE"));
         List<PartitionId> committed = new ArrayList<>();
         List<String> failures = new ArrayList<>();
         for (SharedSession session : sessions) {

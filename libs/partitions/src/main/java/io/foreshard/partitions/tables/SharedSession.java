@@ -27,7 +27,7 @@ record SharedSession(PartitionOptions options, Connection connection, String gro
     private static final String SETTINGS =
             "SET lock_timeout = '5s'; SET statement_timeout = '30min'; SET idle_in_transaction_session_timeout = '30min'";
 
-    private static final String STATES = "SELECT * FROM foreshard_tables.copy_states(?, ?::jsonb)";
+    private static final String STATES = "SELECT * FROM foreshard_tables.copy_states(?, ?, ?::jsonb)";
     private static final String IDS = "SELECT value::text[] FROM jsonb_array_elements_text(?::jsonb)";
 
     /**
@@ -76,15 +76,16 @@ record SharedSession(PartitionOptions options, Connection connection, String gro
         ResultSet rows = run(_ -> {
             PreparedStatement query = connection.prepareStatement(STATES);
             query.setFetchSize(ROWS_PER_FETCH);
-            query.setString(1, table);
-            query.setString(2, null);
+            query.setString(1, group);
+            query.setString(2, table);
+            query.setString(3, null);
             return query.executeQuery();
         });
         return () -> run(_ -> rows.next() ? Optional.of(copy(rows)) : Optional.empty());
     }
 
     List<Copy> read(String table, Collection<String> ids) {
-        return run(_ -> Statements.list(connection, STATES, this::copy, table, json(ids)));
+        return run(_ -> Statements.list(connection, STATES, this::copy, group, table, json(ids)));
     }
 
     private Copy copy(ResultSet row) throws SQLException {

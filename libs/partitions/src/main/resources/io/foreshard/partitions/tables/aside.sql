@@ -111,6 +111,7 @@ DECLARE
     v_rows bigint := (foreshard_tables.count_aside(p_group, p_customer, NULL)).aside_rows;
     v_changes text;
 BEGIN
+    PERFORM foreshard_tables.require_visible(p_group);
     IF v_rows > 0 THEN
         PERFORM foreshard_tables.begin_writing(p_group, p_customer, true, NULL);
         v_changes := foreshard_tables.column_changes(p_group, p_customer);

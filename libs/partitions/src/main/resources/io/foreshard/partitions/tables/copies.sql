@@ -9,45 +9,64 @@ BEGIN
 END
 $$;
 
--- The rows of a shared table, or those with the ids in a JSON array, each with the checksum that moves compare. The caller has called fix_settings().
-CREATE OR REPLACE FUNCTION foreshard_tables.shared_rows(p_table text, p_ids jsonb) RETURNS TABLE (id text[], checksum bigint) LANGUAGE plpgsql STABLE AS $$
+-- The rows t of a shared table that meet a condition. The checksum is the one that moves compare, together with those of the row's parts, since a role is another
+-- one with a further right. The caller has called fix_settings().
+CREATE OR REPLACE FUNCTION foreshard_tables.shared_rows(p_group text, p_table text, p_condition text) RETURNS TABLE (id text[], checksum bigint)
+LANGUAGE plpgsql STABLE AS $$
 DECLARE
-    v_key text[] := foreshard_tables.primary_key(p_table::regclass);
-    v_rows text := format('SELECT ARRAY[%s], %s FROM %s t',
-        (SELECT string_agg(format('t.%I::text COLLATE "default"', name), ', ') FROM unnest(v_key) name), foreshard_tables.reference_checksum(p_table), p_table);
+    v_id text := (SELECT 'ARRAY[' || string_agg(format('p.%I::text COLLATE "default"', name), ', ' ORDER BY place) || ']'
+        FROM unnest(foreshard_tables.primary_key(p_table::regclass)) WITH ORDINALITY k (name, place));
+    v_rows text := format('(SELECT * FROM %s t WHERE %s) p', p_table, p_condition);
+    v_own text := format('SELECT %s, %s FROM %s, LATERAL (SELECT p.*) t', v_id, foreshard_tables.reference_checksum(p_table), v_rows);
+    v_parts text := (
+        SELECT string_agg(format('SELECT %s, %s FROM %s JOIN %s c ON %s, LATERAL (SELECT c.*) t', v_id, foreshard_tables.reference_checksum(child), v_rows, child, matches), ' UNION ALL ')
+        FROM foreshard_tables.foreign_keys(p_group) WHERE parent = p_table AND child IN (SELECT goal FROM foreshard_tables.shared_ways(p_group) WHERE is_part AND origin = p_table));
 BEGIN
-    RETURN QUERY EXECUTE CASE WHEN p_ids IS NULL THEN v_rows ELSE format(
-        'SELECT found.* FROM (SELECT value::text[] FROM jsonb_array_elements_text($1) OFFSET 0) k (r), LATERAL (%s WHERE %s OFFSET 0) found', v_rows, (
-            SELECT string_agg(format('t.%I %s k.r[%s]::%s', c.name, foreshard_tables.equals(p_table::regclass, c.name), i.place, c.type), ' AND ')
-            FROM unnest(v_key) WITH ORDINALITY i (name, place) JOIN foreshard_tables.table_columns(p_table) c USING (name))) END USING p_ids;
+    RETURN QUERY EXECUTE coalesce(
+        'SELECT id, foreshard_tables.checksum(sum(checksum)::text) FROM (' || v_own || ' UNION ALL ' || v_parts || ') r (id, checksum) GROUP BY id', v_own);
 END
 $$;
 
--- The shared rows that a selection needs and that are not marked here, as a JSON array of {name, id, checksum}. STABLE: they are from the caller's snapshot.
-CREATE OR REPLACE FUNCTION foreshard_tables.unmarked(p_group text, p_selection jsonb) RETURNS jsonb LANGUAGE plpgsql STABLE AS $$
+-- A condition for the rows of a table that have the ids in a JSON array.
+CREATE OR REPLACE FUNCTION foreshard_tables.with_ids(p_table text, p_ids jsonb) RETURNS text LANGUAGE plpgsql STABLE STRICT AS $$
 DECLARE
-    v_table record;
-    v_found jsonb;
-    v_all jsonb := '[]';
+    v_condition text;
 BEGIN
-    FOR v_table IN SELECT key AS name, value AS condition FROM jsonb_each_text(foreshard_tables.with_shared(p_group, p_selection))
-        WHERE key = ANY (foreshard_tables.shared_tables(p_group))
-    LOOP
-        EXECUTE format($q$
-            SELECT jsonb_agg(jsonb_build_object('name', $1, 'id', r.id::text, 'checksum', r.checksum))
-            FROM (SELECT %s, %s FROM %s t WHERE %s OFFSET 0) r (id, checksum)
-            WHERE (SELECT true FROM foreshard_tables.copied_row c WHERE c.name = $1 AND c.id = r.id) IS NULL$q$,
-            foreshard_tables.row_id(v_table.name::regclass, 't'), foreshard_tables.reference_checksum(v_table.name), v_table.name, v_table.condition)
-        INTO v_found USING v_table.name;
-        v_all := v_all || coalesce(v_found, '[]');
-    END LOOP;
-    RETURN v_all;
+    EXECUTE foreshard_tables.address_query(format(
+        'SELECT f.* FROM (SELECT value::text[] FROM jsonb_array_elements_text($1) OFFSET 0) k (r), LATERAL (SELECT t.tableoid, t.ctid FROM %s t WHERE %s OFFSET 0) f', p_table, (
+            SELECT string_agg(format('t.%I %s k.r[%s]::%s', c.name, foreshard_tables.equals(p_table::regclass, c.name), i.place, c.type), ' AND ')
+            FROM unnest(foreshard_tables.primary_key(p_table::regclass)) WITH ORDINALITY i (name, place) JOIN foreshard_tables.table_columns(p_table) c USING (name))))
+    INTO v_condition USING p_ids;
+    RETURN v_condition;
 END
+$$;
+
+CREATE OR REPLACE FUNCTION foreshard_tables.is_marked(p_table text, p_id text[]) RETURNS boolean LANGUAGE plpgsql STABLE AS $$
+BEGIN
+    RETURN EXISTS (SELECT FROM foreshard_tables.copied_row WHERE name = p_table AND id = p_id);
+END
+$$;
+
+-- The rows of these shared tables that a selection needs, and that are marked or not, as a JSON array of {name, id, checksum}. STABLE: they are from the caller's snapshot.
+CREATE OR REPLACE FUNCTION foreshard_tables.needed_rows(p_group text, p_selection jsonb, p_tables text[], p_marked boolean) RETURNS jsonb LANGUAGE plpgsql STABLE AS $$
+BEGIN
+    IF p_tables = '{}' THEN
+        RETURN NULL;
+    END IF;
+    RETURN (SELECT jsonb_agg(jsonb_build_object('name', s.key, 'id', r.id::text, 'checksum', r.checksum))
+        FROM (SELECT * FROM jsonb_each_text(foreshard_tables.with_shared(p_group, p_selection)) WHERE key = ANY (p_tables) OFFSET 0) s,
+            foreshard_tables.shared_rows(p_group, s.key, s.value) r
+        WHERE foreshard_tables.is_marked(s.key, r.id) = p_marked);
+END
+$$;
+
+CREATE OR REPLACE FUNCTION foreshard_tables.unmarked(p_group text, p_selection jsonb) RETURNS jsonb LANGUAGE sql STABLE AS $$
+    SELECT coalesce(foreshard_tables.needed_rows(p_group, p_selection, foreshard_tables.shared_tables(p_group), false), '[]')
 $$;
 
 -- Marks what unmarked() has returned, and refuses if a row has changed since. The first statement waits for the writers that have found no mark, so the second
 -- sees all that they have done. It gives up before PostgreSQL looks for a deadlock, which might end the application's transaction instead.
-CREATE OR REPLACE FUNCTION foreshard_tables.mark_copied(p_rows jsonb) RETURNS void LANGUAGE plpgsql STRICT SET lock_timeout = '250ms' AS $$
+CREATE OR REPLACE FUNCTION foreshard_tables.mark_copied(p_group text, p_rows jsonb) RETURNS void LANGUAGE plpgsql STRICT SET lock_timeout = '250ms' AS $$
 DECLARE
     v_table record;
 BEGIN
@@ -55,7 +74,7 @@ BEGIN
     FOR v_table IN SELECT name, jsonb_agg(DISTINCT id) AS ids FROM jsonb_to_recordset(p_rows) r (name text, id text) GROUP BY name LOOP
         PERFORM foreshard_tables.refuse(format('the shared row %s of %s has changed while it was copied; try the move again', left(id, 200), v_table.name))
         FROM (SELECT id, checksum FROM jsonb_to_recordset(p_rows) r (name text, id text, checksum bigint) WHERE name = v_table.name
-            EXCEPT SELECT id::text, checksum FROM foreshard_tables.shared_rows(v_table.name, v_table.ids) LIMIT 1) changed;
+            EXCEPT SELECT id::text, checksum FROM foreshard_tables.shared_rows(p_group, v_table.name, foreshard_tables.with_ids(v_table.name, v_table.ids)) LIMIT 1) changed;
     END LOOP;
 END
 $$;
@@ -72,7 +91,7 @@ BEGIN
     WITH taken AS (DELETE FROM foreshard_tables.touched
         WHERE log = (SELECT -o.log FROM foreshard_tables.owner o WHERE o.table_group = p_group AND o.customer = p_customer) RETURNING id)
     SELECT jsonb_agg(jsonb_build_object('name', id[1], 'id', id[2], 'checksum', id[3])) INTO v_rows FROM taken;
-    PERFORM foreshard_tables.mark_copied(v_rows);
+    PERFORM foreshard_tables.mark_copied(p_group, v_rows);
 END
 $$;
 
@@ -97,19 +116,28 @@ BEGIN
 END
 $$;
 
--- Refuses a new or changed part of a marked row, such as a further right of a role. p_wholes has the tables of such rows.
-CREATE OR REPLACE FUNCTION foreshard_tables.guard_part(p_group text, p_table regclass, p_wholes text[], p_new anyelement) RETURNS void LANGUAGE plpgsql AS $$
+-- The rows of which a row is a part, as a right is of its role. p_wholes has their tables. The id is null if row-level security may have hidden that row.
+CREATE OR REPLACE FUNCTION foreshard_tables.wholes_of(p_group text, p_table regclass, p_wholes text[], p_row anyelement) RETURNS TABLE (name text, id text[])
+LANGUAGE plpgsql AS $$
 DECLARE
     v_key record;
-    v_id text[];
+    v_has_reference boolean;
 BEGIN
-    FOR v_key IN SELECT parent, matches FROM foreshard_tables.foreign_keys(p_group) WHERE child = p_table::text AND parent = ANY (p_wholes) LOOP
-        EXECUTE format('SELECT %s FROM %s p, (SELECT ($1).*) c WHERE %s', foreshard_tables.row_id(v_key.parent::regclass, 'p'), v_key.parent, v_key.matches)
-        INTO v_id USING p_new;
-        IF v_id IS NOT NULL AND foreshard_tables.is_copied(v_key.parent, v_id) THEN
-            PERFORM foreshard_tables.refuse_change(p_group, format('this row of %s is a part of a row of %s that other partitions have too', p_table, v_key.parent));
+    FOR v_key IN SELECT * FROM foreshard_tables.foreign_keys(p_group) k WHERE k.child = p_table::text AND k.parent = ANY (p_wholes) LOOP
+        name := v_key.parent;
+        EXECUTE format('SELECT (SELECT %s FROM %s p WHERE %s), ROW(%s) IS NOT NULL FROM (SELECT ($1).*) c',
+            foreshard_tables.row_id(name::regclass, 'p'), name, v_key.matches, v_key.child_columns) INTO id, v_has_reference USING p_row;
+        IF id IS NOT NULL OR v_has_reference AND row_security_active(name) THEN
+            RETURN NEXT;
         END IF;
     END LOOP;
+END
+$$;
+
+-- Stands for a table's primary key twice: by the names of its columns, which a dump keeps, and by their numbers, which a renaming keeps.
+CREATE OR REPLACE FUNCTION foreshard_tables.key_signatures(p_table regclass) RETURNS text[] LANGUAGE plpgsql STABLE AS $$
+BEGIN
+    RETURN ARRAY[foreshard_tables.primary_key(p_table)::text, (SELECT indkey::text FROM pg_index WHERE indrelid = p_table AND indisprimary)];
 END
 $$;
 
@@ -121,11 +149,13 @@ CREATE OR REPLACE FUNCTION foreshard_tables.note_change(p_name text, p_old text[
     WHERE id IS NOT NULL AND current_setting('foreshard.everywhere') = 'command';
 $$;
 
--- Judges one write to the shared table that was installed under p_name. It asks the catalog for the columns, so a schema change needs no installation.
-CREATE OR REPLACE FUNCTION foreshard_tables.guard_shared_row(
-    p_group text, p_name text, p_table regclass, p_wholes text[], p_operation text, p_old anyelement, p_new anyelement) RETURNS void
-LANGUAGE plpgsql SET extra_float_digits = 1 AS $$
+-- Judges one write to a shared table. p_installed has what the installation has found: the table's name, the tables of its wholes, and the signatures of its key.
+-- It asks the catalog for the columns, so only a change of the key needs another installation.
+CREATE OR REPLACE FUNCTION foreshard_tables.guard_shared_row(p_group text, p_installed text[], p_table regclass, p_operation text, p_old anyelement, p_new anyelement)
+RETURNS void LANGUAGE plpgsql SET extra_float_digits = 1 AS $$
 DECLARE
+    v_name text := p_installed[0];
+    v_wholes text[] := p_installed[1];
     v_is_everywhere boolean := current_setting('foreshard.everywhere', true) IN ('on', 'command');
     v_old text[];
     v_new text[];
@@ -136,15 +166,24 @@ BEGIN
             foreshard_tables.row_id(p_table, '($1)'), foreshard_tables.row_id(p_table, '($2)')) INTO v_old, v_new USING p_old, p_new, p_operation;
     END IF;
     IF v_is_everywhere THEN
-        PERFORM foreshard_tables.note_change(p_name, v_old, v_new);
-    ELSIF p_operation <> 'INSERT' AND foreshard_tables.is_copied(p_name, v_old) THEN
+        PERFORM foreshard_tables.note_change(v_name, v_old, v_new);
+        IF v_wholes <> '{}' THEN
+            PERFORM foreshard_tables.note_change(w.name, w.id, w.id) FROM (
+                SELECT * FROM foreshard_tables.wholes_of(p_group, p_table, v_wholes, p_old) WHERE p_operation <> 'INSERT'
+                UNION SELECT * FROM foreshard_tables.wholes_of(p_group, p_table, v_wholes, p_new) WHERE p_operation <> 'DELETE') w;
+        END IF;
+    ELSIF p_operation <> 'INSERT' AND NOT foreshard_tables.key_signatures(p_table) && p_installed[2]::text[] THEN
+        PERFORM foreshard_tables.refuse_change(p_group, format('the primary key of %s has changed, so until foreshard tables install any row may have copies', p_table))
+        WHERE EXISTS (SELECT FROM foreshard_tables.copied_row WHERE name = v_name);
+    ELSIF p_operation <> 'INSERT' AND foreshard_tables.is_copied(v_name, v_old) THEN
         IF v_old = v_new THEN
             EXECUTE format('SELECT (SELECT %1$s FROM (SELECT ($1).*) t) = (SELECT %1$s FROM (SELECT ($2).*) t)', foreshard_tables.reference_checksum(p_table::text))
             INTO v_is_same USING p_old, p_new;
         END IF;
         PERFORM foreshard_tables.refuse_change(p_group, format('other partitions have this row of the shared table %s too', p_table)) WHERE NOT v_is_same;
-    ELSIF p_operation <> 'DELETE' AND p_wholes <> '{}' THEN
-        PERFORM foreshard_tables.guard_part(p_group, p_table, p_wholes, p_new);
+    ELSIF p_operation <> 'DELETE' AND v_wholes <> '{}' THEN
+        PERFORM foreshard_tables.refuse_change(p_group, format('this row of %s is a part of a row of %s that other partitions may have too', p_table, w.name))
+        FROM foreshard_tables.wholes_of(p_group, p_table, v_wholes, p_new) w WHERE CASE WHEN w.id IS NULL THEN true ELSE foreshard_tables.is_copied(w.name, w.id) END;
     END IF;
 END
 $$;
@@ -166,8 +205,7 @@ BEGIN
                 THEN foreshard_tables.is_exempt(TG_RELID) END) THEN
                 NULL;
             ELSIF TG_OP <> 'TRUNCATE' THEN
-                PERFORM foreshard_tables.guard_shared_row(
-                    %1$L, TG_ARGV[0], coalesce(pg_partition_root(TG_RELID), TG_RELID::regclass), TG_ARGV[1]::text[], TG_OP, OLD, NEW);
+                PERFORM foreshard_tables.guard_shared_row(%1$L, TG_ARGV, coalesce(pg_partition_root(TG_RELID), TG_RELID::regclass), TG_OP, OLD, NEW);
             ELSIF EXISTS (SELECT FROM foreshard_tables.copied_row WHERE name = TG_ARGV[0]) THEN
                 PERFORM foreshard_tables.refuse_change(%1$L, format('TRUNCATE would take rows of %%s that other partitions have too; use DELETE', TG_ARGV[0]));
             END IF;
@@ -179,8 +217,9 @@ BEGIN
             UNION SELECT part, 'zz_foreshard_empty_' || p_group, 'TRUNCATE', 'STATEMENT'
             FROM (SELECT t.name::regclass UNION SELECT relid FROM pg_partition_tree(t.name::regclass)) p (part)) e (relation, trigger_name, events, level)
     LOOP
-        EXECUTE format('CREATE TRIGGER %1$I AFTER %2$s ON %3$s FOR EACH %4$s EXECUTE FUNCTION foreshard_tables.%5$I(%6$L, %7$L); ALTER TABLE %3$s ENABLE ALWAYS TRIGGER %1$I',
-            v_trigger.trigger_name, v_trigger.events, v_trigger.relation, v_trigger.level, v_guard, v_trigger.name, v_trigger.wholes);
+        EXECUTE format('CREATE TRIGGER %1$I AFTER %2$s ON %3$s FOR EACH %4$s EXECUTE FUNCTION foreshard_tables.%5$I(%6$L, %7$L, %8$L); ALTER TABLE %3$s ENABLE ALWAYS TRIGGER %1$I',
+            v_trigger.trigger_name, v_trigger.events, v_trigger.relation, v_trigger.level, v_guard, v_trigger.name, v_trigger.wholes,
+            foreshard_tables.key_signatures(v_trigger.name::regclass));
     END LOOP;
 END
 $$;
@@ -193,16 +232,15 @@ BEGIN
 END
 $$;
 
--- What the commands compare between partitions, in the order of a hash that is the same in all of them. p_ids is that of shared_rows().
-CREATE OR REPLACE FUNCTION foreshard_tables.copy_states(p_table text, p_ids jsonb) RETURNS TABLE (hash bigint, id text, checksum bigint, is_marked boolean)
+-- What the commands compare between partitions, in the order of a hash that is the same in all of them. Without p_ids, it has all rows.
+CREATE OR REPLACE FUNCTION foreshard_tables.copy_states(p_group text, p_table text, p_ids jsonb) RETURNS TABLE (hash bigint, id text, checksum bigint, is_marked boolean)
 LANGUAGE plpgsql AS $$
 BEGIN
     PERFORM foreshard_tables.refuse(format('row-level security can hide rows of the shared table %s from %s, so its copies cannot be compared; '
         'run this with the --user of a member of its owner that has BYPASSRLS', p_table, current_user)) WHERE row_security_active(p_table::regclass);
     PERFORM foreshard_tables.fix_settings();
-    RETURN QUERY SELECT foreshard_tables.checksum(r.id::text), r.id::text, r.checksum,
-        (SELECT true FROM foreshard_tables.copied_row c WHERE c.name = p_table AND c.id = r.id) IS NOT NULL
-    FROM foreshard_tables.shared_rows(p_table, p_ids) r ORDER BY 1;
+    RETURN QUERY SELECT foreshard_tables.checksum(r.id::text), r.id::text, r.checksum, foreshard_tables.is_marked(p_table, r.id)
+    FROM foreshard_tables.shared_rows(p_group, p_table, coalesce(foreshard_tables.with_ids(p_table, p_ids), 'true')) r ORDER BY 1;
 END
 $$;
 

@@ -4,12 +4,19 @@ CREATE OR REPLACE FUNCTION foreshard_tables.is_personal(p_table regclass) RETURN
     SELECT coalesce(obj_description(p_table, 'pg_class'), '') !~* 'no personal data'
 $$;
 
+-- The personal shared tables of a group while there is any policy, and otherwise none.
+CREATE OR REPLACE FUNCTION foreshard_tables.restricted_tables(p_group text) RETURNS text[] LANGUAGE plpgsql STABLE AS $$
+BEGIN
+    RETURN ARRAY(SELECT s.name FROM foreshard_tables.table_group g, unnest(g.shared) s (name)
+        WHERE g.name = p_group AND g.forbids IS NOT NULL AND foreshard_tables.is_personal(to_regclass(s.name)));
+END
+$$;
+
 -- The customers here that need any of the personal shared rows that a selection needs, also through other shared rows. The result is null without such rows,
 -- and while there is no policy. STABLE: the addresses are those of the caller's snapshot.
 CREATE OR REPLACE FUNCTION foreshard_tables.sharers(p_group text, p_selection jsonb) RETURNS text[] LANGUAGE plpgsql STABLE AS $$
 DECLARE
-    v_personal text[] := ARRAY(SELECT s.name FROM foreshard_tables.table_group g, unnest(g.shared) s (name)
-        WHERE g.name = p_group AND g.forbids IS NOT NULL AND foreshard_tables.is_personal(to_regclass(s.name)));
+    v_personal text[] := foreshard_tables.restricted_tables(p_group);
     v_rows jsonb;
     v_before jsonb;
     f record;
@@ -41,12 +48,20 @@ BEGIN
 END
 $$;
 
--- Refuses at the target if the move has inserted a personal shared row, and a policy keeps one of its source's sharers out of this partition.
-CREATE OR REPLACE FUNCTION foreshard_tables.require_allowed_sharers(p_group text, p_customer text, p_sharers jsonb) RETURNS void LANGUAGE plpgsql AS $$
+-- Refuses at the target if the move has inserted a personal shared row, and a policy keeps one of its source's sharers out of this partition. The source
+-- does not know who uses a row in the other partitions that have it, so such a row goes to no further partition that forbids any customer.
+CREATE OR REPLACE FUNCTION foreshard_tables.require_allowed_sharers(p_group text, p_customer text, p_evidence jsonb) RETURNS void LANGUAGE plpgsql AS $$
 BEGIN
     PERFORM foreshard_tables.refuse(format('the move would copy rows of the shared table %1$s, and a policy keeps customer %2$s, which uses the same shared rows, '
         'out of the target; if that table holds nothing of customers, run in all partitions: COMMENT ON TABLE %1$s IS ''no personal data'';', inserted, sharer))
-    FROM nullif(current_setting('foreshard.personal_rows', true), '') inserted, jsonb_array_elements_text(nullif(p_sharers, 'null')) sharer
+    FROM nullif(current_setting('foreshard.personal_rows', true), '') inserted, jsonb_array_elements_text(nullif(p_evidence -> 'sharers', 'null')) sharer
     WHERE inserted IS NOT NULL AND sharer <> p_customer AND foreshard_tables.is_forbidden(p_group, sharer) LIMIT 1;
+    -- A mark that is no older than this transaction is its own.
+    PERFORM foreshard_tables.refuse(format('the move would copy the row %2$s of the shared table %1$s, which customers of other partitions may use, to where a policy '
+        'forbids some customers; insert it there with foreshard tables change --partition if it is none of theirs, or run in all partitions: '
+        'COMMENT ON TABLE %1$s IS ''no personal data'';', r.name, left(r.id, 200)))
+    FROM jsonb_to_recordset(nullif(p_evidence -> 'personal_copies', 'null')) r (name text, id text)
+    WHERE (SELECT patterns IS NOT NULL FROM foreshard_tables.table_group WHERE name = p_group)
+        AND (SELECT age(c.xmin) <= 0 FROM foreshard_tables.copied_row c WHERE c.name = r.name AND c.id = r.id::text[]) LIMIT 1;
 END
 $$;

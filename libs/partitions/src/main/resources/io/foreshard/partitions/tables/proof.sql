@@ -287,7 +287,8 @@ $$;
 CREATE OR REPLACE FUNCTION foreshard_tables.evidence(p_group text, p_customer text, p_selection jsonb) RETURNS jsonb LANGUAGE plpgsql STABLE AS $$
 BEGIN
     RETURN jsonb_build_object('manifest', foreshard_tables.manifest(p_selection), 'shared', foreshard_tables.referenced_here(p_group, p_customer, p_selection),
-        'sharers', foreshard_tables.sharers(p_group, p_selection));
+        'sharers', foreshard_tables.sharers(p_group, p_selection),
+        'personal_copies', foreshard_tables.needed_rows(p_group, p_selection, foreshard_tables.restricted_tables(p_group), true));
 END
 $$;
 
@@ -302,7 +303,7 @@ BEGIN
     FROM jsonb_each(foreshard_tables.manifest(p_selection)) here FULL JOIN jsonb_each(p_evidence -> 'manifest') there USING (key)
     WHERE here.value IS DISTINCT FROM there.value;
     PERFORM foreshard_tables.require_same_references(p_group, p_customer, p_selection, p_evidence -> 'shared');
-    PERFORM foreshard_tables.require_allowed_sharers(p_group, p_customer, p_evidence -> 'sharers');
+    PERFORM foreshard_tables.require_allowed_sharers(p_group, p_customer, p_evidence);
 END
 $$;
 

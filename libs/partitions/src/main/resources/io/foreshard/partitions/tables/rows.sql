@@ -230,7 +230,7 @@ BEGIN
     PERFORM foreshard_tables.require_no_large_objects(p_group, p_customer);
     v_export := foreshard_tables.snapshot(p_group, p_customer, p_limit, p_bytes);
     IF v_frozen THEN
-        PERFORM foreshard_tables.record_copied(p_group, p_customer, v_export -> 'manifest'), foreshard_tables.mark_copied(v_export -> 'unmarked');
+        PERFORM foreshard_tables.record_copied(p_group, p_customer, v_export -> 'manifest'), foreshard_tables.mark_copied(p_group, v_export -> 'unmarked');
     END IF;
     RETURN v_export - 'unmarked';
 END

@@ -93,6 +93,12 @@ TRUNCATE tags;
 --! change b
 UPDATE tags SET colour = 'green' WHERE name = 'todo';
 --! copies
+--! both
+ALTER TABLE tags DROP CONSTRAINT tags_pkey, ADD PRIMARY KEY (colour, name);
+--! refused b FS007
+DELETE FROM tags WHERE colour = 'red';
+--! install
+--! mark
 --! a
 DELETE FROM tags WHERE name = 'own'; ALTER TABLE tags DISABLE TRIGGER USER;
 --! move b: the fence of the shared table public.tags is missing or disabled
@@ -119,6 +125,15 @@ INSERT INTO addresses VALUES (1); INSERT INTO users VALUES (7, 1), (8, 1), (9, N
 --! move b
 --! named a: leaves SHARED public.users.
 --! erase b: leaves SHARED public.users.
+--! a
+INSERT INTO members VALUES (4, 9);
+--! b
+BEGIN; SET LOCAL foreshard.everywhere = on; DELETE FROM users; COMMIT;
+--! customer 4
+--! move b: the row {9} of the shared table public.users, which customers of other partitions may use
+--! change b
+INSERT INTO users VALUES (9, NULL);
+--! move b
 --! both
 COMMENT ON TABLE addresses IS 'Offices; no personal data';
 --! customer 1
@@ -127,3 +142,31 @@ COMMENT ON TABLE addresses IS 'Offices; no personal data';
 COMMENT ON TABLE users IS 'no personal data';
 --! named a
 --! erase b
+
+--! case a role with other rights is another role
+--! group owner_id notes +roles +rights
+--! both
+CREATE TABLE roles (name text PRIMARY KEY); CREATE TABLE rights (id serial PRIMARY KEY, role text REFERENCES roles, may text);
+CREATE TABLE notes (owner_id int PRIMARY KEY, role text REFERENCES roles);
+INSERT INTO roles VALUES ('admin');
+--! sequences
+--! a
+INSERT INTO roles VALUES ('editor'); INSERT INTO notes VALUES (1, 'editor');
+--! b
+INSERT INTO rights VALUES (-1, 'admin', 'what the other region has revoked');
+--! install
+--! mark: rows of the shared table public.roles differ between partitions: 1, such as {admin} in a, b
+--! change
+DELETE FROM rights;
+--! copies
+--! change: the copies of a row of public.roles would differ: {admin}
+INSERT INTO rights (role, may) VALUES ('admin', 'have two ids');
+--! large
+--! copy b
+--! a
+INSERT INTO rights (role, may) VALUES ('editor', 'come late');
+--! cutover: the shared row {editor} of public.roles has changed while it was copied
+--! a
+ALTER TABLE roles ENABLE ROW LEVEL SECURITY, FORCE ROW LEVEL SECURITY;
+--! refused a FS007
+INSERT INTO rights (role, may) VALUES ('admin', 'pass unseen');
