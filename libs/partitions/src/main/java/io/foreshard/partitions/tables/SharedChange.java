@@ -116,8 +116,9 @@ public final class SharedChange {
 
     private void requireEqual(String table, List<Copy> copies) {
         if (SharedCopies.differ(copies)) {
-            throw refused("the copies of a row of " + table + " would differ: " + SharedCopies.describe(copies)
-                    + "; write values instead of calls such as now() or the default of an id, and select rows by their primary key");
+            throw refused(
+                    "the copies of a row of " + table + " would differ: " + SharedCopies.describe(copies)
+                            + "; write values instead of calls such as now() or the default of an id, and select rows by their primary key");
         }
         Row row = new Row(table, copies.getFirst().id());
         boolean isDeletedSomewhere =
