@@ -14,6 +14,7 @@ import redis.clients.jedis.exceptions.JedisDataException;
 final class ImportCommandIT {
 
     @Test
+    @SuppressWarnings("try") // an interrupted test ends all the same
     void nothingIsImportedThroughTheSidecarOfAnotherDeployment() throws Exception {
         try (ShopDeployment foreign = new ShopDeployment("eu-1", "us-1");
                 ShopDeployment own = new ShopDeployment("eu-1", "us-1")) {
