@@ -67,6 +67,40 @@ class TableCommandsIT {
     }
 
     @Test
+    void copies_of_a_shared_row_are_named_when_they_differ_and_changed_together() throws Exception {
+        Path club = servers.folder.resolve("club.yaml");
+        servers.document()
+                .set("tables.club.key", "team")
+                .set("tables.club.tables", List.of("club.members"))
+                .set("tables.club.shared", List.of("club.users"))
+                .set("tables.club.stay", List.of("public.*", "foreshard.*"))
+                .write(club);
+        String tables = "CREATE SCHEMA club; CREATE TABLE club.users (id int PRIMARY KEY, password text);"
+                + " CREATE TABLE club.members (team int PRIMARY KEY, person int REFERENCES club.users);";
+        sql(servers.eu, tables + "INSERT INTO club.users VALUES (7, 'new')");
+        sql(servers.us, tables + "INSERT INTO club.users VALUES (7, 'stolen')");
+        try {
+            Outcome installed = Outcome.of(club, "tables", "install", "club");
+            assertTrue(
+                    installed.out().contains("club.users differ between partitions: 1, such as {7}"),
+                    installed::toString);
+            assertEquals(1, Outcome.of(club, "tables", "check", "club").code());
+
+            Outcome refused = Outcome.of(
+                    club, "tables", "change", "club", "--sql", "UPDATE club.users SET password = password || '!'");
+            assertTrue(refused.code() == 1 && refused.err().contains("nothing was changed"), refused::toString);
+            Outcome changed =
+                    Outcome.of(club, "tables", "change", "club", "--sql", "UPDATE club.users SET password = 'new'");
+            assertEquals("ok      eu-1: shared rows written: 1\nok      us-1: shared rows written: 1\n", changed.out());
+            assertEquals(0, Outcome.of(club, "tables", "check", "club").code());
+        } finally {
+            assertEquals(0, Outcome.of(club, "tables", "remove", "club").code());
+            sql(servers.eu, "DROP SCHEMA club CASCADE");
+            sql(servers.us, "DROP SCHEMA club CASCADE");
+        }
+    }
+
+    @Test
     void rows_of_a_customer_in_tables_of_ones_own_are_migrated() throws Exception {
         String tables = "CREATE TABLE customers (id bigint PRIMARY KEY, name text);"
                 + " CREATE TABLE orders (customer_id bigint NOT NULL REFERENCES customers, amount integer,"
