@@ -250,6 +250,8 @@ def checked_options() -> dict[str, Any]:
     for name, value in options.items():
         if value and name not in OPTIONS:
             raise ImproperlyConfigured(f'FORESHARD has no option "{name}". Its options are {", ".join(OPTIONS)}.')
+    if options.get("model", settings.AUTH_USER_MODEL).lower() != settings.AUTH_USER_MODEL.lower() and "session_key" not in options:
+        raise ImproperlyConfigured('FORESHARD needs "session_key", since a user\'s id is not that of its "model". Name the entry of the session, or None.')
     return options
 
 

@@ -289,6 +289,10 @@ module Foreshard
       unknown = (options.compact_blank.keys - OPTIONS).first
       raise ArgumentError, %(Foreshard has no option "#{unknown}". Its options are #{OPTIONS.join(', ')}.) if unknown
 
+      if options.fetch(:model, "User").to_s != "User" && !options.key?(:session_key)
+        raise ArgumentError, %(Foreshard needs "session_key", since a user's id is not that of its "model". Name the entry of the session, or nil.)
+      end
+
       options
     end
 

@@ -28,6 +28,7 @@ settings.configure(
     FORESHARD={
         "group": "site",
         "model": "sessions.User",
+        "session_key": "_auth_user_id",
         "customer": lambda request: request.headers.get("X-User"),
         "sign_up": "^/users$",
         "look_ups": [{"column": "users.email", "field": "email"}],

@@ -322,6 +322,17 @@ class MiddlewareIT extends MiddlewareFixture {
         }
     }
 
+    /** Otherwise a request of user 7 would hold tenant 7, and go to that tenant's home. */
+    @ParameterizedTest
+    @EnumSource(names = {"DJANGO", "RAILS"})
+    void anotherModelThanTheUserNeedsItsOwnEntryOfTheSession(Framework framework) throws Exception {
+        try (ChildProcess process = startWith(framework, "{\"model\": \"sessions.Session\"}")) {
+            Await.atMost(TIMEOUT).until("the end of the shop", () -> !process.isAlive());
+            String log = Files.readString(process.log());
+            assertTrue(log.contains("needs \"session_key\""), log);
+        }
+    }
+
     /** An unknown option that is false asks for nothing. */
     @ParameterizedTest
     @EnumSource

@@ -22,7 +22,7 @@ settings.configure(
     INSTALLED_APPS=["django.contrib.sessions"],
     MIDDLEWARE=["__main__.outer_middleware", "foreshard.Middleware"],
     DATABASES={"default": {"ENGINE": "django.db.backends.postgresql", "HOST": "127.0.0.1", "PORT": sys.argv[1], "NAME": "foreshard", "USER": "app"}},
-    FORESHARD={"group": "g", "model": "sessions.Session", "customer": lambda request: request.scope["visit"].customer},
+    FORESHARD={"group": "g", "model": "sessions.Session", "session_key": None, "customer": lambda request: request.scope["visit"].customer},
 )
 
 

@@ -26,9 +26,9 @@ settings.configure(
     SESSION_ENGINE="django.contrib.sessions.backends.signed_cookies",
     MIDDLEWARE=["django.contrib.sessions.middleware.SessionMiddleware", "foreshard.Middleware"],
     DATABASES={"default": {"ENGINE": "django.db.backends.postgresql", "HOST": "127.0.0.1", "PORT": sys.argv[2], "NAME": sys.argv[3], "USER": "app"}},
+    AUTH_USER_MODEL="sessions.User",
     FORESHARD={
         "group": "g",
-        "model": "sessions.User",
         "sign_up": "^/users$",
         "look_ups": [
             {"column": "users.email", "path": "^/users$", "field": "email"},
