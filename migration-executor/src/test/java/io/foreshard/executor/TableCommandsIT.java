@@ -93,11 +93,23 @@ class TableCommandsIT {
                     Outcome.of(club, "tables", "change", "club", "--sql", "UPDATE club.users SET password = 'new'");
             assertEquals("ok      eu-1: shared rows written: 1\nok      us-1: shared rows written: 1\n", changed.out());
             assertEquals(0, Outcome.of(club, "tables", "check", "club").code());
+            assertThatAPolicyKeepsTheUsersOfItsCustomer(club);
         } finally {
             assertEquals(0, Outcome.of(club, "tables", "remove", "club").code());
             sql(servers.eu, "DROP SCHEMA club CASCADE");
             sql(servers.us, "DROP SCHEMA club CASCADE");
         }
+    }
+
+    /** The policy forbids nobody at the source, which still has to tell the target who uses a row. */
+    private void assertThatAPolicyKeepsTheUsersOfItsCustomer(Path club) throws SQLException {
+        sql(servers.eu, "INSERT INTO club.users VALUES (8, 'x'); INSERT INTO club.members VALUES (1, 8), (2, 8)");
+        assertEquals(0, Outcome.of(club, "adopt", "club", "--partition", "eu-1").code());
+        Outcome set = Outcome.of(club, "policy", "set", "kept", "--customers", "1", "--regions", "eu-west");
+        assertEquals(0, set.code(), set::toString);
+        Outcome verified = Outcome.of(club, "tables", "verify", "2:club");
+        assertEquals(0, Outcome.of(club, "policy", "remove", "kept").code());
+        assertTrue(verified.out().contains("a policy keeps customer 1, which uses the same"), verified::toString);
     }
 
     @Test
