@@ -207,7 +207,7 @@ final class CrossChecks {
                         "tables." + group + ".lookUps",
                         text,
                         "TABLE.COLUMN or lower(TABLE.COLUMN)",
-                        "Write the table as under tables.");
+                        "Write the table as under tables. A shared row has no customer to look up.");
             }
         }
         for (String text : values.<List<String>>find("tables", group, "ignore").orElse(List.of())) {

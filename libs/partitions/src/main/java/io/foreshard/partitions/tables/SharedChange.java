@@ -118,7 +118,9 @@ public final class SharedChange {
         if (SharedCopies.differ(copies)) {
             throw refused(
                     "the copies of a row of " + table + " would differ: " + SharedCopies.describe(copies)
-                            + "; write values instead of calls such as now() or the default of an id, and select rows by their primary key");
+                            + (only.isPresent()
+                                    ? "; write the values that the other copies have, or leave out --partition"
+                                    : "; write values instead of calls such as now() or the default of an id, and select rows by their primary key"));
         }
         Row row = new Row(table, copies.getFirst().id());
         boolean isDeletedSomewhere =

@@ -89,8 +89,8 @@ UNION ALL
     FROM regional WHERE NOT is_shared AND is_primary HAVING count(*) > 0
 UNION ALL
     SELECT 'WARNING', format('two regions can create the same value of unique index %s under different ids of the shared table %s, and the customers '
-        'who reference these rows then cannot move between them', id, of_table),
-        format('derive the id from the value, or create such rows in one region only, then: COMMENT ON INDEX %s IS ''unique across regions'';', id)
+        'who reference these rows then cannot move between them; for users, that is two accounts with one login', id, of_table),
+        format('derive the id from the value, or create such rows in one region only and replicate them, then: COMMENT ON INDEX %s IS ''unique across regions'';', id)
     FROM regional WHERE is_shared AND NOT is_primary
 UNION ALL
     -- pg_depend lacks the built-in functions, so the stored expression itself is searched.
