@@ -156,7 +156,7 @@ BEGIN
     PERFORM foreshard_tables.refuse((SELECT format('the rows of %s are missing or different at the target (%s here, %s at the source, compared by checksum)%s; %s',
         key, coalesce(here.value ->> 'count', '0'), coalesce(there.value ->> 'count', '0'),
         ': the row for ' || left(odd.value, 200) || CASE WHEN odd.is_missing THEN ' is missing' ELSE ' differs' END,
-        'make them the same with foreshard tables change, or remove the reference; list a column that may differ under ignore:')
+        'make them the same, with foreshard tables change if the table is listed under shared, or wait for their replication, or remove the reference; list a column that may differ under ignore:')
     FROM jsonb_each(v_found) here FULL JOIN jsonb_each(p_source) there USING (key) LEFT JOIN LATERAL (
         SELECT r.key, here.value -> 'rows' -> r.key IS NULL FROM jsonb_each(nullif(there.value -> 'rows', 'null')) r
         WHERE here.value -> 'rows' IS DISTINCT FROM 'null' AND r.value IS DISTINCT FROM here.value -> 'rows' -> r.key ORDER BY 2, 1 LIMIT 1) odd (value, is_missing) ON true
