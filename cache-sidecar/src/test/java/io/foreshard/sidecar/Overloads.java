@@ -2,7 +2,7 @@ package io.foreshard.sidecar;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.foreshard.servers.Await;
 import java.io.ByteArrayOutputStream;
@@ -73,12 +73,12 @@ final class Overloads {
     int connectionsUntilRefused() throws Exception {
         List<RawConnection> open = new ArrayList<>();
         try (RawConnection bystander = connectBystander()) {
-            assertThrows(IOException.class, () -> {
-                while (true) {
-                    open.add(sidecar.connect());
-                    open.getLast().call("PING");
-                }
-            });
+            String reply;
+            do {
+                open.add(sidecar.connect());
+                reply = open.getLast().call("PING");
+            } while (reply.equals("+PONG\r\n"));
+            assertTrue(reply.startsWith("-OVERLOADED "), reply);
             assertServed(bystander);
         } finally {
             for (RawConnection connection : open) {

@@ -367,6 +367,15 @@ class RouteServerIT implements HomeMap {
     }
 
     @Test
+    void aConnectionBeyondTheLimitLearnsWhy() throws IOException {
+        Client only = startAndConnect(Map.of("sidecar.limits.connections", 1));
+        assertEquals("eu-west", only.call(ROUTE, CUSTOMER).region());
+        Answer refusal = connect().receive();
+        assertEquals(503, refusal.status());
+        assertEquals("ERR max number of clients reached", refusal.body());
+    }
+
+    @Test
     void aConnectionThatAsksNothingIsClosed() throws IOException {
         Client silent = startAndConnect(Map.of("sidecar.limits.stallTime", "100ms"));
         assertEquals(-1, silent.in.read());

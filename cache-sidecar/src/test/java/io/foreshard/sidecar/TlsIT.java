@@ -11,6 +11,7 @@ import io.foreshard.core.Home;
 import io.foreshard.core.access.Watermark;
 import io.foreshard.core.store.Bytes;
 import io.foreshard.core.store.ItemValue;
+import io.foreshard.servers.Await;
 import io.foreshard.servers.RedisOptions;
 import io.foreshard.servers.RedisServer;
 import io.foreshard.servers.SelfSigned;
@@ -29,13 +30,18 @@ import java.nio.file.Path;
 import java.security.KeyStore;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
+import javax.net.SocketFactory;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
@@ -139,6 +145,33 @@ class TlsIT {
             sidecar.listeners.server().refreshSecrets();
             assertEquals("+PONG\r\n", ping(sidecar, second, Optional.empty()));
             assertThrows(SSLException.class, () -> ping(sidecar, first, Optional.empty()));
+        }
+    }
+
+    /** Many more clients are refused at once than may shake hands outside the budget. */
+    @Test
+    void every_client_beyond_the_limit_learns_why_and_a_later_one_is_served() throws Exception {
+        install(second);
+        Map<String, Object> options = files(Optional.empty(), false);
+        options.put("sidecar.limits.connections", 1);
+        SocketFactory sockets = second.trustingSockets();
+        try (ModelSidecar sidecar = start(options);
+                ExecutorService clients = Executors.newVirtualThreadPerTaskExecutor()) {
+            Callable<String> ping = () -> {
+                try (RawConnection connection =
+                        new RawConnection(sockets.createSocket(InetAddress.getLoopbackAddress(), sidecar.port()))) {
+                    return connection.call("PING");
+                }
+            };
+            try (RawConnection only =
+                    new RawConnection(sockets.createSocket(InetAddress.getLoopbackAddress(), sidecar.port()))) {
+                assertEquals("+PONG\r\n", only.call("PING"));
+                for (Future<String> reply : clients.invokeAll(Collections.nCopies(150, ping))) {
+                    assertEquals("-ERR max number of clients reached\r\n", reply.get());
+                }
+                assertEquals("+PONG\r\n", only.call("PING"));
+            }
+            Await.atMost(SOON).until("a free connection", () -> ping.call().equals("+PONG\r\n"));
         }
     }
 

@@ -30,7 +30,7 @@ final class ConnectionCharge {
         long wanted = channel.isOpen() ? bytes : 0;
         if (wanted != heldBytes && !budget.resize(heldBytes, wanted)) {
             REFUSALS.warn(
-                    "connection of {} closed: the open connections have filled their fifth of the heap; give the sidecar more memory",
+                    "connection of {} refused: the open connections have filled their fifth of the heap; give the sidecar more memory",
                     channel.remoteAddress());
             return false;
         }

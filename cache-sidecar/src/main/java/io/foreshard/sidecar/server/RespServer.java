@@ -1,7 +1,5 @@
 package io.foreshard.sidecar.server;
 
-import static java.nio.charset.StandardCharsets.US_ASCII;
-
 import io.foreshard.configuration.SidecarConfiguration;
 import io.foreshard.configuration.SidecarSettings;
 import io.foreshard.sidecar.access.ReadPath;
@@ -13,22 +11,16 @@ import io.foreshard.sidecar.memory.ConnectionBudget;
 import io.foreshard.sidecar.resp.RequestLimits;
 import io.foreshard.sidecar.transport.EventLoops;
 import io.netty.bootstrap.ServerBootstrap;
-import io.netty.buffer.ByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;
-import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.group.ChannelGroup;
-import io.netty.channel.group.DefaultChannelGroup;
-import io.netty.util.concurrent.GlobalEventExecutor;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import org.jspecify.annotations.Nullable;
 
 /** The Redis-protocol server. Thread-safe. */
 public final class RespServer implements AutoCloseable {
@@ -36,16 +28,13 @@ public final class RespServer implements AutoCloseable {
     private static final int LINE_BYTES = 64 << 10;
     private static final int BULKS_PER_REQUEST = 4;
 
-    private static final byte[] FULL = "-ERR max number of clients reached\r\n".getBytes(US_ASCII);
-
     private final SidecarSettings.RespLimits limits;
     private final ConnectionHandler.Shared shared;
     private final Users users;
     private final ConnectionBudget budget;
-    private final ChannelGroup connections = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
+    private final Admission admission;
+    private final ChannelGroup connections;
     private final AtomicLong accepted = new AtomicLong();
-    private final AtomicLong rejected = new AtomicLong();
-    private final @Nullable TlsServer tls;
     private final Channel listening;
 
     /**
@@ -76,6 +65,9 @@ public final class RespServer implements AutoCloseable {
         this.budget = budget;
         this.limits = limits;
         this.users = services.users();
+        this.admission =
+                new Admission(own, limits.connections(), budget, new Rejections(reason -> "-" + reason + "\r\n"));
+        this.connections = admission.connections();
         this.shared = new ConnectionHandler.Shared(
                 services,
                 ServerMemory.of(limits, limits.bulkBytes() * BULKS_PER_REQUEST, connections::size),
@@ -85,7 +77,6 @@ public final class RespServer implements AutoCloseable {
                         Math.toIntExact(limits.bulkBytes()),
                         limits.bulkBytes() * BULKS_PER_REQUEST),
                 limits.pipelineDepth());
-        this.tls = own.tls().map(TlsServer::new).orElse(null);
         this.listening = listen(own, loops);
     }
 
@@ -119,26 +110,10 @@ public final class RespServer implements AutoCloseable {
     }
 
     private void accept(Channel channel) {
-        if (!admits(channel)) {
-            // A client of TLS would take the text for a fault of the protocol.
-            ByteBuf reason = tls == null ? Unpooled.wrappedBuffer(FULL) : Unpooled.EMPTY_BUFFER;
-            channel.writeAndFlush(reason).addListener(ChannelFutureListener.CLOSE);
-            return;
-        }
-        connections.add(channel);
         ChannelBuffers.limit(channel.config(), shared.memory());
-        if (tls != null) {
-            tls.encrypt(channel, budget);
+        if (admission.admit(channel)) {
+            serve(channel);
         }
-        serve(channel);
-    }
-
-    private boolean admits(Channel channel) {
-        if (connections.size() >= limits.connections()) {
-            rejected.incrementAndGet();
-            return false;
-        }
-        return new ConnectionCharge(budget, channel).resize(ConnectionCharge.PLAIN_BYTES);
     }
 
     /** Answers on this channel. */
@@ -154,9 +129,7 @@ public final class RespServer implements AutoCloseable {
     /** Uses certificates and passwords that have been replaced. */
     public void refreshSecrets() {
         users.refresh();
-        if (tls != null) {
-            tls.refresh();
-        }
+        admission.refreshSecrets();
     }
 
     /** Where it listens, the port that was chosen included. */
@@ -185,7 +158,7 @@ public final class RespServer implements AutoCloseable {
 
     /** Connections refused, since there were too many for the limit or for the heap. */
     public long rejected() {
-        return rejected.get() + budget.refusals();
+        return admission.beyondLimit() + budget.refusals();
     }
 
     /** Connections at most. */

@@ -6,7 +6,7 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import java.util.function.LongSupplier;
 
 /**
- * Charges the largest request that a proxy has begun on its connection, since the decoder never shrinks, and closes the connection if that does not fit. It
+ * Charges the largest request that a proxy has begun on its connection, since the decoder never shrinks, and refuses the connection if that does not fit. It
  * stands before the decoder, and belongs to the connection's event loop.
  */
 final class RouteMemory extends ChannelInboundHandlerAdapter {
@@ -19,12 +19,14 @@ final class RouteMemory extends ChannelInboundHandlerAdapter {
 
     private final ConnectionCharge charge;
     private final LongSupplier completeRequests;
+    private final Rejections rejections;
     private long requestBytes;
     private long largestBytes;
 
-    RouteMemory(ConnectionCharge charge, LongSupplier completeRequests) {
+    RouteMemory(ConnectionCharge charge, LongSupplier completeRequests, Rejections rejections) {
         this.charge = charge;
         this.completeRequests = completeRequests;
+        this.rejections = rejections;
     }
 
     @Override
@@ -36,7 +38,7 @@ final class RouteMemory extends ChannelInboundHandlerAdapter {
         requestBytes = completeRequests.getAsLong() == before ? requestBytes + bytes : bytes;
         largestBytes = Math.max(largestBytes, requestBytes);
         if (!charge.resize(largestBytes)) {
-            var _ = context.close();
+            rejections.tell(context.channel(), Rejections.NO_ROOM);
         }
     }
 

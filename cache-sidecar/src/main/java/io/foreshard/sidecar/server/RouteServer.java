@@ -11,15 +11,12 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.group.ChannelGroup;
-import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.handler.codec.http.HttpDecoderConfig;
 import io.netty.handler.codec.http.HttpObjectAggregator;
 import io.netty.handler.codec.http.HttpServerCodec;
 import io.netty.handler.timeout.IdleStateHandler;
-import io.netty.util.concurrent.GlobalEventExecutor;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The HTTP server at which nginx and Envoy ask for the home of a request's customer. It is on the path of every request, so it runs on the event loops
@@ -40,8 +37,9 @@ public final class RouteServer implements AutoCloseable {
     private final ConnectionBudget budget;
     private final ForwardingRoutes routes;
     private final RequestLog log;
-    private final ChannelGroup connections = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
-    private final @Nullable TlsServer tls;
+    private final Rejections rejections = new Rejections(RouteServer::unavailable);
+    private final Admission admission;
+    private final ChannelGroup connections;
     private final Channel listening;
 
     /**
@@ -59,7 +57,8 @@ public final class RouteServer implements AutoCloseable {
         this.budget = budget;
         this.routes = routes;
         this.log = log;
-        this.tls = own.tls().map(TlsServer::new).orElse(null);
+        this.admission = new Admission(own, limits.connections(), budget, rejections);
+        this.connections = admission.connections();
         this.listening = listen(own, loops);
     }
 
@@ -84,21 +83,25 @@ public final class RouteServer implements AutoCloseable {
         return bound.channel();
     }
 
+    private static String unavailable(String reason) {
+        return """
+                HTTP/1.1 503 Service Unavailable\r
+                Content-Type: text/plain\r
+                Content-Length: %d\r
+                Connection: close\r
+                \r
+                %s""".formatted(reason.length(), reason);
+    }
+
     private void accept(Channel channel) {
-        if (connections.size() >= limits.connections()
-                || !new ConnectionCharge(budget, channel).resize(ConnectionCharge.PLAIN_BYTES)) {
-            channel.close();
+        if (!admission.admit(channel)) {
             return;
-        }
-        connections.add(channel);
-        if (tls != null) {
-            tls.encrypt(channel, budget);
         }
         RouteHandler handler = new RouteHandler(routes, log);
         // The idle timer stands behind the aggregator, so that only complete requests keep a connection open.
         channel.pipeline()
                 .addLast(
-                        new RouteMemory(new ConnectionCharge(budget, channel), handler::requests),
+                        new RouteMemory(new ConnectionCharge(budget, channel), handler::requests, rejections),
                         new HttpServerCodec(new HttpDecoderConfig()
                                 .setMaxInitialLineLength(MAX_LINE_BYTES)
                                 .setMaxHeaderSize(MAX_HEADER_BYTES)),
@@ -121,9 +124,7 @@ public final class RouteServer implements AutoCloseable {
 
     /** Uses a certificate that has been replaced. */
     public void refreshSecrets() {
-        if (tls != null) {
-            tls.refresh();
-        }
+        admission.refreshSecrets();
     }
 
     /** Open connections. */

@@ -2,7 +2,6 @@ package io.foreshard.sidecar.server;
 
 import io.foreshard.configuration.ServerTlsConfiguration;
 import io.foreshard.runtime.CurrentTask;
-import io.foreshard.sidecar.memory.ConnectionBudget;
 import io.foreshard.tls.TlsIdentity;
 import io.netty.channel.Channel;
 import io.netty.handler.ssl.ClientAuth;
@@ -69,15 +68,11 @@ final class TlsServer {
         return builder.build();
     }
 
-    /** Adds the handlers of TLS to a new connection, or closes it if the budget has no room for them. */
-    void encrypt(Channel channel, ConnectionBudget budget) {
+    /** Returns the engine for a new connection, which it closes if the handshake takes too long. */
+    SslHandler newHandler(Channel channel) {
         SslHandler handler = context.newHandler(channel.alloc());
         handler.setHandshakeTimeout(HANDSHAKE_SECONDS, TimeUnit.SECONDS);
-        channel.pipeline()
-                .addLast(
-                        new TlsRecords(handler),
-                        new TlsMemory(handler, new ConnectionCharge(budget, channel)),
-                        handler);
+        return handler;
     }
 
     /** Reads the files again. The authorities are read apart from the server's own certificate, so that half of a renewal keeps no replaced authority. */
