@@ -1,8 +1,11 @@
 package io.foreshard.executor;
 
 import io.foreshard.configuration.ForeshardConfiguration;
+import io.foreshard.configuration.PartitionConfiguration;
 import io.foreshard.controlplane.client.EtcdCheck;
+import io.foreshard.controlplane.homes.DifferingTables;
 import io.foreshard.controlplane.recovery.StoreRollbacks;
+import io.foreshard.core.PartitionId;
 import io.foreshard.core.Region;
 import io.foreshard.core.access.Staleness;
 import io.foreshard.core.policy.PolicyCompliance;
@@ -11,6 +14,7 @@ import io.foreshard.executor.publish.ExecutorMetrics;
 import io.foreshard.executor.publish.MigrationEvents;
 import io.foreshard.executor.publish.MigrationReporter;
 import io.foreshard.executor.publish.Outbox;
+import io.foreshard.executor.publish.SharedRowWatch;
 import io.foreshard.executor.publish.StoreRollbackWatch;
 import io.foreshard.executor.run.MigrationRunner;
 import io.foreshard.executor.run.MigrationTakeover;
@@ -30,8 +34,10 @@ import io.foreshard.workflows.recovery.StoreGuard;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Runs the migrations of one executor, takes over those of dead ones, and reports them. It exists whether or not the servers can be reached. Thread-safe. */
@@ -52,6 +58,7 @@ final class MigrationEngine {
     private final MigrationRunner runner;
     private final OldCopySweeper sweeper;
     private final ClockWatch clocks;
+    private final List<SharedRowWatch> sharedRows;
 
     private volatile Optional<MigrationTakeover> takeover = Optional.empty();
     private volatile @Nullable RunningTask recoveryTask;
@@ -73,6 +80,7 @@ final class MigrationEngine {
         List<StoreGuard> guards = openStores(configuration, session);
         this.stores = resources.add(new Stores(guards, session::rule, clock));
         guards.forEach(guard -> guard.start(supervisor));
+        this.sharedRows = sharedRowWatches(configuration, guards);
         stores.tasks().forEach(supervisor::start);
         resources.add(session.plane().lease());
         RunSettings settings = RunSettings.of(configuration, self.incarnation(), self.region());
@@ -112,6 +120,20 @@ final class MigrationEngine {
                 .toList();
     }
 
+    private List<SharedRowWatch> sharedRowWatches(ForeshardConfiguration configuration, List<StoreGuard> guards) {
+        Map<PartitionId, PartitionOptions> databases = guards.stream()
+                .map(StoreGuard::options)
+                .filter(options ->
+                        configuration.partition(options.id()).orElseThrow().kind()
+                                == PartitionConfiguration.Kind.POSTGRES)
+                .collect(Collectors.toMap(PartitionOptions::id, options -> options));
+        var notes = new DifferingTables(session.client());
+        return configuration.tables().values().stream()
+                .filter(group -> !group.shared().isEmpty())
+                .map(group -> new SharedRowWatch(group, databases, notes, supervisor.ticker()))
+                .toList();
+    }
+
     /** Starts the background work that needs an open session. */
     void start(BooleanSupplier knowsPolicies) {
         supervisor.start(Task.every("cancellations", CANCEL_EVERY, runner::cancelAsAsked));
@@ -130,6 +152,7 @@ final class MigrationEngine {
         var etcdSize = new EtcdSizeWatch(new EtcdCheck(session.client()));
         metrics.watch(etcdSize);
         supervisor.start(etcdSize.task());
+        sharedRows.forEach(watch -> supervisor.start(watch.task(session.election(watch.name()))));
     }
 
     /** From now on, checks the running migrations against the policies, and parks their cooldowns. */

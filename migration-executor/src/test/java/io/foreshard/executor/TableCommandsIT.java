@@ -28,6 +28,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -69,12 +70,12 @@ class TableCommandsIT {
     @Test
     void copies_of_a_shared_row_are_named_when_they_differ_and_changed_together() throws Exception {
         Path club = servers.folder.resolve("club.yaml");
-        servers.document()
+        ConfigurationDocument document = servers.document()
                 .set("tables.club.key", "team")
                 .set("tables.club.tables", List.of("club.members"))
                 .set("tables.club.shared", List.of("club.users"))
-                .set("tables.club.stay", List.of("public.*", "foreshard.*"))
-                .write(club);
+                .set("tables.club.stay", List.of("public.*", "foreshard.*"));
+        document.write(club);
         String tables = "CREATE SCHEMA club; CREATE TABLE club.users (id int PRIMARY KEY, password text);"
                 + " CREATE TABLE club.members (team int PRIMARY KEY, person int REFERENCES club.users);";
         sql(servers.eu, tables + "INSERT INTO club.users VALUES (7, 'new')");
@@ -94,10 +95,30 @@ class TableCommandsIT {
             assertEquals("ok      eu-1: shared rows written: 1\nok      us-1: shared rows written: 1\n", changed.out());
             assertEquals(0, Outcome.of(club, "tables", "check", "club").code());
             assertThatAPolicyKeepsTheUsersOfItsCustomer(club);
+            assertThatAnExecutorNoticesWhatPassesTheFence(document.toConfiguration(Map.of()), club);
         } finally {
             assertEquals(0, Outcome.of(club, "tables", "remove", "club").code());
             sql(servers.eu, "DROP SCHEMA club CASCADE");
             sql(servers.us, "DROP SCHEMA club CASCADE");
+        }
+    }
+
+    private void assertThatAnExecutorNoticesWhatPassesTheFence(ForeshardConfiguration withClub, Path club)
+            throws Exception {
+        String tokens = "ALTER TABLE club.users ADD token uuid DEFAULT gen_random_uuid()";
+        sql(servers.eu, tokens);
+        sql(servers.us, tokens);
+        BooleanSupplier warns =
+                () -> Outcome.of(club, "status", "--timeout", "1").out().contains("copies in club.users differed");
+        try (var _ = RunningExecutor.start(withClub)) {
+            TestClient.await("the warning", SOON, warns::getAsBoolean);
+        }
+        assertEquals(
+                0,
+                Outcome.of(club, "tables", "change", "club", "--sql", "UPDATE club.users SET token = NULL")
+                        .code());
+        try (var _ = RunningExecutor.start(withClub)) {
+            TestClient.await("its end", SOON, () -> !warns.getAsBoolean());
         }
     }
 

@@ -45,6 +45,7 @@ import java.util.stream.IntStream;
  *       has set them and when. A cancellation also names its migration.
  *   <li>{@code /ctl/pause/named/NAME} is a named pause. The further pauses that release 0.6 sets with it have the field {@code standIn}.
  *   <li>{@code /ctl/limit/NAME} has a value with its reason, who has set it and when. {@code /ctl/epoch-floor} has only a value.
+ *   <li>{@code /differing/GROUP} names the shared tables of this group whose copies differ.
  *   <li>{@code /followed/GROUP} is empty, and says that an application follows the moves of this table group.
  *   <li>{@code /evacuation/PARTITION} has the customers that are left, the time that is left, and the obstacles.
  * </ul>
@@ -164,6 +165,11 @@ public record EtcdKeys(String prefix) {
     /** Sidecars and {@code foreshard init} write these marks, and {@code foreshard tables remove} deletes one. */
     public String followedGroups() {
         return prefix + "/followed/";
+    }
+
+    /** An executor writes and deletes these notes, and {@code foreshard status} reads them. */
+    public String differingTables() {
+        return prefix + "/differing/";
     }
 
     public String policies() {

@@ -3,7 +3,9 @@ package io.foreshard.operations.status;
 import io.foreshard.configuration.CacheConfiguration;
 import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.configuration.PartitionConfiguration;
+import io.foreshard.configuration.TableGroupConfiguration;
 import io.foreshard.controlplane.controls.PolicyRegister;
+import io.foreshard.controlplane.homes.DifferingTables;
 import io.foreshard.controlplane.homes.ErasureRegister;
 import io.foreshard.controlplane.homes.FollowedGroups;
 import io.foreshard.controlplane.members.KeyRuleRegister;
@@ -68,7 +70,7 @@ public record StatusSurvey(
         PendingAnswer<Controls> controls = PendingAnswer.ask(threads, () -> Controls.read(servers, Instant.now()));
         PendingAnswer<Part> deadLetters = ask(Kind.DEAD_LETTERS, "dead letters", this::deadLetters);
         PendingAnswer<List<Part>> erasures = PendingAnswer.ask(threads, this::erasures);
-        PendingAnswer<List<Part>> groups = PendingAnswer.ask(threads, this::unfollowedGroups);
+        PendingAnswer<List<Part>> groups = PendingAnswer.ask(threads, this::tableGroups);
         PendingAnswer<List<Part>> policies = PendingAnswer.ask(threads, this::policies);
 
         List<Part> parts = new ArrayList<>();
@@ -251,6 +253,22 @@ public record StatusSurvey(
         return findings.isEmpty()
                 ? List.of()
                 : List.of(new Part(Kind.POLICIES, "policies", Health.WARNING, String.join("; ", findings)));
+    }
+
+    private List<Part> tableGroups() {
+        List<Part> parts = new ArrayList<>(unfollowedGroups());
+        DifferingTables notes = new DifferingTables(servers.etcd());
+        servers.configuration().tables().values().stream()
+                .filter(group -> !group.shared().isEmpty())
+                .map(TableGroupConfiguration::name)
+                .forEach(group -> notes.of(group)
+                        .ifPresent(tables -> parts.add(new Part(
+                                Kind.MOVES,
+                                "shared rows of " + group,
+                                Health.WARNING,
+                                "copies in " + tables + " differed at the last comparison; see: foreshard tables check "
+                                        + group))));
+        return parts;
     }
 
     /** Every group begins like this, so it needs no attention. */

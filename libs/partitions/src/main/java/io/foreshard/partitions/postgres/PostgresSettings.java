@@ -109,6 +109,7 @@ final class PostgresSettings {
                 "SET synchronous_commit = on; SET client_min_messages = warning",
                 // They may also have changed how literals and arrays are read, and how names are printed.
                 "SET standard_conforming_strings = on; SET array_nulls = on; SET quote_all_identifiers = off",
+                SearchPath.RESTRICT_SESSION,
                 "SET jit = off; SET plan_cache_mode = force_generic_plan",
                 "SET statement_timeout = " + timeouts.statement().toMillis(),
                 // A proxy or a pooler answers keep-alives for a client that has vanished.

@@ -1,5 +1,6 @@
 package io.foreshard.partitions.tables;
 
+import io.foreshard.partitions.postgres.SearchPath;
 import io.foreshard.partitions.postgres.Statements;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -15,14 +16,14 @@ record Catalog(List<Table> tables, List<ForeignKey> foreignKeys) {
 
     /** A role named foreshard creates its tables in the schema of that name, so only the store's own are left out there. */
     private static final String NAMED = """
-            WITH named AS (
-                SELECT c.oid, concat_ws('.', CASE WHEN NOT pg_table_is_visible(c.oid) THEN n.nspname END, c.relname) AS name
-                FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace
+            WITH found AS (%s), named AS (
+                SELECT c.oid, concat_ws('.', CASE WHEN NOT coalesce(f.nspname = n.nspname, pg_table_is_visible(c.oid)) THEN n.nspname END, c.relname) AS name
+                FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace LEFT JOIN found f ON f.relname = c.relname
                 WHERE c.relkind IN ('r', 'p') AND NOT c.relispartition AND n.nspname !~ '^(pg_|(information_schema|foreshard_tables)$)'
                     AND NOT (n.nspname = 'foreshard'
                         AND c.relname IN ('change_log', 'change_log_floor', 'customer_owner', 'item', 'operation', 'partition', 'schema_version'))
                     AND NOT EXISTS (SELECT FROM pg_depend WHERE classid = 'pg_class'::regclass AND objid = c.oid AND deptype = 'e'))
-            """;
+            """.formatted(SearchPath.TABLES_ON_FULL_PATH);
 
     private static final String TABLES = NAMED + """
             SELECT name, ARRAY(SELECT attname::text FROM pg_attribute WHERE attrelid = t.oid AND attnum > 0 AND NOT attisdropped),

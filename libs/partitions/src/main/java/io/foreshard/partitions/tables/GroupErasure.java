@@ -7,6 +7,7 @@ import io.foreshard.partitions.PartitionOptions;
 import io.foreshard.partitions.Remnant;
 import io.foreshard.partitions.RowErasure;
 import io.foreshard.partitions.postgres.PostgresPool;
+import io.foreshard.partitions.postgres.SearchPath;
 import io.foreshard.partitions.postgres.Statements;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -89,7 +90,7 @@ record GroupErasure(PartitionOptions options, PostgresPool pool) implements RowE
             Statements.call(connection, REQUIRE_SAFE, item.itemId());
             Statements.call(connection, REQUIRE_UNREFERENCED, item.itemId(), item.customerId());
             // The message has to name the table as foreshard.yaml would.
-            Statements.run(connection, "SET LOCAL search_path TO DEFAULT");
+            Statements.run(connection, SearchPath.WIDEN_TRANSACTION + "; " + SearchPath.RESTRICT_TRANSACTION);
             return Statements.call(connection, REQUIRE_LISTED, item.itemId());
         });
     }

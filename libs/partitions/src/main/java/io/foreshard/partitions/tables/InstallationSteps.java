@@ -16,13 +16,13 @@ import java.util.stream.IntStream;
 final class InstallationSteps {
 
     /** Raise this with every change of a function, and with every new step. */
-    private static final int REVISION = 9;
+    private static final int REVISION = 10;
 
     /** The first step only adds what is missing, so it also completes the tables of the releases that have recorded no steps. */
     private static final VersionedSql.Schema SCHEMA = new VersionedSql.Schema("foreshard_tables", "table_group", 0);
 
     private static final List<String> CREATIONS = steps(1, 4);
-    private static final List<String> CONVERSIONS = steps(5, 7);
+    private static final List<String> CONVERSIONS = steps(5, 8);
 
     static final VersionedSql SQL = withSteps(CREATIONS, CONVERSIONS);
 
@@ -74,8 +74,9 @@ final class InstallationSteps {
             SELECT oid, oid::regclass AS name, relowner, relacl FROM pg_class
             WHERE relnamespace = to_regnamespace('foreshard_tables') AND relname IN ('old_row', 'old_batch', 'staged', 'touched')""";
 
-    private static final String MARKS =
-            "SELECT oid, oid::regclass AS name, relowner, relacl FROM pg_class WHERE oid = to_regclass('foreshard_tables.copied_row')";
+    private static final String MARKS = """
+            SELECT oid, oid::regclass AS name, relowner, relacl FROM pg_class
+            WHERE relnamespace = to_regnamespace('foreshard_tables') AND relname IN ('copied_row', 'deleted_row')""";
 
     private static final String FUNCTIONS_WITH_OWNER_RIGHTS = """
             SELECT oid, 'ROUTINE ' || oid::regprocedure::text, proowner, proacl FROM pg_proc

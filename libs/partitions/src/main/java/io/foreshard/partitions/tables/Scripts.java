@@ -1,5 +1,6 @@
 package io.foreshard.partitions.tables;
 
+import io.foreshard.partitions.postgres.SearchPath;
 import io.foreshard.partitions.postgres.Statements;
 import io.foreshard.partitions.postgres.VersionedSql;
 import java.sql.Connection;
@@ -40,6 +41,11 @@ final class Scripts {
             %s
             $$;
             """;
+
+    private static final String RESTRICT_PATH = """
+            CREATE OR REPLACE FUNCTION foreshard_tables.restrict_path() RETURNS void LANGUAGE plpgsql SET enable_seqscan = off SET jit = off AS $$
+            %s$$;
+            """.formatted(SearchPath.LOCAL_BLOCK);
 
     private Scripts() {}
 
@@ -93,7 +99,8 @@ final class Scripts {
                         resource("sequence-rule.sql"))
                 + QUERY_FUNCTION.formatted("derived_views", "id regclass", resource("derived-views.sql"))
                 + QUERY_FUNCTION.formatted("word_search", "statement text", resource("word-search.sql"))
-                + TIME_ZONE.formatted(resource("time-zone.sql"));
+                + TIME_ZONE.formatted(resource("time-zone.sql"))
+                + RESTRICT_PATH;
     }
 
     /** A query whose one parameter is a JSON object, with that object in its place. */

@@ -3,6 +3,7 @@ package io.foreshard.partitions.tables;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.store.StoreException;
 import io.foreshard.partitions.postgres.PostgresFailures;
+import io.foreshard.partitions.postgres.SearchPath;
 import io.foreshard.partitions.postgres.Statements;
 import io.foreshard.partitions.tables.SharedSession.Copy;
 import java.sql.SQLException;
@@ -69,9 +70,10 @@ public final class SharedChange {
 
     private static Set<Row> execute(SharedSession session, String sql) {
         try {
+            Statements.run(session.connection(), SearchPath.WIDEN_TRANSACTION);
             Statements.run(session.connection(), sql);
             // Deferred triggers may write further rows, and a deferred check must not fail between the commits.
-            Statements.run(session.connection(), "SET CONSTRAINTS ALL IMMEDIATE");
+            Statements.run(session.connection(), "SET CONSTRAINTS ALL IMMEDIATE; " + SearchPath.RESTRICT_TRANSACTION);
         } catch (SQLException e) {
             throw new StoreException(
                     StoreException.Code.BROKEN,
@@ -101,6 +103,7 @@ public final class SharedChange {
                 .map(Row::id)
                 .distinct()
                 .toList();
+        sessions.forEach(session -> session.dropTombstones(table, ids));
         Map<String, List<Copy>> rows = SharedCopies.read(sessions, table, ids);
         rows.values().forEach(copies -> requireEqual(table, copies));
         for (SharedSession session : sessions) {

@@ -4,18 +4,22 @@ import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.joining;
 
 import com.google.common.collect.Lists;
+import com.google.common.collect.Maps;
+import io.foreshard.configuration.TableGroupConfiguration;
 import io.foreshard.core.PartitionId;
+import io.foreshard.partitions.PartitionOptions;
 import io.foreshard.partitions.tables.Finding.Severity;
 import io.foreshard.partitions.tables.SharedSession.Copy;
 import io.foreshard.partitions.tables.SharedSession.Cursor;
+import io.foreshard.runtime.CurrentTask;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.PriorityQueue;
 import java.util.function.Function;
-import java.util.function.Predicate;
 
 /**
  * Compares the rows of a group's shared tables that exist in several partitions. It reads each table once in every partition, and keeps only the ids of rows
@@ -27,16 +31,43 @@ public final class SharedCopies {
 
     private record Head(Copy copy, Cursor cursor) {}
 
+    /** @param gone the ids of which only tombstones are left */
+    private record Suspects(List<String> present, List<String> gone) {}
+
+    private record TableResult(String table, List<List<Copy>> differing, List<List<Copy>> unmarked) {}
+
     private SharedCopies() {}
 
-    /** Marks the rows that were loaded or copied into several partitions without a mark, and returns a finding for each table whose copies differ. */
+    /**
+     * Marks the rows that were loaded or copied into several partitions without a mark, removes the tombstones of rows that are gone everywhere, and returns a
+     * finding for each table whose copies differ.
+     */
     public static List<Finding> mark(Map<PartitionId, TableGroupInstallation> partitions) {
-        return withSessions(partitions, sessions -> survey(sessions, /* marks= */ true));
+        return findings(survey(partitions, /* marks= */ true));
     }
 
     /** Returns the findings of copies that differ or lack their mark, and changes nothing. */
     public static List<Finding> check(Map<PartitionId, TableGroupInstallation> partitions) {
-        return withSessions(partitions, sessions -> survey(sessions, /* marks= */ false));
+        return findings(survey(partitions, /* marks= */ false));
+    }
+
+    /** Does what {@link #mark} does, as the role of the moves and where the group is installed, and returns the tables whose copies differ. */
+    public static List<String> differingTables(
+            Map<PartitionId, PartitionOptions> partitions, TableGroupConfiguration group) {
+        Map<PartitionId, TableGroupInstallation> opened = new HashMap<>();
+        try {
+            // Nothing here needs the name of that role.
+            partitions.forEach((id, options) -> opened.put(id, new TableGroupInstallation(options, group, "")));
+            var installed = Map.copyOf(Maps.filterValues(opened, TableGroupInstallation::isInstalled));
+            return installed.size() < 2
+                    ? List.of()
+                    : survey(installed, /* marks= */ true).stream()
+                            .filter(result -> !result.differing().isEmpty())
+                            .map(TableResult::table)
+                            .toList();
+        } finally {
+            opened.values().forEach(TableGroupInstallation::close);
+        }
     }
 
     /** The sessions are in the order of the partitions' names, so two commands take their locks in the same order. */
@@ -54,33 +85,51 @@ public final class SharedCopies {
         }
     }
 
-    private static List<Finding> survey(List<SharedSession> sessions, boolean marks) {
-        List<Finding> findings = new ArrayList<>();
-        for (String table : sessions.getFirst().tables()) {
-            List<List<Copy>> differing = new ArrayList<>();
-            List<List<Copy>> unmarked = new ArrayList<>();
-            // The partitions were read at different moments, so each suspect is read again.
-            for (List<String> ids : Lists.partition(suspects(sessions, table), ROWS_PER_STATEMENT)) {
-                if (marks) {
-                    markWherePresent(sessions, table, ids);
-                }
-                Collection<List<Copy>> rows = read(sessions, table, ids).values();
-                rows.stream().filter(SharedCopies::differ).forEach(differing::add);
-                rows.stream().filter(SharedCopies::lackMark).forEach(unmarked::add);
+    private static List<TableResult> survey(Map<PartitionId, TableGroupInstallation> partitions, boolean marks) {
+        return withSessions(
+                partitions,
+                sessions -> sessions.getFirst().tables().stream()
+                        .map(table -> survey(sessions, table, marks))
+                        .toList());
+    }
+
+    private static TableResult survey(List<SharedSession> sessions, String table, boolean marks) {
+        Suspects suspects = suspects(sessions, table);
+        TableResult result = new TableResult(table, new ArrayList<>(), new ArrayList<>());
+        // The partitions were read at different moments, so each suspect is read again.
+        for (List<String> ids : Lists.partition(suspects.present(), ROWS_PER_STATEMENT)) {
+            if (marks) {
+                markWherePresent(sessions, table, ids);
             }
-            if (!differing.isEmpty()) {
+            Collection<List<Copy>> rows = read(sessions, table, ids).values();
+            rows.stream().filter(SharedCopies::differ).forEach(result.differing()::add);
+            rows.stream().filter(SharedCopies::lackMark).forEach(result.unmarked()::add);
+        }
+        if (marks && !suspects.gone().isEmpty()) {
+            for (SharedSession session : sessions) {
+                Lists.partition(suspects.gone(), ROWS_PER_STATEMENT).forEach(ids -> session.dropTombstones(table, ids));
+                session.commit();
+            }
+        }
+        return result;
+    }
+
+    private static List<Finding> findings(List<TableResult> results) {
+        List<Finding> findings = new ArrayList<>();
+        for (TableResult result : results) {
+            if (!result.differing().isEmpty()) {
                 findings.add(
                         finding(
-                                table,
+                                result.table(),
                                 "differ between partitions",
-                                differing,
+                                result.differing(),
                                 "give them the same values with foreshard tables change, or list a column that may differ under ignore:"));
             }
-            if (!unmarked.isEmpty()) {
+            if (!result.unmarked().isEmpty()) {
                 findings.add(finding(
-                        table,
+                        result.table(),
                         "are in several partitions, and can be changed in one of them alone",
-                        unmarked,
+                        result.unmarked(),
                         "run foreshard tables install"));
             }
         }
@@ -89,18 +138,22 @@ public final class SharedCopies {
 
     private static void markWherePresent(List<SharedSession> sessions, String table, List<String> ids) {
         for (SharedSession session : sessions) {
-            session.mark(table, session.read(table, ids).stream().map(Copy::id).toList());
+            session.mark(
+                    table,
+                    session.read(table, ids).stream()
+                            .filter(copy -> !copy.isDeleted())
+                            .map(Copy::id)
+                            .toList());
             session.commit();
         }
     }
 
     /** Merges the sorted rows of all partitions. */
-    private static List<String> suspects(List<SharedSession> sessions, String table) {
-        Predicate<List<Copy>> isSuspect = copies -> differ(copies) || lackMark(copies);
+    private static Suspects suspects(List<SharedSession> sessions, String table) {
         PriorityQueue<Head> heads =
                 new PriorityQueue<>(Comparator.comparingLong(head -> head.copy().hash()));
         sessions.forEach(session -> advance(session.all(table), heads));
-        List<String> ids = new ArrayList<>();
+        Suspects suspects = new Suspects(new ArrayList<>(), new ArrayList<>());
         while (!heads.isEmpty()) {
             List<Copy> copies = new ArrayList<>();
             long hash = heads.element().copy().hash();
@@ -109,12 +162,15 @@ public final class SharedCopies {
                 copies.add(head.copy());
                 advance(head.cursor(), heads);
             }
-            if (isSuspect.test(copies)) {
-                ids.add(copies.getFirst().id());
+            if (copies.stream().allMatch(Copy::isDeleted)) {
+                suspects.gone().add(copies.getFirst().id());
+            } else if (differ(copies) || lackMark(copies)) {
+                suspects.present().add(copies.getFirst().id());
             }
+            CurrentTask.reportProgress();
         }
         sessions.forEach(SharedSession::commit);
-        return ids;
+        return suspects;
     }
 
     private static void advance(Cursor cursor, PriorityQueue<Head> heads) {
@@ -130,7 +186,7 @@ public final class SharedCopies {
 
     static boolean differ(List<Copy> copies) {
         return copies.stream()
-                .anyMatch(copy -> copy.checksum() != copies.getFirst().checksum());
+                .anyMatch(copy -> !copy.checksum().equals(copies.getFirst().checksum()));
     }
 
     private static boolean lackMark(List<Copy> copies) {
@@ -140,7 +196,9 @@ public final class SharedCopies {
     /** Names a row with the partitions that have it. */
     static String describe(List<Copy> copies) {
         return copies.getFirst().id() + " in "
-                + copies.stream().map(copy -> copy.at().name()).collect(joining(", "));
+                + copies.stream()
+                        .map(copy -> copy.at().name() + (copy.isDeleted() ? " (deleted)" : ""))
+                        .collect(joining(", "));
     }
 
     private static Finding finding(String table, String what, List<List<Copy>> rows, String remedy) {

@@ -35,8 +35,14 @@ record SharedSession(PartitionOptions options, Connection connection, String gro
      *
      * @param hash of the id
      * @param id the values of the primary key, as the text of an array
+     * @param checksum empty for the tombstone of a row that a schema migration has deleted
      */
-    record Copy(PartitionId at, long hash, String id, long checksum, boolean isMarked) {}
+    record Copy(PartitionId at, long hash, String id, Optional<Long> checksum, boolean isMarked) {
+
+        boolean isDeleted() {
+            return checksum.isEmpty();
+        }
+    }
 
     /** Reads all rows of a table in the order of their hashes. */
     interface Cursor {
@@ -89,7 +95,12 @@ record SharedSession(PartitionOptions options, Connection connection, String gro
     }
 
     private Copy copy(ResultSet row) throws SQLException {
-        return new Copy(id(), row.getLong(1), row.getString(2), row.getLong(3), row.getBoolean(4));
+        return new Copy(
+                id(),
+                row.getLong(1),
+                row.getString(2),
+                Optional.ofNullable(row.getObject(3, Long.class)),
+                row.getBoolean(4));
     }
 
     void mark(String table, Collection<String> ids) {
@@ -101,6 +112,10 @@ record SharedSession(PartitionOptions options, Connection connection, String gro
 
     void unmark(String table, Collection<String> ids) {
         call("DELETE FROM foreshard_tables.copied_row WHERE name = ? AND id IN (" + IDS + ")", table, json(ids));
+    }
+
+    void dropTombstones(String table, Collection<String> ids) {
+        call("DELETE FROM foreshard_tables.deleted_row WHERE name = ? AND id IN (" + IDS + ")", table, json(ids));
     }
 
     void call(String sql, Object... arguments) {

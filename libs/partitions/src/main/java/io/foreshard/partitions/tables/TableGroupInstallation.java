@@ -8,6 +8,7 @@ import io.foreshard.core.store.StoreException.Code;
 import io.foreshard.partitions.PartitionOptions;
 import io.foreshard.partitions.postgres.PostgresFailures;
 import io.foreshard.partitions.postgres.PostgresPool;
+import io.foreshard.partitions.postgres.SearchPath;
 import io.foreshard.partitions.postgres.Statements;
 import io.foreshard.partitions.postgres.VersionedSql;
 import java.sql.Connection;
@@ -29,7 +30,8 @@ public final class TableGroupInstallation implements AutoCloseable {
 
     /** A session of psql lacks the settings that those of the pool have. */
     private static final String SCRIPT_SETTINGS =
-            "SET LOCAL standard_conforming_strings = on; SET LOCAL quote_all_identifiers = off";
+            "SET LOCAL standard_conforming_strings = on; SET LOCAL quote_all_identifiers = off;\n"
+                    + SearchPath.RESTRICT_TRANSACTION;
 
     /** All groups of a database share one schema, whose objects two transactions cannot replace at once. */
     private static final String ONE_AT_A_TIME = "DO $$ BEGIN PERFORM pg_advisory_xact_lock(1179861074, -2); END $$;\n";

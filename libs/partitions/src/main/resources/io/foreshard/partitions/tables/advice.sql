@@ -49,7 +49,7 @@ UNION ALL
     SELECT 'WARNING', format('%s references %s, which is not in the group: a customer moves only to where the referenced rows are the same', child, parent),
         format('keep the same rows of %s in all partitions, or add it to shared: so that moves copy the missing ones', parent)
     FROM reference WHERE parent NOT IN (SELECT id FROM member)
-        AND NOT EXISTS (SELECT FROM shared WHERE id = parent)
+        AND NOT EXISTS (SELECT FROM shared WHERE id = parent) AND parent NOT IN (SELECT srrelid FROM pg_subscription_rel UNION ALL SELECT prrelid FROM pg_publication_rel)
 UNION ALL
     SELECT 'WARNING', format('the shared table %s references %s of the group: a customer whose rows it references cannot move', f.conrelid::regclass, m.id),
         format('give %s the column %s and add it to tables:, if its rows belong to customers', f.conrelid::regclass, $1 ->> 'key')

@@ -60,6 +60,7 @@ BEGIN
     END LOOP;
     EXECUTE format('GRANT SELECT, UPDATE ON foreshard_tables.table_group TO %1$I; GRANT SELECT ON foreshard_tables.member, foreshard_tables.away TO %1$I;'
         ' GRANT SELECT, INSERT, UPDATE, DELETE ON foreshard_tables.owner TO %1$I; GRANT SELECT, INSERT ON foreshard_tables.copied_row TO %1$I;'
+        ' GRANT SELECT, DELETE ON foreshard_tables.deleted_row TO %1$I;'
         ' GRANT SELECT, INSERT, DELETE ON foreshard_tables.touched, foreshard_tables.staged, foreshard_tables.old_row, foreshard_tables.old_batch, foreshard_tables.unpacked_row TO %1$I;'
         ' GRANT SELECT, INSERT, UPDATE, DELETE ON foreshard_tables.old_copy TO %1$I; GRANT SELECT ON foreshard_tables.group_options, foreshard_tables.policy_rule TO %1$I', p_mover);
 END

@@ -29,6 +29,7 @@ BEGIN
     -- A function in a check may rely on the application's search path.
     PERFORM set_config('search_path', concat_ws(', ', nullif(current_setting('search_path'), ''), string_agg(quote_ident(home), ', ' ORDER BY home)), true)
     FROM (SELECT DISTINCT (parse_ident(name))[1] FROM foreshard_tables.member) s (home) WHERE home <> ALL (current_schemas(false)) HAVING count(*) > 0;
+    PERFORM foreshard_tables.restrict_path();
 END
 $$;
 
@@ -106,6 +107,7 @@ DECLARE
     v_obstacles text[];
     v_others jsonb;
 BEGIN
+    PERFORM foreshard_tables.restrict_path(); -- the session may be older than an overload
     BEGIN
         EXECUTE (SELECT coalesce('LOCK TABLE ' || string_agg(name, ', ' ORDER BY position) || ' IN ROW EXCLUSIVE MODE', 'SELECT')
             FROM (SELECT name, position FROM foreshard_tables.member WHERE table_group = p_group

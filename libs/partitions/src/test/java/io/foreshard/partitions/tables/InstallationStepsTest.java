@@ -10,7 +10,7 @@ class InstallationStepsTest {
     @Test
     void changedFunctionsHaveANewRevision() {
         assertEquals(
-                "9 72bd1932e490c563",
+                "10 91c05f2a2a49f287",
                 InstallationSteps.SQL.revision() + " " + InstallationSteps.SQL.checksum(),
                 "raise InstallationSteps.REVISION, and then record both here");
     }
@@ -24,5 +24,6 @@ class InstallationStepsTest {
         assertEquals(-1241460559, Scripts.resource("step-5.sql").hashCode(), "put the change into a new step");
         assertEquals(958438376, Scripts.resource("step-6.sql").hashCode(), "put the change into a new step");
         assertEquals(662561960, Scripts.resource("step-7.sql").hashCode(), "put the change into a new step");
+        assertEquals(945492327, Scripts.resource("step-8.sql").hashCode(), "put the change into a new step");
     }
 }

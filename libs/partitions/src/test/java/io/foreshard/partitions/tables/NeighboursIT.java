@@ -3,6 +3,7 @@ package io.foreshard.partitions.tables;
 import static io.foreshard.partitions.tables.TwoRegions.A;
 import static io.foreshard.partitions.tables.TwoRegions.B;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -369,6 +370,8 @@ class NeighboursIT {
             await(subscriber, "SELECT count(*) FROM plans", "1");
             moveWholly(B);
             moveWholly(A);
+            var findings = regions.withInstallations(GROUP, both -> new TableGroupCheck(both).findings());
+            assertFalse(findings.toString().contains("references plans"), findings::toString);
 
             regions.asSuperuser(B, "ALTER SUBSCRIPTION reference DISABLE");
             await(subscriber, "SELECT count(pid) FROM pg_stat_subscription", "0");

@@ -76,6 +76,24 @@ UPDATE tracks SET title = 'played' WHERE id = 3;
 --! refused b FS007
 UPDATE tracks SET title = 'gone' WHERE id = 2;
 
+--! case what passes the fence in one partition is named, and a row that is gone everywhere leaves no mark
+--! group tenant_id members +users
+--! both
+CREATE TABLE users (id int PRIMARY KEY); CREATE TABLE members (tenant_id int PRIMARY KEY); INSERT INTO users VALUES (7), (8);
+--! install
+--! mark
+--! a
+BEGIN; SET LOCAL foreshard.everywhere = on; DELETE FROM users; COMMIT;
+--! copies: differ between partitions: 2
+--! change
+DELETE FROM users WHERE id = 7;
+--! copies: differ between partitions: 1, such as {8} in a (deleted), b
+--! b
+BEGIN; SET LOCAL foreshard.everywhere = on; DELETE FROM users; COMMIT;
+--! mark
+--! expect b 0
+SELECT count(*) FROM (TABLE foreshard_tables.copied_row UNION ALL TABLE foreshard_tables.deleted_row) marks;
+
 --! case an installation marks the rows that exist twice, and names those that differ
 --! group owner_id notes +tags
 --! both

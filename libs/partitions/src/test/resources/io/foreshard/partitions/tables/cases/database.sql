@@ -111,3 +111,27 @@ CREATE TABLE users (id int PRIMARY KEY, email text UNIQUE);
 --! both
 COMMENT ON INDEX users_email_key IS 'unique across regions';
 --! check
+
+--! case the user's overloads of built-in functions and operators are not called
+--! group owner_id notes marks>notes +tags -logs
+--! both
+CREATE TABLE tags (id int PRIMARY KEY, label text); CREATE TABLE logs (owner_id int);
+CREATE TABLE notes (owner_id int NOT NULL, id int PRIMARY KEY, tag int REFERENCES tags, UNIQUE (id, owner_id));
+CREATE TABLE marks (note int PRIMARY KEY REFERENCES notes);
+CREATE FUNCTION array_to_string(text[], text) RETURNS text LANGUAGE sql AS $$ SELECT 'the user''s own' $$;
+CREATE FUNCTION cardinality(text[]) RETURNS int LANGUAGE sql AS 'SELECT 1 / 0';
+CREATE FUNCTION never(regclass, regclass) RETURNS boolean LANGUAGE sql AS 'SELECT false';
+CREATE OPERATOR = (FUNCTION = never, LEFTARG = regclass, RIGHTARG = regclass);
+--! a
+INSERT INTO tags VALUES (5, 'old'); INSERT INTO notes VALUES (1, 10, 5), (2, 20, 5); INSERT INTO marks VALUES (10), (20);
+--! install
+--! move b
+--! change
+UPDATE tags SET label = array_to_string('{built-in}'::text[], '');
+--! expect b the user's own
+SELECT label FROM tags;
+--! large
+--! move a
+--! erase a: leaves SHARED public.tags.
+--! expect a 20
+SELECT string_agg(note::text, ' ') FROM marks;
