@@ -8,6 +8,7 @@ import io.foreshard.core.migration.MigrationState;
 import io.foreshard.simulation.Campaign.Report;
 import java.io.PrintWriter;
 import java.io.Writer;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -20,6 +21,19 @@ class ProtocolSimulationTest {
     private static final long FIXED_SEEDS = 500;
     private static final long FRESH_SEEDS = 500;
     private static final long SEEDS_PER_BUG = 10_000;
+
+    /** The first seeds that show the rarest bugs. They only save time: after a change of the simulation, the search continues from there. */
+    private static final Map<Bug, Long> FIRST_SEEDS = Map.of(
+            Bug.CLOSED_HOME_FORGETS, 1918L,
+            Bug.LATE_FORGETTING_OBEYED, 922L,
+            Bug.FROZEN_ITEM_STILL_INHERITS, 787L,
+            Bug.LATE_DISOWN_OBEYED, 728L,
+            Bug.FENCE_REMOVED_ABOVE_HORIZON, 532L,
+            Bug.REPAIR_IGNORES_OLD_COPIES, 417L,
+            Bug.REFUSED_ASSIGNMENT_PINS_NOTHING, 358L,
+            Bug.CLAIM_FROM_BEFORE_AUDIT_COUNTS, 357L,
+            Bug.FIRST_HOME_WITHOUT_AGREEMENT, 322L,
+            Bug.FORGETTING_LOGS_NOTHING, 214L);
 
     private static final PrintWriter NOWHERE = new PrintWriter(Writer.nullWriter());
 
@@ -59,7 +73,7 @@ class ProtocolSimulationTest {
     @ParameterizedTest
     @EnumSource(Bug.class)
     void every_removed_rule_leads_to_a_violation(Bug bug) {
-        Report report = new Campaign(1, SEEDS_PER_BUG, Optional.of(bug), NOWHERE).run();
+        Report report = new Campaign(FIRST_SEEDS.getOrDefault(bug, 1L), SEEDS_PER_BUG, Optional.of(bug), NOWHERE).run();
         assertTrue(report.broken().isPresent(), () -> bug + " was not noticed in " + report.tally().seeds + " seeds");
     }
 
