@@ -80,7 +80,9 @@ $$;
 CREATE OR REPLACE FUNCTION foreshard_tables.departure_fault(p_group text) RETURNS text LANGUAGE plpgsql STABLE AS $$
 BEGIN
     RETURN coalesce(foreshard_tables.shared_fault(p_group),
-        (SELECT 'a table has got row-level security, which the rows that are set aside still lack' FROM foreshard_tables.open_aside() LIMIT 1));
+        (SELECT 'a table has got row-level security, which the rows that are set aside still lack' FROM foreshard_tables.open_aside() a
+        WHERE EXISTS (SELECT FROM foreshard_tables.member m JOIN pg_class c ON c.oid = to_regclass(m.name)
+            WHERE m.table_group = p_group AND c.relrowsecurity AND (c.relforcerowsecurity OR NOT (a.has_security AND a.has_policy))) LIMIT 1));
 END
 $$;
 

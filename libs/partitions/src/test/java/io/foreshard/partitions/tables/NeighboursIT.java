@@ -353,6 +353,19 @@ class NeighboursIT {
     }
 
     @Test
+    void rowLevelSecurityThatAnotherGroupGetsLaterStopsNoMove() throws SQLException {
+        install(false);
+        for (PartitionId id : TwoRegions.BOTH) {
+            regions.run(id, "CREATE TABLE bills (payer int PRIMARY KEY)");
+        }
+        regions.install(new TableGroupConfiguration(
+                "bank", "payer", SchemaCase.group("payer bills").tables()));
+        regions.run(A, "ALTER TABLE bills ENABLE ROW LEVEL SECURITY");
+
+        moveWholly(B);
+    }
+
+    @Test
     void customersMoveBesideAReferenceTableThatIsReplicated() throws Exception {
         regions.reset(false);
         for (PartitionId id : TwoRegions.BOTH) {
