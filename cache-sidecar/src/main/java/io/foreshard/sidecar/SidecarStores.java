@@ -33,6 +33,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
@@ -169,7 +170,7 @@ final class SidecarStores implements HomeCommands.Partitions {
     }
 
     @Override
-    public CompletableFuture<Optional<String>> find(CustomerLookUps.Query query, boolean isAboutToCreate) {
+    public CompletableFuture<Set<String>> find(CustomerLookUps.Query query, boolean isAboutToCreate) {
         return lookUps.find(query, isAboutToCreate);
     }
 

@@ -19,6 +19,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
@@ -68,7 +69,7 @@ public final class HomeCommands {
         }
 
         /** See {@link CustomerLookUps#find}. */
-        default CompletableFuture<Optional<String>> find(CustomerLookUps.Query query, boolean isAboutToCreate) {
+        default CompletableFuture<Set<String>> find(CustomerLookUps.Query query, boolean isAboutToCreate) {
             throw new IllegalArgumentException("no table group has lookUps");
         }
     }
@@ -238,11 +239,18 @@ public final class HomeCommands {
         return new Plan.Inquiry(() -> locate(item, minEpoch).thenApply(HomeCommands::pairs));
     }
 
+    /** Fails if several customers have the value. A caller that took it for unknown would find one of them in its own database. */
     CompletableFuture<Optional<String>> customerOf(CustomerLookUps.Query query, boolean isAboutToCreate) {
-        return partitions.find(query, isAboutToCreate).exceptionally(failure -> {
-            LOOK_UP_FAILURES.warn(
-                    "a value of {} could not be looked up: {}", query, String.valueOf(failure.getMessage()));
-            throw HomeException.notLookedUp();
+        return partitions.find(query, isAboutToCreate).handle((customers, failure) -> {
+            if (failure != null) {
+                LOOK_UP_FAILURES.warn(
+                        "a value of {} could not be looked up: {}", query, String.valueOf(failure.getMessage()));
+                throw HomeException.notLookedUp();
+            }
+            if (customers.size() > 1) {
+                throw HomeException.ambiguous(query.toString());
+            }
+            return customers.stream().findAny();
         });
     }
 

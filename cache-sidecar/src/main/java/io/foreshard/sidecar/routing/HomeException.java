@@ -26,7 +26,8 @@ public final class HomeException extends RuntimeException {
         IN_DOUBT,
         BEHIND_UNKNOWN,
         NO_CACHE,
-        NO_ROOM
+        NO_ROOM,
+        AMBIGUOUS
     }
 
     public HomeException(Routing.Reason reason, String message) {
@@ -161,6 +162,18 @@ public final class HomeException extends RuntimeException {
     public static HomeException notLookedUp() {
         return new HomeException(
                 Routing.Reason.UNREACHABLE, "UNAVAILABLE the value could not be looked up; see the sidecar's log");
+    }
+
+    /** For a look-up whose value names no single customer. The value may be a secret, so the message names only its column. */
+    public static HomeException ambiguous(String column) {
+        return new HomeException(
+                Routing.Reason.BROKEN,
+                "ERR several customers have this value of " + column + "; change it for all but one of them",
+                Detail.AMBIGUOUS);
+    }
+
+    public boolean isAmbiguous() {
+        return detail == Detail.AMBIGUOUS;
     }
 
     public Routing.Reason reason() {

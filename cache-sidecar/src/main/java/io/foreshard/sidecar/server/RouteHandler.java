@@ -180,8 +180,11 @@ final class RouteHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
     private static CompletableFuture<FullHttpResponse> unavailable(Throwable failure) {
         Throwable cause =
                 failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
-        if (cause instanceof HomeException) {
-            return refusal(HttpResponseStatus.SERVICE_UNAVAILABLE, String.valueOf(cause.getMessage()));
+        if (cause instanceof HomeException refused) {
+            // After a 503, nginx serves the request in its own region. After a 409, it fails the request.
+            return refusal(
+                    refused.isAmbiguous() ? HttpResponseStatus.CONFLICT : HttpResponseStatus.SERVICE_UNAVAILABLE,
+                    String.valueOf(cause.getMessage()));
         }
         FAILURES.warn("the home for a proxy's request was not found: {}", cause.toString());
         return refusal(HttpResponseStatus.SERVICE_UNAVAILABLE, "the home was not found; see the sidecar's log");

@@ -89,7 +89,8 @@ public final class ForeshardDataSource extends AbstractDataSource implements Aut
      * Returns the customer who has this value, in whichever partition. The sidecar remembers a customer for a minute, and an unknown value for a second.
      *
      * @param column one of the group's {@code lookUps}, such as {@code users.email}
-     * @throws SQLException a transient one, without a wait, if the sidecar or a partition that may have the value does not answer
+     * @throws SQLException a transient one, without a wait, if the sidecar or a partition that may have the value does not answer, and a
+     *     non-transient one if several customers have the value
      */
     public Optional<String> find(String column, String value) throws SQLException {
         return shared.homes().find(column, value);

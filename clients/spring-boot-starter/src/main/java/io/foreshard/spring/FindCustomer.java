@@ -10,7 +10,7 @@ import java.lang.annotation.Target;
 /**
  * Runs a bean's method, with its transaction, for the customer whom an argument identifies. Of several such annotations, the first that finds a customer
  * decides. If none does, the method runs for its caller's customer or, without one, in this region's database, where it finds no such row.
- * As with {@code @Transactional}, the call has to come from another bean.
+ * If several customers have the value, the call fails before the method runs. As with {@code @Transactional}, the call has to come from another bean.
  *
  * <pre>
  * &#64;FindCustomer(column = "users.email", value = "#email")

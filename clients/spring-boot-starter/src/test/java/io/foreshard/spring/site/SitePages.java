@@ -186,6 +186,7 @@ class SitePages {
     }
 
     @PostMapping("/users")
+    @FindCustomer(column = "users.email", value = "#email")
     @NewCustomer(SiteUser.class)
     @Transactional
     public String register(@RequestParam String email) {

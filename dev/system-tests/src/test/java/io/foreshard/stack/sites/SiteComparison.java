@@ -200,6 +200,20 @@ abstract class SiteComparison {
         }
     }
 
+    /** Each region's own database has one such user, who may be the wrong one. */
+    @Test
+    void anAddressOfTwoUsersReachesNeither() {
+        int near = ++lastUser;
+        int far = ++lastUser;
+        sites.move(far, EU);
+        sites.sql(US, "UPDATE public.users SET email = 'twice' WHERE id = " + near);
+        sites.sql(EU, "UPDATE public.users SET email = 'twice' WHERE id = " + far);
+        for (String region : List.of(US, EU)) {
+            assertEquals("500", sites.visitor(region, 0).postAnonymously("/login", "email=twice"), region);
+            assertEquals("500", sites.visitor(region, 0).postAnonymously("/users", "email=twice"), region);
+        }
+    }
+
     /** Takes the step in both regions until the move is over, and just as often without Foreshard. */
     private void compare(int user, Customer customer, List<String> notesPerStep, CopyStep step) throws Exception {
         Future<?> move = customer == Customer.MOVING

@@ -32,7 +32,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the only customer who has a value in a column of {@code lookUps}. No constraint spans the partitions, so it asks all of them at the same time, and needs
+ * Finds the customers who have a value in a column of {@code lookUps}. No constraint spans the partitions, so it asks all of them at the same time, and needs
  * the answer of each. The values may be secrets: only their hashes are kept, and no message quotes one. Thread-safe; nothing blocks.
  *
  * <p>Strangers choose the values, so the questions are limited. While that limit is reached or a partition is unavailable, only values that were found before
@@ -61,7 +61,7 @@ public final class CustomerLookUps implements AutoCloseable {
             .maximumSize(MAX_CACHED)
             .expireAfterWrite(FOUND_IS_KEPT)
             .build();
-    private final Cache<HashCode, CompletableFuture<Optional<String>>> latest = Caffeine.newBuilder()
+    private final Cache<HashCode, CompletableFuture<Set<String>>> latest = Caffeine.newBuilder()
             .maximumSize(MAX_CACHED)
             .expireAfterWrite(UNKNOWN_HOLDS)
             .build();
@@ -149,12 +149,12 @@ public final class CustomerLookUps implements AutoCloseable {
     }
 
     /**
-     * The answer is empty if no single customer has the value. The future fails if that could not be established.
+     * Returns nobody, the only customer who has the value, or some of several. The future fails if that could not be established.
      *
      * @param isAboutToCreate whether the caller creates the value if it is unknown, so that no remembered answer will do, and this one must not be remembered as unknown
      * @throws IllegalArgumentException if the group has no such look-up
      */
-    public CompletableFuture<Optional<String>> find(Query query, boolean isAboutToCreate) {
+    public CompletableFuture<Set<String>> find(Query query, boolean isAboutToCreate) {
         TableGroupConfiguration group = groups.get(query.group());
         List<String> columns = group == null
                 ? List.of()
@@ -165,7 +165,7 @@ public final class CustomerLookUps implements AutoCloseable {
         if (query.value().isEmpty()
                 || query.value().length() > MAX_VALUE_CHARS
                 || query.value().indexOf(0) >= 0) {
-            return CompletableFuture.completedFuture(Optional.empty());
+            return CompletableFuture.completedFuture(Set.of());
         }
         HashCode hash = query.hash();
         if (isAboutToCreate) {
@@ -174,21 +174,21 @@ public final class CustomerLookUps implements AutoCloseable {
         }
         Found known = found.getIfPresent(hash);
         if (known != null && known.isYoungerThan(RENEWED_AFTER)) {
-            return CompletableFuture.completedFuture(Optional.of(known.customer()));
+            return CompletableFuture.completedFuture(Set.of(known.customer()));
         }
-        CompletableFuture<Optional<String>> asked = latest.get(hash, same -> ask(query));
+        CompletableFuture<Set<String>> asked = latest.get(hash, same -> ask(query));
         if (known != null && known.isYoungerThan(FOUND_HOLDS)) {
-            return CompletableFuture.completedFuture(Optional.of(known.customer()));
+            return CompletableFuture.completedFuture(Set.of(known.customer()));
         }
         return asked.exceptionallyCompose(failure -> {
             Found last = found.getIfPresent(hash);
             return last != null && last.isYoungerThan(MAX_OUTAGE)
-                    ? CompletableFuture.completedFuture(Optional.of(last.customer()))
+                    ? CompletableFuture.completedFuture(Set.of(last.customer()))
                     : asked;
         });
     }
 
-    private CompletableFuture<Optional<String>> ask(Query query) {
+    private CompletableFuture<Set<String>> ask(Query query) {
         if (!questions.tryAcquire()) {
             return CompletableFuture.failedFuture(new StoreException(
                     StoreException.Code.OVERLOADED,
@@ -212,7 +212,7 @@ public final class CustomerLookUps implements AutoCloseable {
     }
 
     /** @param failure that of a partition which has not answered, and in which another customer may have the value */
-    private Optional<String> conclude(Query query, Set<String> customers, @Nullable Throwable failure) {
+    private Set<String> conclude(Query query, Set<String> customers, @Nullable Throwable failure) {
         HashCode hash = query.hash();
         Found known = found.getIfPresent(hash);
         boolean isConfirmed = known != null && customers.contains(known.customer());
@@ -222,12 +222,15 @@ public final class CustomerLookUps implements AutoCloseable {
             }
             throw failure instanceof CompletionException wrapped ? wrapped : new CompletionException(failure);
         }
+        if (customers.size() > 1) {
+            found.invalidate(hash);
+            return customers;
+        }
         Optional<String> customer = customers.stream()
                 .findAny()
-                .filter(id -> customers.size() == 1
-                        && ItemId.violation(id, query.group()).isEmpty());
+                .filter(id -> ItemId.violation(id, query.group()).isEmpty());
         customer.ifPresentOrElse(id -> found.put(hash, new Found(id, System.nanoTime())), () -> found.invalidate(hash));
-        return customer;
+        return customer.map(Set::of).orElse(Set.of());
     }
 
     @Override

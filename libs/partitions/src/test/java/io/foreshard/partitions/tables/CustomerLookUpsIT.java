@@ -9,7 +9,7 @@ import io.foreshard.servers.Await;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Map;
-import java.util.Optional;
+import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -44,13 +44,13 @@ class CustomerLookUpsIT {
                             () -> find(lookUps, "checks.code", CODE).equals("1"));
             assertEquals("2", find(lookUps, "users.email", "bo@EXAMPLE.org"));
             assertEquals("nobody", find(lookUps, "users.email", "ann@example.org.uk"));
-            assertEquals("nobody", find(lookUps, "users.email", "twice"));
+            assertEquals("several", find(lookUps, "users.email", "twice"));
             assertEquals("nobody", find(lookUps, "checks.code", "' OR true --"));
             assertThrows(IllegalArgumentException.class, () -> find(lookUps, "users.id", "1"));
 
             insertPastTheFence(regions, TwoRegions.A, "(5, 'both'), (6, 'moving'), (7, 'near')");
             insertPastTheFence(regions, TwoRegions.B, "(8, 'both'), (6, 'moving')");
-            assertEquals("nobody", find(lookUps, "users.email", "both"));
+            assertEquals("several", find(lookUps, "users.email", "both"));
             assertEquals("6", find(lookUps, "users.email", "moving"));
 
             regions.server(TwoRegions.B).close();
@@ -58,7 +58,7 @@ class CustomerLookUpsIT {
             assertEquals("failed", find(lookUps, "users.email", "near"), "the other partition may have it too");
             assertEquals("failed", find(lookUps, "users.email", "both"));
             var confirmed = lookUps.find(new CustomerLookUps.Query("g", "users.email", "bo@EXAMPLE.org"), true);
-            assertEquals(Optional.of("2"), confirmed.join());
+            assertEquals(Set.of("2"), confirmed.join());
             long began = System.nanoTime();
             long asked = IntStream.range(0, 5_000)
                     .mapToObj(n -> lookUps.find(new CustomerLookUps.Query("g", "users.email", "guess" + n), false))
@@ -80,7 +80,9 @@ class CustomerLookUpsIT {
 
     private static String find(CustomerLookUps lookUps, String column, String value) {
         return lookUps.find(new CustomerLookUps.Query("g", column, value), false)
-                .thenApply(customer -> customer.orElse("nobody"))
+                .thenApply(customers -> customers.size() > 1
+                        ? "several"
+                        : customers.stream().findAny().orElse("nobody"))
                 .exceptionally(failure -> "failed")
                 .join();
     }
