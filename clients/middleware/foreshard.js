@@ -1,6 +1,8 @@
 // Foreshard's middleware for Express and node-postgres. docs/guides/existing-applications.md explains it and its options.
 'use strict';
 
+const { AsyncLocalStorage, AsyncResource } = require('node:async_hooks');
+const { subscribe } = require('node:diagnostics_channel');
 const querystring = require('node:querystring');
 const { finished } = require('node:stream');
 const { setImmediate: nextTurn, setTimeout: pause } = require('node:timers/promises');
@@ -15,9 +17,32 @@ const MOVING = ['FS002', '40001'];
 const IMPOSSIBLE_CUSTOMER = '22P02';
 const NOT_INSTALLED = ['3F000', '42883'];
 const OPTIONS = ['pool', 'group', 'sequence', 'sessionKey', 'customer', 'signUp', 'lookUps', 'holdSeconds'];
+const CATALOG_MILLIS = 60_000;
+const NAME = /(?:"[^"]*"|[\p{L}\w.])+/gu;
+const LITERAL_OR_COMMENT = /'[^']*'|--.*|\/\*[^]*?\*\//g;
+const TABLE_LIST = new RegExp(
+  String.raw`\b(?:from|join|update|into|using)\s[\s(]*(?:only\s+)?(?=(${NAME.source}(?:(?:\s+${NAME.source}){0,2}\s*,\s*${NAME.source})*))`, 'gu');
+// Lists the fenced tables and their views. A test database from a dump of the schema has the triggers too, but its table of groups is empty.
+const GROUP_TABLES = `
+WITH RECURSIVE grouped (id) AS (
+    SELECT tgrelid FROM pg_trigger WHERE tgname = 'zz_foreshard_row' AND pg_relation_size(to_regclass('foreshard_tables.table_group')) > 0
+    UNION SELECT ev_class FROM grouped JOIN pg_depend ON refobjid = id AND classid = 'pg_rewrite'::regclass JOIN pg_rewrite r ON r.oid = objid
+)
+SELECT lower(unnest(ARRAY[relname::text, nspname || '.' || relname])) AS name
+FROM grouped JOIN pg_class c ON c.oid = id JOIN pg_namespace n ON n.oid = relnamespace WHERE nspname <> 'foreshard_tables'`;
 
 const watchedLayers = new WeakSet();
-const handlerWatchers = new WeakMap();
+const guardedPools = new WeakSet();
+const requestScopes = new WeakMap();
+// A scope lets a request or a job use the group's tables while isOpen. With watch(promise), it keeps its customer until the promise has settled.
+const scopes = new AsyncLocalStorage();
+
+// The handlers before the middleware belong to the request too.
+subscribe('http.server.request.start', ({ response }) => {
+  const scope = { isOpen: true };
+  scopes.enterWith(scope);
+  response.on('close', () => setImmediate(() => { scope.isOpen = false; }));
+});
 
 // The customer is in another partition or is moving, so this database may lack its rows.
 class CustomerAway extends Error {
@@ -30,10 +55,22 @@ class CustomerAway extends Error {
   }
 }
 
+// A statement would miss the rows of customers in other partitions, and succeed.
+class NoCustomer extends Error {
+  name = 'NoCustomer';
+
+  constructor(table) {
+    super(`this code works for no customer, so its statement on ${table} would miss the rows of customers in other partitions. `
+      + "Use req.db for work that outlasts its request, and the middleware's hold(customer, work) for a job. "
+      + 'Use its localCustomers(work) if the work is meant for whichever customers are in this database');
+  }
+}
+
 // Names the customer to the proxy in a request's first pass, and holds the customer during the second.
 module.exports = function foreshard(options) {
   checkOptions(options);
   const { pool, sequence, sessionKey = 'userId', lookUps = [], signUp = /(?!)/ } = options;
+  guardPool(pool);
 
   async function route(req, res, next) {
     req.db = pool;
@@ -54,25 +91,93 @@ module.exports = function foreshard(options) {
   }
 
   async function serve(req, res, next, customer) {
-    if (!customer || customer.includes('\0')) return next();
+    const proceed = (scope = requestScope(req, res)) => scopes.run(scope, next);
+    if (!customer || customer.includes('\0')) return proceed();
     const hold = new Hold(options, customer);
+    let scope;
     try {
-      holdDuringRequest(req, res, hold, await hold.share());
+      scope = holdDuringRequest(req, res, hold, await hold.share());
     } catch (error) {
       if (error instanceof CustomerAway) return answer(req, res, 421);
-      return error.code === IMPOSSIBLE_CUSTOMER ? next() : next(error);
+      if (error.code === IMPOSSIBLE_CUSTOMER) return proceed();
+      throw error;
     }
     req.customer = customer;
     req.db = heldPool(pool, hold);
     // The client has hung up meanwhile. A handler would wait for ever for the event that says so.
-    return req.socket.destroyed ? res.end() : next();
+    return req.socket.destroyed ? res.end() : proceed(scope);
   }
 
-  const middleware = (req, res, next) => { route(req, res, next).catch(next); };
+  const middleware = (req, res, next) => { inScope(() => route(req, res, next)).catch(next); };
   middleware.hold = (customer, work) => holdDuringWork(options, customer, work);
+  middleware.localCustomers = (work) => inScope(() => work(pool));
   return middleware;
 };
-module.exports.CustomerAway = CustomerAway;
+Object.assign(module.exports, { CustomerAway, NoCustomer });
+
+// Runs the work in a scope that ends when its promise has settled.
+async function inScope(work, watch) {
+  const scope = { isOpen: true, watch };
+  try {
+    return await scopes.run(scope, work);
+  } finally {
+    scope.isOpen = false;
+  }
+}
+
+// Refuses a statement on the group's tables outside a scope. A connection that is borrowed inside one prolongs it, so no transaction is cut in half.
+function guardPool(pool) {
+  if (guardedPools.has(pool)) return;
+  guardedPools.add(pool);
+  const connect = pool.connect.bind(pool);
+  const catalog = { tables: new Set(), expires: 0 };
+  const refusedTables = new WeakMap();
+
+  async function lend(scope) {
+    const returned = Promise.withResolvers();
+    scope?.watch?.(returned.promise);
+    let client;
+    try {
+      client = await connect();
+      after(client, 'release', returned.resolve);
+      if (!refusedTables.has(client)) guardClient(client, refusedTables);
+      refusedTables.set(client, null);
+      if (!scope) refusedTables.set(client, await groupTables(client, catalog));
+      return client;
+    } catch (error) {
+      client?.release(error);
+      returned.resolve();
+      throw error;
+    }
+  }
+  pool.connect = withCallback(() => lend(scopes.getStore()?.isOpen ? scopes.getStore() : null));
+}
+
+async function groupTables(client, catalog) {
+  if (performance.now() < catalog.expires) return catalog.tables;
+  // The pool does not listen to a borrowed client, and an error without a listener would end the process.
+  const ignore = () => {};
+  const { rows } = await client.on('error', ignore).query(GROUP_TABLES).finally(() => client.off('error', ignore));
+  return Object.assign(catalog, { tables: new Set(rows.map((row) => row.name)), expires: performance.now() + CATALOG_MILLIS }).tables;
+}
+
+// The driver would run a callback in the scope of whichever request has opened the connection.
+function guardClient(client, refusedTables) {
+  const query = client.query.bind(client);
+  client.query = (statement, ...rest) => {
+    const tables = !scopes.getStore()?.isOpen && refusedTables.get(client);
+    const table = tables && namesOfTables(String(statement?.text ?? statement?.cursor?.text ?? statement)).find((name) => tables.has(name));
+    if (!table) return query(statement, ...rest.map((value) => (typeof value === 'function' ? AsyncResource.bind(value) : value)));
+    const refusal = survivable(new NoCustomer(table));
+    if (statement.submit) throw refusal;
+    return withCallback(() => Promise.reject(refusal))(...rest);
+  };
+}
+
+function namesOfTables(sql) {
+  const lists = sql.toLowerCase().replace(LITERAL_OR_COMMENT, ' ').matchAll(TABLE_LIST);
+  return [...lists].flatMap((list) => list[1].match(NAME)).map((name) => name.replaceAll('"', ''));
+}
 
 // Keeps the customer of a job or a timer from moving until the work's promise has settled, or rejects with CustomerAway.
 async function holdDuringWork(options, customer, work) {
@@ -82,7 +187,7 @@ async function holdDuringWork(options, customer, work) {
   const hold = new Hold(options, String(customer));
   const release = await hold.sharePatiently();
   try {
-    return await work(heldPool(options.pool, hold));
+    return await inScope(() => work(heldPool(options.pool, hold)), (promise) => hold.share().then((done) => promise.then(done)));
   } finally {
     await release();
     await hold.confirm();
@@ -161,29 +266,43 @@ class Hold {
   }
 
   async select(call, ...values) {
-    return (await this.pool.query(`SELECT foreshard_tables.${call} AS result`, values)).rows[0].result;
+    return (await inScope(() => this.pool.query(`SELECT foreshard_tables.${call} AS result`, values))).rows[0].result;
   }
 }
 
-// A request lasts until it has answered and its handlers have returned. An event stream has no end to wait for.
-function holdDuringRequest(req, res, hold, release) {
+// A request lasts until it has answered and its handlers have returned.
+function requestScope(req, res, release = () => {}) {
   let running = 0;
   let isAnswered = false;
-  const check = () => isAnswered && running === 0 && release();
+  const scope = { isOpen: true, watch };
+  // The work's next step can borrow a connection in the same turn.
+  function watch(promise) {
+    running += 1;
+    return promise.finally(() => { setImmediate(() => { running -= 1; check(); }); });
+  }
+  function check() {
+    if (!isAnswered || running > 0) return;
+    scope.isOpen = false;
+    release();
+  }
   // A handler can answer before it has returned its promise.
   const answered = () => setImmediate(() => { isAnswered = true; check(); });
-  watchHandlers(req, (promise) => {
-    running += 1;
-    return promise.finally(() => { running -= 1; check(); });
-  });
+  watchHandlers(req, scope);
+  for (const emitter of [req, res]) emitter.emit = scopes.run(scope, AsyncResource.bind, emitter.emit);
   after(res, 'end', answered);
   // After a hang-up, a handler with callbacks may still be at work, or may never answer.
   res.on('close', () => (res.writableEnded || res.headersSent ? answered() : setTimeout(answered, HANG_UP_MILLIS).unref()));
+  return scope;
+}
+
+// An event stream has no end to wait for.
+function holdDuringRequest(req, res, hold, release) {
   after(res, 'writeHead', (...head) => {
     if (!/text\/event-stream/i.test(JSON.stringify([res.getHeader('Content-Type'), head]))) return;
     release();
     closeAfterAMove(res, hold);
   });
+  return requestScope(req, res, release);
 }
 
 function after(object, method, listener) {
@@ -196,10 +315,10 @@ function after(object, method, listener) {
 }
 
 // Express has no event for the end of a handler. But an async one returns a promise, and the router and req.route lead to the handlers.
-function watchHandlers(req, watcher) {
+function watchHandlers(req, scope) {
   let current;
   const set = (route) => { current = route; route?.stack?.forEach(watchLayer); };
-  handlerWatchers.set(req, watcher);
+  requestScopes.set(req, scope);
   (req.app._router ?? req.app.router).stack.forEach(watchLayer);
   set(req.route);
   Object.defineProperty(req, 'route', { configurable: true, enumerable: true, get: () => current, set });
@@ -211,9 +330,10 @@ function watchLayer(layer) {
   layer.handle.stack?.forEach?.(watchLayer);
   layer.handle = new Proxy(layer.handle, {
     apply(handler, self, values) {
-      const result = Reflect.apply(handler, self, values);
-      const watcher = handlerWatchers.get(values[0]) ?? handlerWatchers.get(values[1]); // A handler of errors gets the error first.
-      return watcher && result instanceof Promise ? watcher(result) : result;
+      const scope = requestScopes.get(values[0]) ?? requestScopes.get(values[1]); // A handler of errors gets the error first.
+      if (!scope) return Reflect.apply(handler, self, values);
+      const result = scopes.run(scope, Reflect.apply, handler, self, values);
+      return result instanceof Promise ? scope.watch(result) : result;
     },
   });
 }
@@ -232,7 +352,7 @@ async function closeAfterAMove(res, hold) {
 function heldPool(pool, hold) {
   async function withShare(work) {
     const release = await hold.sharePatiently();
-    return work(release).catch((error) => { release(); throw error; });
+    return inScope(() => work(release)).catch((error) => { release(); throw error; });
   }
   const query = (...values) => withShare(async (release) => pool.query(...values).finally(() => { release(); }));
   const connect = () => withShare(async (release) => {
@@ -254,14 +374,14 @@ function withCallback(promising) {
   };
 }
 
-// Node ends a process at a rejection that nobody handles. A move must not cause that, so these alone become warnings.
+// Node ends a process at a rejection that nobody handles. A move or a hang-up must not cause that, so these alone become warnings.
 function survivable(error) {
   if (!process.listeners('unhandledRejection').includes(onUnhandledRejection)) process.on('unhandledRejection', onUnhandledRejection);
   return error;
 }
 
 function onUnhandledRejection(reason) {
-  if (reason instanceof CustomerAway) warn('refused work outside a request', reason);
+  if (reason instanceof CustomerAway || reason instanceof NoCustomer) warn('refused work outside a request', reason);
   else if (process.listenerCount('unhandledRejection') === 1) throw reason;
 }
 

@@ -12,16 +12,20 @@ import json
 import logging
 import re
 import tempfile
+import threading
 import time
+import traceback
 import uuid
-from typing import Any, Callable, Iterable, Iterator
+from concurrent.futures import ThreadPoolExecutor
+from typing import Any, Awaitable, Callable, Iterable, Iterator
 from urllib.parse import quote, unquote
 
 from asgiref.sync import sync_to_async
-from django.apps import apps
+from django.apps import AppConfig, apps
 from django.conf import settings
-from django.core.exceptions import ImproperlyConfigured, PermissionDenied, SuspiciousOperation
+from django.core.exceptions import ImproperlyConfigured, PermissionDenied, RequestAborted, SuspiciousOperation
 from django.core.handlers.asgi import ASGIHandler
+from django.core.signals import request_finished, request_started
 from django.db import DEFAULT_DB_ALIAS, Error, close_old_connections, connection, connections, transaction
 from django.db.backends.signals import connection_created
 from django.db.models import Model
@@ -41,17 +45,75 @@ MOVING = ("FS002", "40001")
 IMPOSSIBLE_CUSTOMER = "22P02"
 NOT_INSTALLED = ("3F000", "42883")
 OPTIONS = ("group", "model", "session_key", "customer", "sign_up", "look_ups", "hold_seconds")
+CATALOG_SECONDS = 60
+NAME = r'''(?:"[^"]*"|[\w.])+'''
+LITERAL_OR_COMMENT = re.compile(r"'[^']*'|--.*|/\*[\s\S]*?\*/")
+TABLE_LIST = re.compile(rf"\b(?:from|join|update|into|using)\s[\s(]*(?:only\s+)?(?=({NAME}(?:(?:\s+{NAME}){{0,2}}\s*,\s*{NAME})*))")
+# Migrations, start-up checks and Django's own commands are meant for one database.
+DJANGO_TOOL = re.compile(r"django\.(db\.migrations|core\.checks|.*\.management\.commands)\.")
+# Lists the fenced tables and their views. A test database from a dump of the schema has the triggers too, but its table of groups is empty.
+GROUP_TABLES = """
+WITH RECURSIVE grouped (id) AS (
+    SELECT tgrelid FROM pg_trigger WHERE tgname = 'zz_foreshard_row' AND pg_relation_size(to_regclass('foreshard_tables.table_group')) > 0
+    UNION SELECT ev_class FROM grouped JOIN pg_depend ON refobjid = id AND classid = 'pg_rewrite'::regclass JOIN pg_rewrite r ON r.oid = objid
+)
+SELECT lower(unnest(ARRAY[relname::text, nspname || '.' || relname])) AS name
+FROM grouped JOIN pg_class c ON c.oid = id JOIN pg_namespace n ON n.oid = relnamespace WHERE nspname <> 'foreshard_tables'
+"""
+
+Send = Callable[[dict[str, object]], Awaitable[None]]
 
 logger = logging.getLogger("foreshard")
 new_customer: contextvars.ContextVar[str | None] = contextvars.ContextVar("foreshard_new_customer", default=None)
 deferred_signals: contextvars.ContextVar[list[Callable[[], object]]] = contextvars.ContextVar("foreshard_deferred_signals")
 asgi_holds: contextvars.ContextVar[list[Hold]] = contextvars.ContextVar("foreshard_asgi_holds")
+scopes: contextvars.ContextVar[tuple[Scope, ...]] = contextvars.ContextVar("foreshard_scopes", default=())
+request_scope: contextvars.ContextVar[Scope] = contextvars.ContextVar("foreshard_request_scope")
+catalogs: dict[tuple[str, str], tuple[float, set[str]]] = {}
 
 
 class CustomerAway(Exception):
     """The customer is in another partition or is moving, so this database may lack its rows."""
 
     home: str | None = None
+
+
+class NoCustomer(Exception):
+    """A statement would miss the rows of customers in other partitions, and succeed."""
+
+
+class Scope:
+    """Lets a request or a job use the group's tables, and so the threads that it starts. It ends for all of them at once."""
+
+    def __init__(self) -> None:
+        self.is_open = True
+        scopes.set((*(scope for scope in scopes.get() if scope.is_open), self))
+
+    def close(self) -> None:
+        self.is_open = False
+
+
+class App(AppConfig):
+    """Refuses work without a customer. A worker loads no middleware, but it loads the installed apps."""
+
+    name = "foreshard"
+    path = __file__  # Django would otherwise search this file's folder for templates and commands.
+
+    def __init__(self, *arguments: object) -> None:
+        super().__init__(*arguments)
+        # Other apps connect their receivers later, and those of request_finished are not held.
+        request_started.connect(open_request_scope)
+        request_finished.connect(close_request_scope)
+        connection_created.connect(watch_statements)
+        pass_scopes_to_threads()
+        wrap_asgi_handler()
+
+
+@contextlib.contextmanager
+def local_customers() -> Iterator[None]:
+    """Declares that the block is meant for whichever customers are in this region's database."""
+    with contextlib.closing(Scope()):
+        yield
 
 
 @contextlib.contextmanager
@@ -74,11 +136,12 @@ class Middleware:
     def __init__(self, get_response: Callable[[HttpRequest], HttpResponse]) -> None:
         self.get_response = get_response
         self.options = checked_options()
+        if not apps.is_installed(App.name):
+            raise ImproperlyConfigured('Add "foreshard.App" to INSTALLED_APPS, so that a job without its customer fails instead of finding no rows.')
         self.model = apps.get_model(self.options.get("model", settings.AUTH_USER_MODEL))
         function = self.options.get("customer", lambda request: None)
         self.find_customer: Callable[[HttpRequest], object] = import_string(function) if isinstance(function, str) else function
         pre_save.connect(give_drawn_id, sender=self.model)
-        wrap_asgi_handler()
         wrap_connection_created()
 
     def __call__(self, request: HttpRequest) -> HttpResponse:
@@ -166,6 +229,9 @@ class Hold:
         self.customer = customer
         self.id: object = None
         self.expires = 0.0
+        self.scope: Scope | None = None
+        self.events: HttpResponse | None = None
+        self.next_check = 0.0
 
     def take(self) -> None:
         self.expires = time.monotonic() + self.seconds
@@ -179,6 +245,7 @@ class Hold:
             if sql_state(error) in NOT_INSTALLED:
                 raise ImproperlyConfigured(f"The fence is missing or older than this middleware: run foreshard tables install {self.group}") from error
             raise
+        self.scope = Scope()
 
     def take_patiently(self) -> None:
         """No proxy repeats a job or a thread, so it waits here to see whether the move happens. A refusal must not end the caller's transaction."""
@@ -209,7 +276,10 @@ class Hold:
         is_wsgi = "wsgi.input" in request.META
         if response.streaming and response.get("Content-Type", "").startswith("text/event-stream"):
             self.release()
-            if is_wsgi and not getattr(response, "is_async", False):
+            self.next_check = time.monotonic() + HOME_CHECK_SECONDS
+            if not is_wsgi:
+                self.events = response
+            elif not getattr(response, "is_async", False):
                 response.streaming_content = self.while_at_home(response.streaming_content)
         elif getattr(response.close, "__func__", None) is not HttpResponse.close:
             response.close = in_order(response.close, self.release, close_old_connections)
@@ -223,16 +293,24 @@ class Hold:
 
     def while_at_home(self, events: Iterable[bytes]) -> Iterator[bytes]:
         """Ends an event stream whose customer has left, so that the client connects again and reaches the new home."""
-        checked = time.monotonic()
         for event in events:
-            if time.monotonic() - checked >= HOME_CHECK_SECONDS:
-                if not self.is_at_home():
-                    return
-                checked = time.monotonic()
+            if time.monotonic() >= self.next_check and self.has_left():
+                return
             yield event
+
+    def has_left(self) -> bool:
+        """A stream that has closed its connection must not get one for the rest of its life."""
+        was_closed = connection.connection is None
+        is_at_home = self.is_at_home()
+        if was_closed:
+            connection.close()
+        self.next_check = time.monotonic() + HOME_CHECK_SECONDS
+        return not is_at_home
 
     def release(self) -> None:
         """The work is done, so a failure is only logged. The hold then expires."""
+        if self.scope:
+            self.scope.close()
         hold_id, self.id = self.id, None
         if hold_id is None:
             return
@@ -253,6 +331,77 @@ def checked_options() -> dict[str, Any]:
     if options.get("model", settings.AUTH_USER_MODEL).lower() != settings.AUTH_USER_MODEL.lower() and "session_key" not in options:
         raise ImproperlyConfigured('FORESHARD needs "session_key", since a user\'s id is not that of its "model". Name the entry of the session, or None.')
     return options
+
+
+def open_request_scope(**named: object) -> None:
+    """Under ASGI, the handler's wrapper does this, because a receiver may run in a copy of the request's context."""
+    if "scope" not in named:
+        close_request_scope()
+        request_scope.set(Scope())
+
+
+def close_request_scope(**_: object) -> None:
+    if scope := request_scope.get(None):
+        scope.close()
+
+
+@functools.lru_cache(maxsize=None)
+def pass_scopes_to_threads() -> None:
+    start, submit = threading.Thread.start, ThreadPoolExecutor.submit
+
+    def start_in_scopes(self: threading.Thread) -> None:
+        setattr(self, "run", in_present_scopes(self.run))
+        start(self)
+
+    def submit_in_scopes(self: ThreadPoolExecutor, work: Callable[..., object], /, *arguments: object, **named: object) -> object:
+        return submit(self, in_present_scopes(functools.partial(work, *arguments, **named)))
+
+    setattr(threading.Thread, "start", start_in_scopes)
+    setattr(ThreadPoolExecutor, "submit", submit_in_scopes)
+
+
+def in_present_scopes(work: Callable[[], object]) -> Callable[[], object]:
+    present = scopes.get()
+
+    def run() -> object:
+        scopes.set(present)
+        return work()
+
+    return run
+
+
+def watch_statements(connection: Any, **_: object) -> None:
+    """Django's own execute_wrapper() removes the last entry, so this one goes first."""
+    if connection.vendor == "postgresql" and refuse_without_scope not in connection.execute_wrappers:
+        connection.execute_wrappers.insert(0, refuse_without_scope)
+
+
+def refuse_without_scope(execute: Callable[..., object], sql: Any, parameters: object, many: bool, context: dict[str, Any]) -> object:
+    if not any(scope.is_open for scope in scopes.get()):
+        table = group_table_in(sql, context["connection"])
+        if table and not any(DJANGO_TOOL.match(str(frame.f_globals.get("__name__"))) for frame, _ in traceback.walk_stack(None)):
+            raise NoCustomer(
+                f"this thread works for no customer, so its statement on {table} would miss the rows of customers in other partitions. "
+                "Put the work into foreshard.hold(customer), or into foreshard.local_customers() if it is meant for whichever customers are in this database"
+            )
+    return execute(sql, parameters, many, context)
+
+
+def group_table_in(sql: Any, database: Any) -> str | None:
+    """Reads the catalog only for a statement with tables, since others may have to be the first of a transaction, or end a failed one."""
+    text = sql.as_string(database.connection) if hasattr(sql, "as_string") else sql.decode(errors="replace") if isinstance(sql, bytes) else str(sql)
+    lists = " ".join(TABLE_LIST.findall(LITERAL_OR_COMMENT.sub(" ", text.lower())))
+    names = (name.replace('"', "") for name in re.findall(NAME, lists))
+    return next((name for name in names if name in group_tables(database)), None)
+
+
+def group_tables(database: Any) -> set[str]:
+    key = (database.alias, database.settings_dict["NAME"])
+    if key not in catalogs or time.monotonic() >= catalogs[key][0]:
+        with database.wrap_database_errors, database.connection.cursor() as cursor:
+            cursor.execute(GROUP_TABLES)
+            catalogs[key] = (time.monotonic() + CATALOG_SECONDS, {row[0] for row in cursor.fetchall()})
+    return catalogs[key][1]
 
 
 @functools.lru_cache(maxsize=None)
@@ -310,24 +459,39 @@ def wrap_asgi_handler() -> None:
     handle = getattr(ASGIHandler, name)
 
     @functools.wraps(handle)
-    async def handle_and_release(self: ASGIHandler, scope: object, receive: object, send: object) -> None:
+    async def handle_and_release(self: ASGIHandler, scope: object, receive: object, send: Send) -> None:
         holds: list[Hold] = []
         context = contextvars.copy_context()  # A cancelled call leaves its own executor in the present context.
         token = asgi_holds.set(holds)
+        own_scope = Scope()
+        request_scope.set(own_scope)
         try:
-            await handle(self, scope, receive, send)
+            with contextlib.suppress(RequestAborted):
+                await handle(self, scope, receive, functools.partial(send_while_at_home, holds, send))
         finally:
             asgi_holds.reset(token)
             # This runs in the request's thread, and so after a view that is still working there.
-            await asyncio.shield(context.run(asyncio.create_task, sync_to_async(release_remaining)(holds)))
+            await asyncio.shield(context.run(asyncio.create_task, sync_to_async(release_remaining)(holds, own_scope)))
 
     setattr(ASGIHandler, name, handle_and_release)
 
 
-def release_remaining(holds: list[Hold]) -> None:
+async def send_while_at_home(holds: list[Hold], send: Send, message: dict[str, object]) -> None:
+    """Ends an event stream as Hold.while_at_home does. Django may iterate in the event loop, where nothing can query."""
     for held in holds:
-        if held.id is not None:
-            held.release()
+        if held.events and message.get("more_body") and time.monotonic() >= held.next_check and await sync_to_async(held.has_left)():
+            await send({"type": "http.response.body"})
+            await sync_to_async(held.events.close)()
+            raise RequestAborted()
+    await send(message)
+
+
+def release_remaining(holds: list[Hold], scope: Scope) -> None:
+    scope.close()
+    for held in holds:
+        was_held = held.id is not None
+        held.release()
+        if was_held or held.events:
             close_old_connections()
 
 

@@ -1,6 +1,8 @@
 # frozen_string_literal: true
 
 require "active_support/lazy_load_hooks"
+require "active_support/notifications"
+require "concurrent"
 require "erb"
 require "rack/body_proxy"
 
@@ -16,6 +18,9 @@ module Foreshard
     end
   end
 
+  # A statement would miss the rows of customers in other partitions, and succeed.
+  class NoCustomer < StandardError; end
+
   class << self
     # These are the middleware's. Rails creates it in every process, also in a worker.
     attr_accessor :options
@@ -27,6 +32,11 @@ module Foreshard
     raise "Foreshard.hold needs Foreshard::Middleware among the application's middlewares" unless options
 
     Hold.new(options, customer.to_s).during(&block)
+  end
+
+  # Declares that the block is meant for whichever customers are in this region's database.
+  def self.local_customers(&block)
+    Scope.new.during(&block)
   end
 
   # Names the customer for the jobs that the block queues.
@@ -45,6 +55,113 @@ module Foreshard
 
   def self.error_field(error, field = PG::PG_DIAG_SQLSTATE)
     error.cause.try(:result)&.error_field(field)
+  end
+
+  # Lets a request or a job use the group's tables, and so the threads that it starts. It ends for all of them at once.
+  class Scope
+    def self.present = Thread.current.thread_variable_get(:foreshard_scopes).to_a.select(&:open?)
+
+    def initialize
+      @open = true
+      Thread.current.thread_variable_set(:foreshard_scopes, [*Scope.present, self])
+    end
+
+    def during
+      yield
+    ensure
+      close
+    end
+
+    def open? = @open
+    def close = @open = false
+  end
+
+  # Passes the scopes to a new thread.
+  module ScopedThread
+    ruby2_keywords def initialize(*)
+      thread_variable_set(:foreshard_scopes, Scope.present)
+      super
+    end
+
+    Thread.prepend(self)
+  end
+
+  # Passes the scopes to a task of a pool, such as a future or load_async.
+  module ScopedPool
+    def post(*arguments, &task)
+      scopes = Scope.present
+      super(*arguments) do |*given|
+        Thread.current.thread_variable_set(:foreshard_scopes, scopes)
+        task.call(*given)
+      end
+    end
+
+    Concurrent::ThreadPoolExecutor.prepend(self)
+  end
+
+  # Gives each request a scope, also one without a customer. It lasts through a streamed body and the server's callbacks.
+  module ScopedRequest
+    def call(env)
+      return super if env["foreshard.scope"]&.open?
+
+      scope = env["foreshard.scope"] = Scope.new
+      status, headers, body = super
+      callbacks = env["rack.after_reply"]&.push(scope.method(:close))
+      [status, headers, callbacks ? body : Rack::BodyProxy.new(body) { scope.close }]
+    ensure
+      scope&.close if status.to_i < 200
+    end
+  end
+
+  # Refuses a statement on the group's tables outside a scope, before it is sent.
+  module Guard
+    CATALOG_SECONDS = 60
+    NAME = /(?:"[^"]*"|[[:word:].])+/
+    LITERAL_OR_COMMENT = %r{'[^']*'|--.*|/\*[\s\S]*?\*/}
+    TABLE_LIST = /\b(?:from|join|update|into|using)\s[\s(]*(?:only\s+)?(?=(#{NAME}(?:(?:\s+#{NAME}){0,2}\s*,\s*#{NAME})*))/
+    # Migrations, the db tasks and the console are meant for one database. A live action only learns at its next write that its request has ended.
+    RAILS_TOOL = %r{/(active_record/(migration|fixtures|tasks/)|rails/commands/console/|action_controller/metal/live)}
+    # Lists the fenced tables and their views. A test database from a dump of the schema has the triggers too, but its table of groups is empty.
+    GROUP_TABLES = <<~SQL
+      WITH RECURSIVE grouped (id) AS (
+          SELECT tgrelid FROM pg_trigger WHERE tgname = 'zz_foreshard_row' AND pg_relation_size(to_regclass('foreshard_tables.table_group')) > 0
+          UNION SELECT ev_class FROM grouped JOIN pg_depend ON refobjid = id AND classid = 'pg_rewrite'::regclass JOIN pg_rewrite r ON r.oid = objid
+      )
+      SELECT lower(unnest(ARRAY[relname::text, nspname || '.' || relname])) AS name
+      FROM grouped JOIN pg_class c ON c.oid = id JOIN pg_namespace n ON n.oid = relnamespace WHERE nspname <> 'foreshard_tables'
+    SQL
+    CATALOGS = Concurrent::Map.new
+
+    def self.start(_event, _id, payload)
+      return if Foreshard.options.nil? || Scope.present.any? || payload[:name] == "SCHEMA"
+
+      table = group_table_in(payload[:sql], payload[:connection])
+      return if table.nil? || caller.any?(RAILS_TOOL)
+
+      raise NoCustomer, "this thread works for no customer, so its statement on #{table} would miss the rows of customers in other partitions. " \
+                        "Put the work into Foreshard.hold(customer), or queue the job there. " \
+                        "Use Foreshard.local_customers if it is meant for whichever customers are in this database"
+    end
+
+    def self.finish(*) = nil
+
+    # Reads the catalog only for a statement with tables, since others may have to be the first of a transaction, or end a failed one.
+    def self.group_table_in(sql, connection)
+      return unless connection&.adapter_name&.start_with?("Post")
+
+      lists = sql.scrub.downcase.gsub(LITERAL_OR_COMMENT, " ").scan(TABLE_LIST).join(" ")
+      lists.scan(NAME).map { |name| name.delete('"') }.find { |name| group_tables(connection).include?(name) }
+    end
+
+    def self.group_tables(connection)
+      now = Process.clock_gettime(Process::CLOCK_MONOTONIC)
+      expires, tables = CATALOGS[connection.pool]
+      return tables if expires && now < expires
+
+      connection.execute(GROUP_TABLES, "SCHEMA").values.flatten.tap { |read| CATALOGS[connection.pool] = [now + CATALOG_SECONDS, read] }
+    end
+
+    ActiveSupport::Notifications.subscribe("sql.active_record", self)
   end
 
   # Gives the row of a new customer the id under which it has signed up. Any other, such as an invited user, may exist in another region already.
@@ -84,6 +201,11 @@ module Foreshard
       end
     end
 
+    # A refusal while the arguments are loaded must not pass for a missing record.
+    def rescue_with_handler(error)
+      super unless error.cause.is_a?(NoCustomer)
+    end
+
     ActiveSupport.on_load(:active_job) { prepend Job }
   end
 
@@ -116,7 +238,7 @@ module Foreshard
     def during(&block)
       take_patiently
       begin
-        Foreshard.working_for(@customer, &block)
+        Scope.new.during { Foreshard.working_for(@customer, &block) }
       ensure
         release
         confirm
@@ -260,6 +382,8 @@ module Foreshard
 
   # Names the customer to the proxy in a request's first pass, and holds the customer during the second.
   class Middleware
+    prepend ScopedRequest
+
     MAX_BODY_BYTES = 1 << 32
     BLOCK_BYTES = 1 << 16
     IMPOSSIBLE_CUSTOMER = "22P02"
@@ -270,6 +394,8 @@ module Foreshard
       @app = app
       @options = Foreshard.options = DEFAULTS.merge(checked(options))
       @look_ups = LookUps.new(@options[:look_ups])
+      # The middlewares before this one, and the error pages, belong to the request too.
+      Rails::Application.prepend(ScopedRequest) if defined?(Rails::Application)
     end
 
     def call(env)

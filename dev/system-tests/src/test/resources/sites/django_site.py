@@ -20,7 +20,7 @@ settings.configure(
     SECRET_KEY="test",
     ALLOWED_HOSTS=["*"],
     ROOT_URLCONF=__name__,
-    INSTALLED_APPS=["django.contrib.sessions"],
+    INSTALLED_APPS=["django.contrib.sessions"] + ([] if os.getenv("PLAIN") else ["foreshard.App"]),
     SESSION_ENGINE="django.contrib.sessions.backends.signed_cookies",
     MIDDLEWARE=["django.contrib.sessions.middleware.SessionMiddleware"] + ([] if os.getenv("PLAIN") else ["foreshard.Middleware"]),
     DATABASES={"default": {"ENGINE": "django.db.backends.postgresql", "NAME": os.environ["PGDATABASE"], "ATOMIC_REQUESTS": "ATOMIC_REQUESTS" in os.environ}},

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Future;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -136,6 +137,80 @@ class MiddlewareIT extends MiddlewareFixture {
             moveForGood();
             Files.delete(gate);
             assertEquals("1;", events.get().body());
+        }
+    }
+
+    /** Django 3 iterates in the event loop, where its ORM needs the variable. */
+    @Test
+    void anEventStreamUnderAsgiEndsAfterAMoveToo() throws Exception {
+        regions.run(TwoRegions.A, "INSERT INTO users (id) VALUES (7)");
+        try (ChildProcess process =
+                startWith(Framework.DJANGO, Map.of("ASGI", "1", "DJANGO_ALLOW_ASYNC_UNSAFE", "1"))) {
+            Path gate = awaitTheGate();
+            moveForGood();
+            Files.delete(gate);
+            Await.atMost(TIMEOUT).until("the end of the stream", () -> !process.isAlive());
+            assertEquals("event 1;\nend\n", Files.readString(process.log()));
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void workWithoutACustomerIsRefusedTheTablesOfTheGroup(Framework framework) throws Exception {
+        regions.run(TwoRegions.A, "CREATE TABLE plans (users int); CREATE VIEW names AS SELECT email FROM users");
+        String expected = """
+                refused: UPDATE ONLY "public"."users" SET visits = 1
+                refused: SELECT 1 FROM plans AS p, Users u
+                refused: SELECT 1 FROM plans WHERE EXISTS (SELECT FROM (plans p JOIN names ON true))
+                done: SELECT 'from users', users FROM plans /* join users */
+                """;
+        String statements = expected.replaceAll("(?m)^\\w+: ", "").strip();
+        try (ChildProcess process = startWith(framework, Map.of("STATEMENTS", statements))) {
+            awaitStart(process);
+            assertEquals(expected + "refused: a job\ndone: local customers\ndone: a migration\n", outcomes(process));
+        }
+    }
+
+    /** A dump of the schema, such as structure.sql, has the triggers and no group. */
+    @Test
+    void aTestDatabaseRefusesNothing() throws Exception {
+        var _ = regions.asSuperuser(TwoRegions.A, "TRUNCATE foreshard_tables.table_group CASCADE");
+        try (ChildProcess process = startWith(Framework.RAILS, Map.of("STATEMENTS", "SELECT FROM users"))) {
+            awaitStart(process);
+            assertEquals(0, linesWith(process, "refused: "));
+            assertEquals(1, linesWith(process, "done: SELECT FROM users"));
+        }
+    }
+
+    private static String outcomes(ChildProcess process) throws IOException {
+        return Files.readAllLines(process.log()).stream()
+                .filter(line -> line.matches("(done|refused): .*"))
+                .collect(Collectors.joining("\n", "", "\n"));
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aThreadSharesItsRequestsCustomerOnlyWhileTheRequestLasts(Framework framework) throws Exception {
+        regions.run(TwoRegions.A, "INSERT INTO users (id) VALUES (7)");
+        try (ChildProcess process = startWith(framework, "{}")) {
+            awaitStart(process);
+            assertEquals("2", post("/threads", FOUND, "true", CUSTOMER, "7").body());
+            assertEquals("2", post("/threads", NAMED, "false").body(), "a request needs no customer");
+            Path gate = sendToTheGate("thread");
+            awaitNoHolds();
+            moveForGood();
+            Files.delete(gate);
+            Await.atMost(TIMEOUT).until("the refusal", () -> linesWith(process, "works for no customer") > 0);
+            assertEquals(200, post("/", NAMED, "false").statusCode());
+        }
+    }
+
+    /** A worker would otherwise never load the file. */
+    @Test
+    void djangosMiddlewareNeedsItsApp() throws Exception {
+        try (ChildProcess process = startWith(Framework.DJANGO, Map.of("APP", " "))) {
+            Await.atMost(TIMEOUT).until("the end of the shop", () -> !process.isAlive());
+            assertTrue(linesWith(process, "Add \"foreshard.App\" to INSTALLED_APPS") > 0);
         }
     }
 
@@ -351,7 +426,11 @@ class MiddlewareIT extends MiddlewareFixture {
     }
 
     private ChildProcess startWith(Framework framework, String options) throws Exception {
-        return start(framework, regions.server(TwoRegions.A).port(), "foreshard", Map.of("OPTIONS", options));
+        return startWith(framework, Map.of("OPTIONS", options));
+    }
+
+    private ChildProcess startWith(Framework framework, Map<String, String> environment) throws Exception {
+        return start(framework, regions.server(TwoRegions.A).port(), "foreshard", environment);
     }
 
     private User signUp() throws Exception {

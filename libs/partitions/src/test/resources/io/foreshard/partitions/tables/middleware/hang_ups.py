@@ -19,7 +19,7 @@ PAUSE_SECONDS = 0.1
 settings.configure(
     SECRET_KEY="test",
     ROOT_URLCONF=__name__,
-    INSTALLED_APPS=["django.contrib.sessions"],
+    INSTALLED_APPS=["django.contrib.sessions", "foreshard.App"],
     MIDDLEWARE=["__main__.outer_middleware", "foreshard.Middleware"],
     DATABASES={"default": {"ENGINE": "django.db.backends.postgresql", "HOST": "127.0.0.1", "PORT": sys.argv[1], "NAME": "foreshard", "USER": "app"}},
     FORESHARD={"group": "g", "model": "sessions.Session", "session_key": None, "customer": lambda request: request.scope["visit"].customer},

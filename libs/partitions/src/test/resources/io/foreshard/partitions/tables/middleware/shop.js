@@ -20,7 +20,23 @@ async function visitBehindTheGate(db) {
   await db.query('UPDATE users SET visits = visits + 1');
 }
 
-express()
+const count = (done) => pool.query('SELECT count(*) FROM users', (error, result) => done(Number(result?.rows[0].count)));
+
+function report(name, job) {
+  return job.then(() => console.log(`done: ${name}`), (error) => console.log(`${error.name === 'NoCustomer' ? 'refused' : error}: ${name}`));
+}
+
+async function workWithoutACustomer(statements) {
+  for (const statement of statements) await report(statement, pool.query(statement));
+  const client = await pool.connect();
+  await report('a job', client.query('SELECT count(*) FROM users').finally(() => client.release()));
+  await report('local customers', middleware.localCustomers(() => pool.query('SELECT count(*) FROM users')));
+  await report('a migration', pool.query('ALTER TABLE users ALTER visits SET DEFAULT 0'));
+}
+
+const app = express()
+  // The driver calls back from a connection that is older than this request, which has not reached the middleware yet.
+  .use('/threads', (req, res, next) => count(() => count((users) => { res.locals.users = users; next(); })))
   .use(express.urlencoded({ extended: false }))
   .use((req, res, next) => {
     req.session = { userId: req.get('Cookie')?.split('=')[1] };
@@ -35,6 +51,11 @@ express()
     () => res.send('done'),
     (error) => (error instanceof foreshard.CustomerAway ? res.send(`away ${error.home ?? ''}`) : next(error)),
   ))
+  .post('/threads', (req, res) => setTimeout(() => count((users) => res.send(String(res.locals.users + users)))))
+  .post('/gated/thread', (req, res) => {
+    res.end();
+    visitBehindTheGate(pool);
+  })
   .post('/gated/detached', (req, res) => {
     res.end();
     visitBehindTheGate(req.db);
@@ -53,5 +74,6 @@ express()
       await req.db.query('UPDATE users SET visits = visits + 1 WHERE id = $1', [req.session.userId]);
     }
     res.sendStatus(req.path.endsWith('failed') ? 500 : 200);
-  })
-  .listen(process.argv[2], '127.0.0.1');
+  });
+
+Promise.resolve(process.env.STATEMENTS && workWithoutACustomer(process.env.STATEMENTS.split('\n'))).then(() => app.listen(process.argv[2], '127.0.0.1'));

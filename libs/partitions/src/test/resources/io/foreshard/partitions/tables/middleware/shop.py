@@ -1,19 +1,23 @@
 """The application of MiddlewareIT in Django. Its arguments are its own port, that of PostgreSQL, and the database."""
 
+import asyncio
 import contextlib
 import json
 import logging
 import os
 import sys
+import threading
 import time
-from typing import Iterator
+from concurrent.futures import ThreadPoolExecutor
+from typing import Callable, Iterator
 from wsgiref.simple_server import make_server
 
 import django
 import foreshard
 from django.conf import settings
+from django.core.asgi import get_asgi_application
 from django.core.wsgi import get_wsgi_application
-from django.db import connection, models, transaction
+from django.db import connection, migrations, models, transaction
 from django.db.backends.signals import connection_created
 from django.http import HttpRequest, HttpResponse, StreamingHttpResponse
 from django.urls import re_path
@@ -22,7 +26,7 @@ settings.configure(
     SECRET_KEY="test",
     ALLOWED_HOSTS=["*"],
     ROOT_URLCONF=__name__,
-    INSTALLED_APPS=["django.contrib.sessions"],
+    INSTALLED_APPS=["django.contrib.sessions", *os.getenv("APP", "foreshard.App").split()],
     SESSION_ENGINE="django.contrib.sessions.backends.signed_cookies",
     MIDDLEWARE=["django.contrib.sessions.middleware.SessionMiddleware", "foreshard.Middleware"],
     DATABASES={"default": {"ENGINE": "django.db.backends.postgresql", "HOST": "127.0.0.1", "PORT": sys.argv[2], "NAME": sys.argv[3], "USER": "app"}},
@@ -72,6 +76,9 @@ def rare_events() -> Iterator[str]:
 def gated(request: HttpRequest, moment: str) -> HttpResponse:
     if moment == "events":
         return StreamingHttpResponse(rare_events(), content_type="text/event-stream")
+    if moment == "thread":
+        threading.Thread(target=list, args=[visit_behind_the_gate()]).start()
+        return HttpResponse()
     if moment == "afterwards":
         response = HttpResponse()
         response._resource_closers.append(lambda: list(visit_behind_the_gate()))
@@ -89,6 +96,46 @@ def work(request: HttpRequest) -> HttpResponse:
             User.objects.exists()
             return HttpResponse(f"away {away.home or ''}")
     return HttpResponse("done")
+
+
+def count_in_threads(request: HttpRequest) -> HttpResponse:
+    """The pool's thread is older than every request but the first."""
+    counts = [pool.submit(User.objects.count).result()]
+    thread = threading.Thread(target=lambda: counts.append(User.objects.count()))
+    thread.start()
+    thread.join()
+    return HttpResponse(sum(counts))
+
+
+def report(name: str, job: Callable[[], object]) -> None:
+    try:
+        job()
+        print(f"done: {name}", flush=True)
+    except foreshard.NoCustomer:
+        print(f"refused: {name}", flush=True)
+
+
+def work_without_a_customer(statements: list[str]) -> None:
+    """A worker has not loaded the middleware."""
+    for statement in statements:
+        report(statement, lambda: connection.cursor().execute(statement))
+    report("a job", User.objects.count)
+    report("local customers", lambda: foreshard.local_customers()(User.objects.count)())
+    with connection.schema_editor() as editor:
+        report("a migration", lambda: migrations.RunSQL("UPDATE users SET visits = 0").database_forwards("sessions", editor, None, None))
+
+
+async def print_events_under_asgi() -> None:
+    async def send(message: dict[str, bytes]) -> None:
+        if message.get("more_body"):
+            print("event", message["body"].decode())
+        elif "status" not in message:
+            print("end")
+
+    messages: asyncio.Queue[object] = asyncio.Queue()
+    messages.put_nowait({"type": "http.request"})
+    headers = [(b"foreshard-found", b"true"), (b"foreshard-customer", b"7")]
+    await get_asgi_application()({"type": "http", "method": "GET", "path": "/gated/events", "headers": headers}, messages.get, send)
 
 
 def choose_tenant(**_: object) -> None:
@@ -116,7 +163,14 @@ def view(request: HttpRequest) -> HttpResponse:
 
 tenants = ["nobody"]
 queue: list[str] = []
+pool = ThreadPoolExecutor(1)
 if os.getenv("RECEIVER"):
     connection_created.connect(choose_tenant)
-urlpatterns = [re_path("^tenant/(.+)", tenant), re_path("^gated/(.+)", gated), re_path("^work", work), re_path("", view)]
-make_server("127.0.0.1", int(sys.argv[1]), get_wsgi_application()).serve_forever()
+urlpatterns = [re_path("^tenant/(.+)", tenant), re_path("^gated/(.+)", gated), re_path("^work", work), re_path("^threads", count_in_threads)]
+urlpatterns.append(re_path("", view))
+if "STATEMENTS" in os.environ:
+    work_without_a_customer(os.environ["STATEMENTS"].splitlines())
+if "ASGI" in os.environ:
+    asyncio.run(print_events_under_asgi())
+else:
+    make_server("127.0.0.1", int(sys.argv[1]), get_wsgi_application()).serve_forever()

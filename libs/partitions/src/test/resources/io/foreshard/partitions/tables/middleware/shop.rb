@@ -48,9 +48,33 @@ def visit_behind_the_gate
 end
 
 def gated_body(moment)
+  return [Thread.new { visit_behind_the_gate }.to_s] if moment == "thread"
   return Rack::BodyProxy.new([]) { visit_behind_the_gate } if moment == "afterwards"
 
   moment == "stream" ? Enumerator.new { |body| body << visit_behind_the_gate } : [visit_behind_the_gate]
+end
+
+# The pool's thread is older than every request but the first.
+POOL = Concurrent::FixedThreadPool.new(1)
+def count_in_threads = Concurrent::Future.execute(executor: POOL) { User.count }.value! + Thread.new { User.count }.value
+
+def report(name)
+  yield
+  warn "done: #{name}"
+rescue StandardError => e
+  warn "#{e.message.include?('works for no customer') ? 'refused' : e.inspect}: #{name}"
+end
+
+# It changes the rows of all customers in this database.
+class ResetVisits < ActiveRecord::Migration[6.1]
+  def up = User.update_all(visits: 0)
+end
+
+def work_without_a_customer(statements)
+  statements.each { |statement| report(statement) { User.connection.execute(statement) } }
+  report("a job") { ActiveJob::Base.execute(VisitJob.new(User.new(id: 7)).serialize) }
+  report("local customers") { Foreshard.local_customers { User.count } }
+  report("a migration") { ResetVisits.migrate(:up) }
 end
 
 rare_events = Enumerator.new do |events|
@@ -65,6 +89,7 @@ shop = lambda do |env|
   next [200, { "content-type" => "text/event-stream" }, rare_events] if request.path == "/gated/events"
   next [200, {}, gated_body(File.basename(request.path))] if request.path.start_with?("/gated/")
   next [200, {}, [request.params["transaction"] ? User.transaction { work } : work]] if request.path == "/work"
+  next [200, {}, [count_in_threads.to_s]] if request.path == "/threads"
 
   if %w[/users /invite].include?(request.path)
     request.session["user_id"] = User.create!(email: request.params["email"]).id
@@ -83,6 +108,7 @@ look_ups = [
 ]
 options = { group: "g", sign_up: %r{^/users$}, look_ups: look_ups, **JSON.parse(ENV.fetch("OPTIONS", "{}"), symbolize_names: true) }
 held = Foreshard::Middleware.new(shop, options)
+work_without_a_customer(ENV["STATEMENTS"].lines(chomp: true)) if ENV["STATEMENTS"]
 # Rails returns a request's connection to the pool, from which the next request takes it.
 pooled = lambda do |env|
   held.call(env)
