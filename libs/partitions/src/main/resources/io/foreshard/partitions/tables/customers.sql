@@ -79,16 +79,23 @@ CREATE OR REPLACE FUNCTION foreshard_tables.look_up_customers(p_group text, p_lo
 LANGUAGE plpgsql STABLE SET enable_seqscan = off AS $$
 DECLARE
     v jsonb := (SELECT options -> 'look_ups' -> p_look_up FROM foreshard_tables.group_options WHERE table_group = p_group);
+    v_customer text;
+    v_first text;
 BEGIN
     IF v IS NULL THEN
         PERFORM foreshard_tables.refuse(format('the look-up %s is not installed; run foreshard tables install %s', p_look_up, p_group));
     END IF;
-    RETURN QUERY EXECUTE format('SELECT DISTINCT customer COLLATE "default" FROM (SELECT %s FROM %s t WHERE %s LIMIT 100) c (customer) WHERE customer IS NOT NULL LIMIT 2',
+    FOR v_customer IN EXECUTE format('SELECT %s FROM %s t WHERE %s',
         foreshard_tables.customer_of(p_group, v ->> 'table', 't'), v ->> 'table',
         CASE WHEN v -> 'ignores_case' = 'true' THEN format('lower(t.%I) = lower($1)', v ->> 'column')
             ELSE format('t.%I %s $1::%s', v ->> 'column', foreshard_tables.equals((v ->> 'table')::regclass, v ->> 'column'),
                 format_type(foreshard_tables.base_type((v ->> 'table')::regclass, v ->> 'column'), -1)) END)
-    USING p_value;
+    USING p_value LOOP
+        CONTINUE WHEN v_customer IS NULL OR v_customer = v_first;
+        RETURN NEXT v_customer;
+        EXIT WHEN v_first IS NOT NULL;
+        v_first := v_customer;
+    END LOOP;
 EXCEPTION WHEN data_exception THEN
     RETURN;
 END

@@ -18,7 +18,7 @@ class CustomerLookUpsIT {
 
     @Test
     void aCustomerIsFoundInAnyPartitionAndUnknownValuesAreLimited() throws Exception {
-        String group = "id users checks>users ?lower(users.email) ?checks.code";
+        String group = "id users checks>users ?lower(users.email) ?checks.code ?checks.label";
         try (TwoRegions regions = new TwoRegions();
                 CustomerLookUps lookUps = new CustomerLookUps(
                         Map.of("g", SchemaCase.group(group)),
@@ -29,12 +29,14 @@ class CustomerLookUpsIT {
                     look-ups
                     --! group %s
                     --! both
-                    CREATE TABLE users (id int PRIMARY KEY, email varchar(15)); CREATE TABLE checks (code uuid PRIMARY KEY, owner int REFERENCES users);
+                    CREATE TABLE users (id int PRIMARY KEY, email varchar(15)); CREATE TABLE checks (code uuid PRIMARY KEY, owner int REFERENCES users, label text);
+                    CREATE INDEX ON checks (label);
                     --! check: CREATE INDEX CONCURRENTLY ON users (lower(email));
                     --! both
                     CREATE INDEX ON users (lower(email));
                     --! a
                     INSERT INTO users VALUES (1, 'ann@example.org'), (2, 'Bo@example.org'), (3, 'twice'), (4, 'twice'); INSERT INTO checks VALUES ('%s', 1);
+                    INSERT INTO checks SELECT gen_random_uuid(), 3 + n / 500, 'late' FROM generate_series(1, 500) n;
                     --! install
                     --! move b
                     """.formatted(group, CODE));
@@ -45,6 +47,7 @@ class CustomerLookUpsIT {
             assertEquals("2", find(lookUps, "users.email", "bo@EXAMPLE.org"));
             assertEquals("nobody", find(lookUps, "users.email", "ann@example.org.uk"));
             assertEquals("several", find(lookUps, "users.email", "twice"));
+            assertEquals("several", find(lookUps, "checks.label", "late"), "behind many rows of one customer");
             assertEquals("nobody", find(lookUps, "checks.code", "' OR true --"));
             assertThrows(IllegalArgumentException.class, () -> find(lookUps, "users.id", "1"));
 
