@@ -10,8 +10,8 @@
     <fileSet>
       <directory>${release.repository}</directory>
       <outputDirectory>repository</outputDirectory>
-      <!-- These name the time of the build, and nobody needs them to resolve a version. -->
-      <excludes><exclude>**/maven-metadata.xml*</exclude></excludes>
+      <!-- These name the time of the build, and nobody needs them to resolve a version. Those in a snapshot's own folder lead to its files. -->
+      <excludes><exclude>io/foreshard/*/maven-metadata.xml*</exclude></excludes>
       <fileMode>0644</fileMode>
     </fileSet>
   </fileSets>

@@ -129,7 +129,11 @@ class ReleaseIT {
         for (String library : List.of("foreshard-jdbc", "foreshard-spring-boot-starter", "foreshard-schemas")) {
             List<Path> versions = Disk.list(repository().resolve(library), "*");
             assertEquals(1, versions.size(), versions::toString);
-            // The files of a snapshot have a time in their names.
+            // The files of a snapshot have a time in their names, which Maven learns from the metadata.
+            assertEquals(
+                    versions.get(0).toString().endsWith("-SNAPSHOT"),
+                    Files.exists(versions.get(0).resolve("maven-metadata.xml")),
+                    library);
             List<Path> poms = files(versions.get(0), ".pom");
             assertEquals(1, poms.size(), poms::toString);
             String stem = poms.get(0).toString().replaceFirst("\\.pom$", "");
