@@ -18,10 +18,10 @@ const IMPOSSIBLE_CUSTOMER = '22P02';
 const NOT_INSTALLED = ['3F000', '42883'];
 const OPTIONS = ['pool', 'group', 'sequence', 'sessionKey', 'customer', 'signUp', 'lookUps', 'holdSeconds'];
 const CATALOG_MILLIS = 60_000;
-const NAME = /(?:"[^"]*"|[\p{L}\w.])+/gu;
+const NAME = /(?:"[^"]*"|[\p{L}\w.])+/u;
 const LITERAL_OR_COMMENT = /'[^']*'|--.*|\/\*[^]*?\*\//g;
-const TABLE_LIST = new RegExp(
-  String.raw`\b(?:from|join|update|into|using)\s[\s(]*(?:only\s+)?(?=(${NAME.source}(?:(?:\s+${NAME.source}){0,2}\s*,\s*${NAME.source})*))`, 'gu');
+const BEFORE_FROM = /^[^]*?(?=\b(?:from|using)\b|$)/;
+const TABLE = new RegExp(String.raw`(?:\b(?:from|join|update|into|using)\s|(?:^|[(;])\s*(?:table|copy)\s|,)[\s(]*(?:only\s+)?(?=(${NAME.source}))`, 'gu');
 // Lists the fenced tables and their views. A test database from a dump of the schema has the triggers too, but its table of groups is empty.
 const GROUP_TABLES = `
 WITH RECURSIVE grouped (id) AS (
@@ -61,7 +61,7 @@ class NoCustomer extends Error {
 
   constructor(table) {
     super(`this code works for no customer, so its statement on ${table} would miss the rows of customers in other partitions. `
-      + "Use req.db for work that outlasts its request, and the middleware's hold(customer, work) for a job. "
+      + "Use req.db in another library's callback and for work that outlasts its request, and the middleware's hold(customer, work) for a job. "
       + 'Use its localCustomers(work) if the work is meant for whichever customers are in this database');
   }
 }
@@ -174,9 +174,10 @@ function guardClient(client, refusedTables) {
   };
 }
 
+// Any name after a comma counts from the first FROM on, so a column can be taken for a table.
 function namesOfTables(sql) {
-  const lists = sql.toLowerCase().replace(LITERAL_OR_COMMENT, ' ').matchAll(TABLE_LIST);
-  return [...lists].flatMap((list) => list[1].match(NAME)).map((name) => name.replaceAll('"', ''));
+  const text = sql.toLowerCase().replace(LITERAL_OR_COMMENT, ' ').replace(BEFORE_FROM, (head) => head.replaceAll(',', ' '));
+  return [...text.matchAll(TABLE)].map((found) => found[1].replaceAll('"', ''));
 }
 
 // Keeps the customer of a job or a timer from moving until the work's promise has settled, or rejects with CustomerAway.

@@ -48,7 +48,9 @@ OPTIONS = ("group", "model", "session_key", "customer", "sign_up", "look_ups", "
 CATALOG_SECONDS = 60
 NAME = r'''(?:"[^"]*"|[\w.])+'''
 LITERAL_OR_COMMENT = re.compile(r"'[^']*'|--.*|/\*[\s\S]*?\*/")
-TABLE_LIST = re.compile(rf"\b(?:from|join|update|into|using)\s[\s(]*(?:only\s+)?(?=({NAME}(?:(?:\s+{NAME}){{0,2}}\s*,\s*{NAME})*))")
+BEFORE_FROM = re.compile(r"\A[\s\S]*?(?=\b(?:from|using)\b|\Z)")
+# Any name after a comma counts from the first FROM on, so a column can be taken for a table.
+TABLE = re.compile(rf"(?:\b(?:from|join|update|into|using)\s|(?:^|[(;])\s*(?:table|copy)\s|,)[\s(]*(?:only\s+)?(?=({NAME}))")
 # Migrations, start-up checks and Django's own commands are meant for one database.
 DJANGO_TOOL = re.compile(r"django\.(db\.migrations|core\.checks|.*\.management\.commands)\.")
 # Lists the fenced tables and their views. A test database from a dump of the schema has the triggers too, but its table of groups is empty.
@@ -390,8 +392,8 @@ def refuse_without_scope(execute: Callable[..., object], sql: Any, parameters: o
 def group_table_in(sql: Any, database: Any) -> str | None:
     """Reads the catalog only for a statement with tables, since others may have to be the first of a transaction, or end a failed one."""
     text = sql.as_string(database.connection) if hasattr(sql, "as_string") else sql.decode(errors="replace") if isinstance(sql, bytes) else str(sql)
-    lists = " ".join(TABLE_LIST.findall(LITERAL_OR_COMMENT.sub(" ", text.lower())))
-    names = (name.replace('"', "") for name in re.findall(NAME, lists))
+    text = BEFORE_FROM.sub(lambda head: head[0].replace(",", " "), LITERAL_OR_COMMENT.sub(" ", text.lower()))
+    names = (name.replace('"', "") for name in TABLE.findall(text))
     return next((name for name in names if name in group_tables(database)), None)
 
 

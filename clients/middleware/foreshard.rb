@@ -118,7 +118,9 @@ module Foreshard
     CATALOG_SECONDS = 60
     NAME = /(?:"[^"]*"|[[:word:].])+/
     LITERAL_OR_COMMENT = %r{'[^']*'|--.*|/\*[\s\S]*?\*/}
-    TABLE_LIST = /\b(?:from|join|update|into|using)\s[\s(]*(?:only\s+)?(?=(#{NAME}(?:(?:\s+#{NAME}){0,2}\s*,\s*#{NAME})*))/
+    BEFORE_FROM = /\A.*?(?=\b(?:from|using)\b|\z)/m
+    # Any name after a comma counts from the first FROM on, so a column can be taken for a table.
+    TABLE = /(?:\b(?:from|join|update|into|using)\s|(?:\A|[(;])\s*(?:table|copy)\s|,)[\s(]*(?:only\s+)?(?=(#{NAME}))/
     # Migrations, the db tasks and the console are meant for one database. A live action only learns at its next write that its request has ended.
     RAILS_TOOL = %r{/(active_record/(migration|fixtures|tasks/)|rails/commands/console/|action_controller/metal/live)}
     # Lists the fenced tables and their views. A test database from a dump of the schema has the triggers too, but its table of groups is empty.
@@ -149,8 +151,8 @@ module Foreshard
     def self.group_table_in(sql, connection)
       return unless connection&.adapter_name&.start_with?("Post")
 
-      lists = sql.scrub.downcase.gsub(LITERAL_OR_COMMENT, " ").scan(TABLE_LIST).join(" ")
-      lists.scan(NAME).map { |name| name.delete('"') }.find { |name| group_tables(connection).include?(name) }
+      text = sql.scrub.downcase.gsub(LITERAL_OR_COMMENT, " ").sub(BEFORE_FROM) { |head| head.tr(",", " ") }
+      text.scan(TABLE).flatten.map { |name| name.delete('"') }.find { |name| group_tables(connection).include?(name) }
     end
 
     def self.group_tables(connection)

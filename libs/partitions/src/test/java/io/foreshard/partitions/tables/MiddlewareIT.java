@@ -162,6 +162,8 @@ class MiddlewareIT extends MiddlewareFixture {
                 refused: UPDATE ONLY "public"."users" SET visits = 1
                 refused: SELECT 1 FROM plans AS p, Users u
                 refused: SELECT 1 FROM plans WHERE EXISTS (SELECT FROM (plans p JOIN names ON true))
+                refused: SELECT 1 FROM (SELECT 1) s JOIN plans ON true, users
+                refused: TABLE users
                 done: SELECT 'from users', users FROM plans /* join users */
                 """;
         String statements = expected.replaceAll("(?m)^\\w+: ", "").strip();
