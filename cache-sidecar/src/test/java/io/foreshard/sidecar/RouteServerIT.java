@@ -367,6 +367,22 @@ class RouteServerIT implements HomeMap {
     }
 
     @Test
+    void aRequestThatExceedsTheBudgetLearnsWhy() throws IOException {
+        Client large = startAndConnect(Map.of());
+        Client second = connect();
+        byte[] headers = (ROUTE + "\r\n" + "a:b\r\n".repeat(5000)).getBytes(UTF_8);
+        large.socket.getOutputStream().write(headers);
+        large.send(CUSTOMER);
+        assertEquals(200, large.receive().status());
+
+        second.socket.getOutputStream().write(headers);
+
+        Answer refusal = second.receive();
+        assertEquals(503, refusal.status());
+        assertTrue(refusal.body().startsWith("OVERLOADED "), refusal.body());
+    }
+
+    @Test
     void aConnectionBeyondTheLimitLearnsWhy() throws IOException {
         Client only = startAndConnect(Map.of("sidecar.limits.connections", 1));
         assertEquals("eu-west", only.call(ROUTE, CUSTOMER).region());

@@ -6,9 +6,11 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelOutboundInvoker;
 import io.netty.channel.ChannelPipeline;
 import io.netty.channel.ChannelPromise;
 import io.netty.channel.SimpleChannelInboundHandler;
+import io.netty.handler.codec.http.HttpServerCodec;
 import io.netty.handler.ssl.SslHandler;
 import java.util.ArrayDeque;
 import java.util.Queue;
@@ -36,9 +38,11 @@ final class Rejections {
         this.inProtocol = inProtocol;
     }
 
-    /** Ends a connection whose client can read a reply. */
+    /** Ends a connection whose client can read a reply. An encoder of HTTP takes no bytes, so they begin their way behind it. */
     void tell(Channel channel, String reason) {
-        channel.writeAndFlush(Unpooled.copiedBuffer(inProtocol.apply(reason), US_ASCII));
+        ChannelHandlerContext codec = channel.pipeline().context(HttpServerCodec.class);
+        ChannelOutboundInvoker start = codec == null ? channel : codec;
+        start.writeAndFlush(Unpooled.copiedBuffer(inProtocol.apply(reason), US_ASCII));
         channel.close();
     }
 
