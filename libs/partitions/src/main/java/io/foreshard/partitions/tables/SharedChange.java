@@ -1,5 +1,7 @@
 package io.foreshard.partitions.tables;
 
+import static java.util.stream.Collectors.groupingBy;
+
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.store.StoreException;
 import io.foreshard.partitions.postgres.PostgresFailures;
@@ -103,10 +105,15 @@ public final class SharedChange {
                 .map(Row::id)
                 .distinct()
                 .toList();
-        sessions.forEach(session -> session.dropTombstones(table, ids));
-        Map<String, List<Copy>> rows = SharedCopies.read(sessions, table, ids);
+        if (only.isEmpty()) {
+            requireNoMissedDeletion(table, ids);
+        }
+        Map<String, List<Copy>> rows = sessions.stream()
+                .flatMap(session -> session.read(table, ids).stream())
+                .collect(groupingBy(Copy::id));
         rows.values().forEach(copies -> requireEqual(table, copies));
         for (SharedSession session : sessions) {
+            session.dropTombstones(table, ids);
             session.unmark(table, ids);
             session.mark(
                     table,
@@ -115,6 +122,15 @@ public final class SharedChange {
                             .map(copies -> copies.getFirst().id())
                             .toList());
         }
+    }
+
+    private void requireNoMissedDeletion(String table, List<String> ids) {
+        SharedCopies.missedDeletions(sessions, table, ids).values().stream()
+                .findFirst()
+                .ifPresent(row -> {
+                    throw refused("the statement writes the row " + row + "; delete it from " + table
+                            + " everywhere, or keep it with --partition");
+                });
     }
 
     private void requireEqual(String table, List<Copy> copies) {

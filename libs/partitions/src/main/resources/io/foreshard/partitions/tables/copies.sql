@@ -141,11 +141,11 @@ BEGIN
 END
 $$;
 
--- Keeps the marks in step with a change that all partitions get. The mark of a deleted row becomes a tombstone, which shows a partition that was left out.
+-- Keeps the marks in step with a change that all partitions get. A schema migration turns a deleted row's mark into a tombstone, which shows if it misses a partition.
 -- For the command tables change, it also logs the rows, under the number 0.
 CREATE OR REPLACE FUNCTION foreshard_tables.note_change(p_name text, p_old text[], p_new text[]) RETURNS void LANGUAGE sql SET enable_seqscan = off AS $$
     WITH unmarked AS (DELETE FROM foreshard_tables.copied_row WHERE name = p_name AND id = p_old AND id IS DISTINCT FROM p_new RETURNING *)
-    INSERT INTO foreshard_tables.deleted_row SELECT * FROM unmarked ON CONFLICT DO NOTHING;
+    INSERT INTO foreshard_tables.deleted_row SELECT * FROM unmarked WHERE current_setting('foreshard.everywhere') = 'on' ON CONFLICT DO NOTHING;
     INSERT INTO foreshard_tables.copied_row SELECT p_name, p_new WHERE p_new IS NOT NULL AND p_new IS DISTINCT FROM p_old ON CONFLICT DO NOTHING;
     INSERT INTO foreshard_tables.touched SELECT DISTINCT 0, 0, ARRAY[p_name, id::text] FROM (VALUES (p_old), (p_new)) changed (id)
     WHERE id IS NOT NULL AND current_setting('foreshard.everywhere') = 'command';
@@ -235,20 +235,29 @@ BEGIN
 END
 $$;
 
--- What the commands compare between partitions, in the order of a hash that is the same in all of them. Without p_ids, it has all rows. A tombstone has no checksum.
-CREATE OR REPLACE FUNCTION foreshard_tables.copy_states(p_group text, p_table text, p_ids jsonb) RETURNS TABLE (hash bigint, id text, checksum bigint, is_marked boolean)
-LANGUAGE plpgsql AS $$
-#variable_conflict use_column
+CREATE OR REPLACE FUNCTION foreshard_tables.begin_comparison(p_group text, p_table text) RETURNS void LANGUAGE plpgsql AS $$
 BEGIN
     PERFORM foreshard_tables.refuse(format('row-level security can hide rows of the shared table %s from %s, so its copies cannot be compared; '
         'run this with the --user of a member of its owner that has BYPASSRLS', p_table, current_user)) WHERE row_security_active(p_table::regclass)
         AND EXISTS (SELECT FROM foreshard_tables.obstacles(foreshard_tables.installed(p_group)) WHERE subject = p_table::regclass AND problem LIKE 'row-level security%');
     PERFORM foreshard_tables.fix_settings();
-    RETURN QUERY SELECT foreshard_tables.checksum(id::text), id::text, r.checksum, r.checksum IS NULL OR foreshard_tables.is_marked(p_table, id)
-    FROM foreshard_tables.shared_rows(p_group, p_table, coalesce(foreshard_tables.with_ids(p_table, p_ids), 'true')) r FULL JOIN (
-        SELECT d.id FROM foreshard_tables.deleted_row d
-        WHERE d.name = p_table AND (p_ids IS NULL OR d.id IN (SELECT value::text[] FROM jsonb_array_elements_text(p_ids)))) tombstone USING (id)
-    ORDER BY 1;
+END
+$$;
+
+CREATE OR REPLACE FUNCTION foreshard_tables.shared_ids(p_group text, p_table text) RETURNS SETOF text LANGUAGE plpgsql AS $$
+BEGIN
+    PERFORM foreshard_tables.begin_comparison(p_group, p_table);
+    RETURN QUERY EXECUTE format('SELECT %s::text COLLATE "default" FROM %s t', foreshard_tables.row_id(p_table::regclass, 't'), p_table);
+END
+$$;
+
+-- What is compared between partitions, for the rows with the ids in a JSON array.
+CREATE OR REPLACE FUNCTION foreshard_tables.copies_of(p_group text, p_table text, p_ids jsonb) RETURNS TABLE (id text, checksum bigint, is_marked boolean)
+LANGUAGE plpgsql AS $$
+BEGIN
+    PERFORM foreshard_tables.begin_comparison(p_group, p_table);
+    RETURN QUERY SELECT r.id::text, r.checksum, foreshard_tables.is_marked(p_table, r.id)
+    FROM foreshard_tables.shared_rows(p_group, p_table, foreshard_tables.with_ids(p_table, p_ids)) r;
 END
 $$;
 

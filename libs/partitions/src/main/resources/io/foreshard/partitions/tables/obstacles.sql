@@ -324,6 +324,14 @@ UNION ALL
         format('GRANT EXECUTE ON FUNCTION %s TO %I;', p.oid::regprocedure, mover)
     FROM parameter, called c JOIN pg_proc p ON p.oid = c.id WHERE NOT has_function_privilege(mover_id, p.oid, 'EXECUTE')
 UNION ALL
+    SELECT 'MOVES', NULL, format('function %s may rely on the search path, from which a move leaves out the schema of the %s, since that overloads a built-in one',
+            p.oid::regprocedure, overload),
+        format('ALTER FUNCTION %s SET search_path = %s;', p.oid::regprocedure,
+            (SELECT string_agg(quote_ident(home), ', ') FROM unnest(nullif(current_setting('foreshard.full_path', true), '')::text[]) home))
+    FROM current_setting('foreshard.overload', true) overload, called c JOIN pg_proc p ON p.oid = c.id JOIN pg_language l ON l.oid = p.prolang
+    WHERE overload <> '' AND l.lanname NOT IN ('c', 'internal') AND p.prosrc <> '' AND coalesce(p.proconfig::text, '') NOT LIKE '%search\_path=%'
+        AND NOT EXISTS (SELECT FROM pg_depend WHERE classid = p.tableoid AND objid = p.oid AND deptype = 'e')
+UNION ALL
     SELECT CASE WHEN pg_has_role(c.relowner, 'USAGE') THEN 'GRANT' ELSE n.effect END, n.id, format('%s lacks rights on table %s', mover, n.id),
         format('GRANT %s ON %s TO %I;', string_agg(n.privilege || coalesce(' (' || quote_ident(n.columns) || ')', ''), ', ' ORDER BY n.privilege), n.id, mover)
     FROM parameter, needed n JOIN pg_class c ON c.oid = n.id

@@ -76,23 +76,40 @@ UPDATE tracks SET title = 'played' WHERE id = 3;
 --! refused b FS007
 UPDATE tracks SET title = 'gone' WHERE id = 2;
 
---! case what passes the fence in one partition is named, and a row that is gone everywhere leaves no mark
+--! case a deletion that misses a partition is named until it is made up for, and a deleted key can be used again
 --! group tenant_id members +users
 --! both
-CREATE TABLE users (id int PRIMARY KEY); CREATE TABLE members (tenant_id int PRIMARY KEY); INSERT INTO users VALUES (7), (8);
+CREATE TABLE users (id int PRIMARY KEY, name text); CREATE TABLE members (tenant_id int PRIMARY KEY); INSERT INTO users VALUES (7), (8);
 --! install
 --! mark
 --! a
 BEGIN; SET LOCAL foreshard.everywhere = on; DELETE FROM users; COMMIT;
---! copies: differ between partitions: 2
+--! mark: were not deleted in all partitions: 2
+--! change: the statement writes the row {7} in b, which a has deleted
+UPDATE users SET name = 'still here';
 --! change
 DELETE FROM users WHERE id = 7;
---! copies: differ between partitions: 1, such as {8} in a (deleted), b
+--! copies: were not deleted in all partitions: 1, such as {8} in b, which a has deleted
 --! b
 BEGIN; SET LOCAL foreshard.everywhere = on; DELETE FROM users; COMMIT;
+--! a
+INSERT INTO users VALUES (8, 'new');
 --! mark
+--! a
+UPDATE users SET name = 'only here';
 --! expect b 0
 SELECT count(*) FROM (TABLE foreshard_tables.copied_row UNION ALL TABLE foreshard_tables.deleted_row) marks;
+
+--! case a column that only one partition has yet is counted over several pages
+--! group tenant_id members +users
+--! both
+CREATE TABLE users (id int PRIMARY KEY); CREATE TABLE members (tenant_id int PRIMARY KEY); INSERT INTO users SELECT generate_series(1, 4100);
+--! install
+--! mark
+--! b
+ALTER TABLE users ADD name text; DELETE FROM foreshard_tables.copied_row WHERE id = '{4100}';
+--! copies: differ between partitions: 4100
+--! copies: can be changed in one of them alone: 1, such as {4100} in a, b
 
 --! case an installation marks the rows that exist twice, and names those that differ
 --! group owner_id notes +tags

@@ -135,3 +135,22 @@ SELECT label FROM tags;
 --! erase a: leaves SHARED public.tags.
 --! expect a 20
 SELECT string_agg(note::text, ' ') FROM marks;
+
+--! case beside an overload, a function that a check calls needs its own search path
+--! group owner_id notes
+--! both
+CREATE FUNCTION least_of(uuid, uuid) RETURNS uuid LANGUAGE sql AS 'SELECT least($1, $2)'; CREATE AGGREGATE min(uuid) (SFUNC = least_of, STYPE = uuid);
+CREATE FUNCTION norm(text) RETURNS text LANGUAGE sql IMMUTABLE AS 'SELECT lower($1)';
+CREATE FUNCTION is_normal(text) RETURNS boolean LANGUAGE plpgsql IMMUTABLE AS $$ BEGIN RETURN norm($1) = $1; END $$;
+CREATE TABLE notes (owner_id int PRIMARY KEY, body text CHECK (is_normal(body)));
+--! a
+INSERT INTO notes VALUES (1, 'small');
+--! install
+--! move b
+--! both
+CREATE FUNCTION round(float8, int) RETURNS numeric LANGUAGE sql AS 'SELECT round($1::numeric, $2)';
+--! check: ALTER FUNCTION public.is_normal(text) SET search_path = public, extras;
+--! move a: leaves out the schema of the function public.round(double precision,integer)
+--! both
+ALTER FUNCTION is_normal SET search_path = public;
+--! move a
