@@ -36,10 +36,17 @@ WITH member AS (
     SELECT l.key AS name, v.ignores_case, a.attrelid, a.attnum, a.attname
     FROM jsonb_each($1 -> 'look_ups') l CROSS JOIN jsonb_to_record(l.value) AS v ("table" text, "column" name, ignores_case boolean)
     LEFT JOIN pg_attribute a ON a.attrelid = to_regclass(v."table") AND a.attname = v."column"
+), owned AS (
+    SELECT id, relowner FROM member UNION SELECT id, relowner FROM shared JOIN pg_class c ON c.oid = id
 ), finding (severity, problem, remedy) AS (
     SELECT 'BLOCKS', format('table %s belongs to %s, and %s is no member of that role', id, relowner::regrole, current_user),
         format('run this with --user %s', relowner::regrole)
-    FROM (SELECT id, relowner FROM member UNION SELECT id, relowner FROM shared JOIN pg_class c ON c.oid = id) t WHERE NOT pg_has_role(relowner, 'USAGE')
+    FROM owned WHERE NOT pg_has_role(relowner, 'USAGE')
+UNION ALL
+    SELECT 'BLOCKS', format('tables of the group belong to %s, and %s, who has installed the first group of this database, is no member of that role',
+            relowner::regrole, proowner::regrole),
+        format('GRANT %s TO %2$s; and run this with --user %2$s', relowner::regrole, proowner::regrole)
+    FROM owned, pg_proc WHERE proname = 'sequences' AND pronamespace = to_regnamespace('foreshard_tables') AND NOT pg_has_role(proowner, relowner, 'USAGE')
 UNION ALL
     SELECT 'WARNING', format('rows of %s without %s belong to no customer and stay; a customer whose rows they reference cannot move', k.id, a.attname),
         format('ALTER TABLE %s ALTER COLUMN %I SET NOT NULL;', k.id, a.attname)

@@ -154,3 +154,12 @@ CREATE FUNCTION round(float8, int) RETURNS numeric LANGUAGE sql AS 'SELECT round
 --! both
 ALTER FUNCTION is_normal SET search_path = public;
 --! move a
+
+--! case the role that has installed the first group needs the rights of every group's owner
+--! group owner_id notes
+--! both
+CREATE TABLE notes (owner_id int PRIMARY KEY);
+--! install
+--! both postgres
+ALTER FUNCTION foreshard_tables.sequences OWNER TO writer;
+--! check: GRANT app TO writer; and run this with --user writer
