@@ -9,13 +9,18 @@ BEGIN
 END
 $$;
 
+-- The same for the row p, and several times as fast. The caller has called fix_settings().
+CREATE OR REPLACE FUNCTION foreshard_tables.plain_id(p_table regclass) RETURNS text LANGUAGE sql STABLE AS $$
+    SELECT 'ARRAY[' || string_agg(format('p.%I::text COLLATE "default"', name), ', ' ORDER BY place) || ']'
+    FROM unnest(foreshard_tables.primary_key(p_table)) WITH ORDINALITY k (name, place)
+$$;
+
 -- The rows t of a shared table that meet a condition. The checksum is the one that moves compare, together with those of the row's parts, since a role is another
 -- one with a further right. The caller has called fix_settings().
 CREATE OR REPLACE FUNCTION foreshard_tables.shared_rows(p_group text, p_table text, p_condition text) RETURNS TABLE (id text[], checksum bigint)
 LANGUAGE plpgsql STABLE AS $$
 DECLARE
-    v_id text := (SELECT 'ARRAY[' || string_agg(format('p.%I::text COLLATE "default"', name), ', ' ORDER BY place) || ']'
-        FROM unnest(foreshard_tables.primary_key(p_table::regclass)) WITH ORDINALITY k (name, place));
+    v_id text := foreshard_tables.plain_id(p_table::regclass);
     v_rows text := format('(SELECT * FROM %s t WHERE %s) p', p_table, p_condition);
     v_own text := format('SELECT %s, %s FROM %s, LATERAL (SELECT p.*) t', v_id, foreshard_tables.reference_checksum(p_table), v_rows);
     v_parts text := (
@@ -247,7 +252,7 @@ $$;
 CREATE OR REPLACE FUNCTION foreshard_tables.shared_ids(p_group text, p_table text) RETURNS SETOF text LANGUAGE plpgsql AS $$
 BEGIN
     PERFORM foreshard_tables.begin_comparison(p_group, p_table);
-    RETURN QUERY EXECUTE format('SELECT %s::text COLLATE "default" FROM %s t', foreshard_tables.row_id(p_table::regclass, 't'), p_table);
+    RETURN QUERY EXECUTE format('SELECT %s::text COLLATE "default" FROM %s p', foreshard_tables.plain_id(p_table::regclass), p_table);
 END
 $$;
 
