@@ -111,7 +111,7 @@ class TableCommandsIT {
         BooleanSupplier warns =
                 () -> Outcome.of(club, "status", "--timeout", "1").out().contains("copies in club.users differed");
         try (var _ = RunningExecutor.start(withClub)) {
-            TestClient.await("the warning", SOON, warns::getAsBoolean);
+            TestClient.await("the warning", SOON, warns);
         }
         assertEquals(
                 0,

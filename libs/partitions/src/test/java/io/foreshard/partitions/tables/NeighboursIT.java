@@ -383,8 +383,8 @@ class NeighboursIT {
             await(subscriber, "SELECT count(*) FROM plans", "1");
             moveWholly(B);
             moveWholly(A);
-            var findings = regions.withInstallations(GROUP, both -> new TableGroupCheck(both).findings());
-            assertFalse(findings.toString().contains("references plans"), findings::toString);
+            String findings = regions.check(GROUP).toString();
+            assertFalse(findings.contains("references plans"), findings);
 
             regions.asSuperuser(B, "ALTER SUBSCRIPTION reference DISABLE");
             await(subscriber, "SELECT count(pid) FROM pg_stat_subscription", "0");
