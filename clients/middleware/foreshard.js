@@ -78,7 +78,7 @@ module.exports = function foreshard(options) {
 
     const signsUp = req.method === 'POST' && signUp.test(req.path);
     const customer = signsUp ? (await pool.query('SELECT nextval($1)', [sequence])).rows[0].nextval : await customerOf(req);
-    const question = lookUp(req, lookUps);
+    const question = lookUp(req, lookUps, signsUp);
     const named = req.get('Foreshard-Named');
     if (named === 'false' && (customer || question)) return answer(req, res, 421, { ...question, Customer: customer, 'Sign-Up': signsUp });
     // The sidecar has not answered, and an unknown home is no unknown value.
@@ -390,13 +390,14 @@ function warn(what, error) {
   process.emitWarning(`Foreshard ${what}: ${error.message}`);
 }
 
-function lookUp(req, rules) {
-  for (const rule of rules) {
+// A registration asks for all its values, since any of them may be taken.
+function lookUp(req, rules, signsUp) {
+  const found = rules.flatMap((rule) => {
     const path = (rule.path ?? /^/).exec(req.path);
     const value = path && valueOf(req, rule, path);
-    if (typeof value === 'string' && value.trim() && value.length <= MAX_VALUE) return { 'Look-Up': rule.column, Value: value.trim() };
-  }
-  return null;
+    return typeof value === 'string' && value.trim() && value.length <= MAX_VALUE ? [{ column: rule.column, value: value.trim() }] : [];
+  }).slice(0, signsUp ? undefined : 1);
+  return found.length > 0 ? { 'Look-Up': found.map((one) => one.column), Value: found.map((one) => one.value) } : null;
 }
 
 // What a malformed path means is for the application to decide, so the decoding must not throw.
@@ -409,7 +410,7 @@ async function answer(req, res, status, question = {}) {
   await discardBody(req);
   for (const [name, value] of Object.entries(question)) {
     // The buffer replaces half a surrogate pair, which JSON can carry and a URI cannot.
-    if (value) res.set(`Foreshard-${name}`, encodeURIComponent(Buffer.from(String(value)).toString()));
+    if (value) res.set(`Foreshard-${name}`, [value].flat().map((one) => encodeURIComponent(Buffer.from(String(one)).toString())).join());
   }
   res.status(status).end();
 }

@@ -153,13 +153,13 @@ class Middleware:
             return self.serve(request, customer, drawn_id=customer if signs_up else "")
 
         customer = self.customer_of(request)
-        question = self.look_up(request)
+        question = self.look_up(request, bool(signs_up))
         named = request.headers.get("Foreshard-Named")
         if named == "false" and (signs_up or customer or question):
             if signs_up:
-                question.update({"Customer": self.draw_id(), "Sign-Up": "true"})
+                question.update({"Customer": [self.draw_id()], "Sign-Up": ["true"]})
             elif customer:
-                question["Customer"] = customer
+                question["Customer"] = [customer]
             return answer(request, 421, question)
         if named == "true" and (signs_up or question):
             return answer(request, 503)  # The sidecar has not answered, and an unknown home is no unknown value.
@@ -199,7 +199,9 @@ class Middleware:
         held.release_after(request, response)
         return response
 
-    def look_up(self, request: HttpRequest) -> dict[str, str]:
+    def look_up(self, request: HttpRequest, signs_up: bool) -> dict[str, list[str]]:
+        """A registration asks for all its values, since any of them may be taken."""
+        question: dict[str, list[str]] = {}
         for rule in self.options.get("look_ups", []):
             path = re.search(rule.get("path", ""), request.path)
             if not path:
@@ -209,8 +211,11 @@ class Middleware:
             else:
                 value = field(request, rule["field"]) if "field" in rule else path[1]
             if isinstance(value, str) and 0 < len(value.strip()) <= MAX_VALUE:
-                return {"Look-Up": rule["column"], "Value": value.strip()}
-        return {}
+                question.setdefault("Look-Up", []).append(rule["column"])
+                question.setdefault("Value", []).append(value.strip())
+                if not signs_up:
+                    break
+        return question
 
     def draw_id(self) -> str:
         meta = self.model._meta
@@ -576,10 +581,10 @@ def discard_body(request: HttpRequest) -> None:
             pass
 
 
-def answer(request: HttpRequest, status: int, question: dict[str, str] | None = None) -> HttpResponse:
+def answer(request: HttpRequest, status: int, question: dict[str, list[str]] | None = None) -> HttpResponse:
     discard_body(request)
     response = HttpResponse(status=status)
     response._has_been_logged = status == 421  # It is for the proxy, and Django would log it as a client's mistake.
-    for name, value in (question or {}).items():
-        response["Foreshard-" + name] = quote(value, safe="", errors="replace")
+    for name, values in (question or {}).items():
+        response["Foreshard-" + name] = ",".join(quote(value, safe="", errors="replace") for value in values)
     return response

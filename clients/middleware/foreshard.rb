@@ -356,17 +356,21 @@ module Foreshard
       @rules = rules
     end
 
-    def question(request)
-      @rules.each do |rule|
-        path = rule.fetch(:path, //).match(request.path)
-        value = path && value_of(request, rule, path)
-        value = value.is_a?(String) ? value.scrub.strip : ""
-        return { "look-up" => rule.fetch(:column), "value" => value } if value.length.between?(1, MAX_VALUE)
-      end
-      {}
+    # A registration asks for all its values, since any of them may be taken.
+    def question(request, signs_up:)
+      found = @rules.lazy.filter_map { |rule| column_and_value(request, rule) }
+      columns, values = (signs_up ? found.to_a : found.first(1)).transpose
+      columns ? { "look-up" => columns, "value" => values } : {}
     end
 
     private
+
+    def column_and_value(request, rule)
+      path = rule.fetch(:path, //).match(request.path)
+      value = path && value_of(request, rule, path)
+      value = value.is_a?(String) ? value.scrub.strip : ""
+      [rule.fetch(:column), value] if value.length.between?(1, MAX_VALUE)
+    end
 
     def value_of(request, rule, path)
       return request.headers[rule[:header]].to_s.split.last if rule[:header]
@@ -427,7 +431,7 @@ module Foreshard
     def route(request)
       env = request.env
       customer = customer_of(request)
-      question = @look_ups.question(request)
+      question = @look_ups.question(request, signs_up: signs_up?(request))
       needs_sidecar = signs_up?(request) || question.any?
       named = env["HTTP_FORESHARD_NAMED"]
       return answer(env, 421, question.merge(naming(request, customer))) if named == "false" && (needs_sidecar || customer)
@@ -489,7 +493,7 @@ module Foreshard
 
     def answer(env, status, question = {})
       discard(env["rack.input"])
-      [status, question.to_h { |name, value| ["foreshard-#{name}", ERB::Util.url_encode(value)] }, []]
+      [status, question.to_h { |name, values| ["foreshard-#{name}", Array(values).map { |value| ERB::Util.url_encode(value) }.join(",")] }, []]
     end
 
     # A server resets a connection with an unread body, and the proxy then loses the answer.

@@ -31,7 +31,7 @@ settings.configure(
         "session_key": "_auth_user_id",
         "customer": lambda request: request.headers.get("X-User"),
         "sign_up": "^/users$",
-        "look_ups": [{"column": "users.email", "field": "email"}],
+        "look_ups": [{"column": "users.email", "field": "email"}, {"column": "users.email", "field": "other"}],
     },
 )
 django.setup()

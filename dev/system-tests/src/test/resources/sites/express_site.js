@@ -15,7 +15,7 @@ app.use(express.urlencoded({ extended: false }));
 if (process.env.PLAIN) {
   app.use((req, res, next) => { req.db = pool; next(); });
 } else {
-  const lookUps = [{ column: 'users.email', field: 'email' }];
+  const lookUps = [{ column: 'users.email', field: 'email' }, { column: 'users.email', field: 'other' }];
   app.use(foreshard({ pool, group: 'site', customer: async (req) => user(req), signUp: /^\/users$/, sequence: 'users_id_seq', lookUps }));
 }
 

@@ -19,7 +19,7 @@ class Site < Rails::Application
   config.log_level = :warn
   unless ENV["PLAIN"]
     options = { group: "site", customer: ->(request) { request.headers["X-User"] }, sign_up: %r{\A/users\z},
-                look_ups: [{ column: "users.email", field: "email" }] }
+                look_ups: [{ column: "users.email", field: "email" }, { column: "users.email", field: "other" }] }
     config.middleware.insert_after ActionDispatch::Session::CookieStore, Foreshard::Middleware, options
   end
 end

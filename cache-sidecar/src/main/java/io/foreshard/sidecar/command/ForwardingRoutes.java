@@ -6,6 +6,7 @@ import io.foreshard.core.ItemId;
 import io.foreshard.partitions.tables.CustomerLookUps;
 import io.foreshard.runtime.Backoff;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -32,18 +33,18 @@ public final class ForwardingRoutes {
     /**
      * What a proxy asks.
      *
-     * @param item without a look-up the customer, and with one the customer to take if it finds none, or null
+     * @param item the customer to take if no look-up finds one, or null
+     * @param lookUps the first that finds a customer decides
      * @param write whether the request is expected to change the customer's rows
      * @param attempt 1 when the request has just arrived, and one more after each refusal
      * @param signUp whether the request creates the customer
      */
     public record Question(
-            @Nullable ItemId item, CustomerLookUps.@Nullable Query lookUp, boolean write, int attempt, boolean signUp) {
+            @Nullable ItemId item, List<CustomerLookUps.Query> lookUps, boolean write, int attempt, boolean signUp) {
         /** Returns the keys to which the caller needs the right. */
         Stream<String> keys() {
             return Stream.concat(
-                    Stream.ofNullable(item).map(ItemId::key),
-                    Stream.ofNullable(lookUp).map(Object::toString));
+                    Stream.ofNullable(item).map(ItemId::key), lookUps.stream().map(Object::toString));
         }
     }
 
@@ -97,13 +98,13 @@ public final class ForwardingRoutes {
             throw new IllegalArgumentException(
                     "the path names no table group; foreshard.yaml has " + new TreeSet<>(tableGroups));
         }
-        CustomerLookUps.Query lookUp = question.lookUp();
-        if (lookUp == null) {
-            return route(item, question);
+        CompletableFuture<Optional<ItemId>> found = CompletableFuture.completedFuture(Optional.empty());
+        for (CustomerLookUps.Query lookUp : question.lookUps()) {
+            found = found.thenCombine(
+                    homes.customerOf(lookUp, question.signUp()),
+                    (earlier, customer) -> earlier.or(() -> customer.map(id -> new ItemId(id, lookUp.group()))));
         }
-        return homes.customerOf(lookUp, question.signUp())
-                .thenCompose(customer ->
-                        route(customer.isPresent() ? new ItemId(customer.get(), lookUp.group()) : item, question));
+        return found.thenCompose(customer -> route(customer.orElse(item), question));
     }
 
     private CompletableFuture<Map<String, Object>> route(@Nullable ItemId item, Question question) {

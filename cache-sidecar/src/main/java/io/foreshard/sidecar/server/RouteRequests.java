@@ -17,6 +17,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 
 /**
  * Reads a proxy's question from its HTTP request. nginx sends a GET to a fixed path and names the original method in a header. Envoy keeps the method
@@ -32,6 +33,8 @@ final class RouteRequests {
     private static final String METHOD = "Foreshard-Method";
     private static final String ATTEMPT = "Foreshard-Attempt";
     private static final String SIGN_UP = "Foreshard-Sign-Up";
+
+    private static final int MAX_LOOK_UPS = 16;
 
     private static final Pattern GROUP = Pattern.compile(PATH + "([^/?]+)");
     private static final Pattern NUMBER = Pattern.compile("[1-9][0-9]{0,2}");
@@ -63,16 +66,28 @@ final class RouteRequests {
         }
         return new ForwardingRoutes.Question(
                 customer.map(id -> new ItemId(decoded(id), group.group(1))).orElse(null),
-                column.map(name -> new CustomerLookUps.Query(group.group(1), name, value(request)))
-                        .orElse(null),
+                column.map(names -> lookUps(
+                                group.group(1), names, header(request, VALUE).orElse("")))
+                        .orElse(List.of()),
                 !READS.contains(header(request, METHOD).orElse(request.method().name())),
                 Integer.parseInt(attempt),
                 signUp.equals("true"));
     }
 
+    /** A proxy that looks one value up by itself cannot encode it, so the last value keeps its commas. */
+    private static List<CustomerLookUps.Query> lookUps(String group, String columns, String values) {
+        List<String> names = List.of(columns.split(",", MAX_LOOK_UPS));
+        List<String> encoded = List.of(values.split(",", names.size()));
+        if (encoded.size() < names.size()) {
+            throw new IllegalArgumentException(VALUE + ": expected a value for each column of " + LOOK_UP);
+        }
+        return IntStream.range(0, names.size())
+                .mapToObj(i -> new CustomerLookUps.Query(group, names.get(i), value(encoded.get(i))))
+                .toList();
+    }
+
     /** A client chooses the value, so one that is no text is merely unknown. */
-    private static String value(HttpRequest request) {
-        String encoded = header(request, VALUE).orElse("");
+    private static String value(String encoded) {
         try {
             return decoded(encoded);
         } catch (IllegalArgumentException noText) {

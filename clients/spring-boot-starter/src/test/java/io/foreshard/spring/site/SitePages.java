@@ -187,9 +187,10 @@ class SitePages {
 
     @PostMapping("/users")
     @FindCustomer(column = "users.email", value = "#email")
+    @FindCustomer(column = "users.email", value = "#other")
     @NewCustomer(SiteUser.class)
     @Transactional
-    public String register(@RequestParam String email) {
+    public String register(@RequestParam String email, @RequestParam(defaultValue = "none") String other) {
         SiteUser user = new SiteUser();
         user.email = email;
         entities.persist(user);

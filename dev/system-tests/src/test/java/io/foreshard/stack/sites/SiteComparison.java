@@ -200,6 +200,18 @@ abstract class SiteComparison {
         }
     }
 
+    /** The region that has the value is the one that can refuse it. */
+    @Test
+    void aRegistrationDoesNotStayHereIfItsSecondValueIsTakenElsewhere() throws Exception {
+        int far = ++lastUser;
+        sites.move(far, EU);
+
+        var _ = sites.visitor(US, 0).postAnonymously("/users", "email=a,fresh,one&other=" + far + "@example.org");
+
+        assertEquals(List.of("0"), sites.sql(US, "SELECT count(*) FROM public.users WHERE email = 'a,fresh,one'"));
+        assertEquals("200 created", sites.visitor(US, 0).postAnonymously("/users", "email=a,free,one&other=free"));
+    }
+
     /** Each region's own database has one such user, who may be the wrong one. */
     @Test
     void anAddressOfTwoUsersReachesNeither() {
