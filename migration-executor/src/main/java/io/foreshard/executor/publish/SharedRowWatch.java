@@ -3,6 +3,7 @@ package io.foreshard.executor.publish;
 import io.foreshard.configuration.TableGroupConfiguration;
 import io.foreshard.controlplane.homes.DifferingTables;
 import io.foreshard.core.PartitionId;
+import io.foreshard.core.store.StoreException;
 import io.foreshard.partitions.PartitionOptions;
 import io.foreshard.partitions.tables.SharedCopies;
 import io.foreshard.runtime.DeferredFailure;
@@ -23,7 +24,7 @@ public final class SharedRowWatch {
     private static final Duration MIN_PAUSE = Duration.ofMinutes(1);
 
     /** A comparison reads the shared tables whole, so it may take only a small part of the time. */
-    private static final int PAUSE_PER_WORK = 100;
+    private static final int PAUSE_PER_WORK = 20;
 
     private final TableGroupConfiguration group;
     private final Map<PartitionId, PartitionOptions> partitions;
@@ -76,8 +77,11 @@ public final class SharedRowWatch {
         List<String> tables = SharedCopies.differingTables(partitions, group);
         notes.note(group.name(), tables);
         if (!tables.isEmpty()) {
-            result.add(new IllegalStateException("rows of " + String.join(", ", tables)
-                    + " differ between partitions; foreshard tables check " + group.name() + " names them"));
+            result.add(new StoreException(
+                    StoreException.Code.BROKEN,
+                    "rows of " + String.join(", ", tables) + " differ between partitions; foreshard tables check "
+                            + group.name() + " names them",
+                    null));
         }
     }
 }

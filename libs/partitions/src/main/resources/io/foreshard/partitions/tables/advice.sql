@@ -84,7 +84,7 @@ UNION ALL
     WHERE NOT EXISTS (SELECT FROM pg_index i WHERE i.indrelid = a.attrelid AND i.indisvalid AND i.indpred IS NULL AND CASE WHEN ignores_case
         THEN replace(pg_get_indexdef(i.indexrelid, 1, true), '::text', '') = format('lower(%I)', a.attname) ELSE i.indkey[0] = a.attnum END)
 UNION ALL
-    SELECT 'BLOCKS', format('each partition enforces the unique index %s by itself, so two regions can give out the same value, which the look-up %s then finds nowhere',
+    SELECT 'BLOCKS', format('each partition enforces the unique index %s by itself, so two regions can give out the same value, for which the look-up %s then fails',
             r.id, l.name),
         format('make sure that they do not, for example by that look-up before each registration, then: COMMENT ON INDEX %s IS ''unique across regions'';', r.id)
     FROM regional r JOIN pg_index i ON i.indexrelid = r.id JOIN look_up l ON l.attrelid = r.of_table
