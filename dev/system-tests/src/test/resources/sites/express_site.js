@@ -101,8 +101,9 @@ app.all('/events', async (req, res) => {
 });
 
 app.all('/users', async (req, res) => {
-  await req.db.query("INSERT INTO users (id, email) VALUES (coalesce($1, nextval('users_id_seq')), $2)", [req.customer, req.body.email]);
-  res.send('created');
+  const { rowCount } = await req.db.query(
+    "INSERT INTO users (id, email) VALUES (coalesce($1, nextval('users_id_seq')), $2) ON CONFLICT DO NOTHING", [req.customer, req.body.email]);
+  res.send(rowCount > 0 ? 'created' : 'taken');
 });
 
 app.all('/login', async (req, res) => {
