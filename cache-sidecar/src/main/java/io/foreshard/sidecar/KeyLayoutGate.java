@@ -1,7 +1,9 @@
 package io.foreshard.sidecar;
 
+import com.google.common.collect.MapMaker;
 import io.foreshard.controlplane.client.SessionLease;
 import io.foreshard.controlplane.members.KeyLayoutRegister;
+import io.foreshard.controlplane.members.UnconvertedItems;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.keys.FormerItems;
 import io.foreshard.core.keys.KeyLayout;
@@ -9,8 +11,10 @@ import io.foreshard.runtime.Task;
 import io.foreshard.sidecar.command.KeySpace;
 import io.foreshard.sidecar.items.Key;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.function.Supplier;
 
 /**
@@ -23,6 +27,7 @@ final class KeyLayoutGate implements KeySpace.Layout {
 
     private final FormerItems former;
     private final Supplier<KeyLayout> layout;
+    private final Supplier<Optional<UnconvertedItems>> unconverted;
     private final KeyLayoutRegister register;
     private final SessionLease lease;
     private final Duration requestTimeout;
@@ -32,17 +37,23 @@ final class KeyLayoutGate implements KeySpace.Layout {
 
     private volatile OptionalLong lastUseNanos = OptionalLong.empty();
 
+    /** These very objects, while a request has them. An item without a known successor does not show whether it is a former one. */
+    private final Set<ItemId> chosenUnderPermit =
+            Collections.newSetFromMap(new MapMaker().weakKeys().makeMap());
+
     /** A call without an answer may have left the permit in etcd. */
     private boolean mayBeInEtcd;
 
     KeyLayoutGate(
             FormerItems former,
             Supplier<KeyLayout> layout,
+            Supplier<Optional<UnconvertedItems>> unconverted,
             KeyLayoutRegister register,
             SessionLease lease,
             Duration requestTimeout) {
         this.former = former;
         this.layout = layout;
+        this.unconverted = unconverted;
         this.register = register;
         this.lease = lease;
         this.requestTimeout = requestTimeout;
@@ -56,12 +67,14 @@ final class KeyLayoutGate implements KeySpace.Layout {
             return Optional.of(present);
         }
         if (now == KeyLayout.MIXED) {
-            return Optional.of(former.successorOf(before).orElse(before));
+            return former.successorOf(before)
+                    .or(() -> unconverted.get().map(left -> left.mayContain(before) ? before : present));
         }
         if (now != KeyLayout.FORMER || !hasPermit()) {
             return Optional.empty();
         }
         lastUseNanos = OptionalLong.of(System.nanoTime());
+        chosenUnderPermit.add(before);
         return Optional.of(before);
     }
 
@@ -72,7 +85,12 @@ final class KeyLayoutGate implements KeySpace.Layout {
         }
         return former.successorOf(key.item())
                 .map(key.item()::equals)
-                .orElse(layout.get().isConverted());
+                .orElseGet(() ->
+                        layout.get().isConverted() && (!chosenUnderPermit.contains(key.item()) || wasLeft(key.item())));
+    }
+
+    private boolean wasLeft(ItemId item) {
+        return unconverted.get().filter(left -> left.mayContain(item)).isPresent();
     }
 
     private boolean hasPermit() {

@@ -4,6 +4,7 @@ import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.controlplane.client.ControlPlaneException;
 import io.foreshard.controlplane.client.SessionLease;
 import io.foreshard.controlplane.members.KeyRuleRegister;
+import io.foreshard.controlplane.members.UnconvertedItems;
 import io.foreshard.core.DefaultRule;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.keys.ClientKey;
@@ -50,6 +51,7 @@ final class KeyRuleAgreement {
     private final LimitedLog mismatches = LimitedLog.oncePerOutage(LOG);
     private volatile boolean agreed = true;
     private volatile KeyLayout layout = KeyLayout.CHANGING;
+    private volatile Optional<UnconvertedItems> unconverted = Optional.empty();
     private boolean hasHeardEtcd;
     private boolean wasConverted;
 
@@ -88,6 +90,7 @@ final class KeyRuleAgreement {
                 mayStart = tryToJoin(sidecar, lease, System.nanoTime() < deadlineNanos);
                 if (mayStart) {
                     KeyRuleRegister.Registered joined = register.read();
+                    unconverted = joined.unconverted();
                     layout = joined.layout();
                     snapshots.replaceOtherThan(joined.rules());
                 }
@@ -221,9 +224,15 @@ final class KeyRuleAgreement {
         return layout;
     }
 
+    /** Only etcd has them, so they are unknown to a sidecar that has started without it. */
+    Optional<UnconvertedItems> unconverted() {
+        return unconverted;
+    }
+
     private synchronized void compare(KeyRuleRegister.Registered seen) {
         hasHeardEtcd = true;
         wasConverted |= layout.isConverted();
+        unconverted = seen.unconverted();
         // An etcd that returns from a backup does not bring the former items back.
         layout = wasConverted && seen.layout() == KeyLayout.FORMER ? KeyLayout.CHANGING : seen.layout();
         KeyRules registered = seen.rules();

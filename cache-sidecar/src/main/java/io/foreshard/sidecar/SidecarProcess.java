@@ -286,6 +286,7 @@ final class SidecarProcess implements Service {
         var gate = new KeyLayoutGate(
                 new FormerItems(new KeyRules(settings.keyRules())),
                 keyRules::layout,
+                keyRules::unconverted,
                 new KeyLayoutRegister(etcd),
                 lease,
                 settings.requestTimeout());

@@ -1,5 +1,6 @@
 package io.foreshard.sidecar;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -19,9 +20,10 @@ import io.foreshard.controlplane.controls.PolicyAcks;
 import io.foreshard.controlplane.controls.PolicyRegister;
 import io.foreshard.controlplane.members.KeyLayoutRegister;
 import io.foreshard.controlplane.members.KeyRuleRegister;
+import io.foreshard.controlplane.members.UnconvertedItems;
 import io.foreshard.controlplane.shardmap.ShardMap;
 import io.foreshard.core.DefaultRule;
-import io.foreshard.core.keys.KeyLayout;
+import io.foreshard.core.keys.FormerItems;
 import io.foreshard.core.keys.KeyRule;
 import io.foreshard.core.keys.KeyRules;
 import io.foreshard.core.policy.PolicyVersion;
@@ -146,17 +148,24 @@ class KeyRuleAgreementIT {
         try (SidecarWorld world = new SidecarWorld();
                 EtcdClient etcd = EtcdClient.connect(
                         ConfiguredEtcd.options(world.configuration().etcd(), SidecarWorld.EU))) {
+            String longCustomer = "c".repeat(120);
+            String stored = longCustomer + ":" + "q".repeat(600);
+            String fresh = stored + "2";
             var layouts = new KeyLayoutRegister(etcd);
             etcd.change("as in release 0.6", List.of(), Ops.delete(etcd.keys().keyLayout()));
             layouts.keepFormer();
             try (SidecarProcess sidecar = start(world, List.of(), "");
                     RawConnection client = SidecarWorld.connect(sidecar);
-                    RawConnection queued = SidecarWorld.connect(sidecar)) {
+                    RawConnection queued = SidecarWorld.connect(sidecar);
+                    RawConnection unstored = SidecarWorld.connect(sidecar)) {
                 awaitReply(client, "+OK", "SET", key, "former");
                 assertTrue(client.call("FORESHARD.KEY", key).contains("\r\nanna%3Aqqq"));
                 assertEquals(1, layouts.permits());
                 assertEquals("+OK\r\n", queued.call("MULTI"));
                 assertEquals("+QUEUED\r\n", queued.call("SET", key, "late"));
+                assertEquals("+OK\r\n", client.call("SET", stored, "kept"));
+                assertEquals("+OK\r\n", unstored.call("MULTI"));
+                assertEquals("+QUEUED\r\n", unstored.call("SET", fresh, "late"));
 
                 var conversion = layouts.begin(new KeyRuleRegister(etcd).read()).orElseThrow();
 
@@ -164,13 +173,20 @@ class KeyRuleAgreementIT {
                 assertTrue(client.call("GET", key).startsWith("-TRYAGAIN"));
                 assertEquals("+OK\r\n", client.call("SET", "anna:cart", "v"));
 
-                assertTrue(layouts.finish(conversion, KeyLayout.CURRENT));
+                long left = UnconvertedItems.hash(new FormerItems(KeyRules.NONE).of(0, stored.getBytes(UTF_8)));
+                assertTrue(layouts.finish(conversion, Optional.of(UnconvertedItems.of(new long[] {left}))));
 
                 awaitReply(client, "+OK", "SET", key, "present");
                 String late = queued.call("EXEC");
                 assertTrue(late.contains("TRYAGAIN"), late);
                 assertTrue(client.call("FORESHARD.KEY", key).contains("\r\nanna\r\n"));
                 assertTrue(client.call("KEYS", "anna:q*").startsWith("*1\r\n"));
+
+                assertEquals("$4\r\nkept\r\n", client.call("GET", stored));
+                assertTrue(client.call("FORESHARD.KEY", fresh).contains("\r\n" + longCustomer + "\r\n"));
+                assertTrue(unstored.call("EXEC").contains("TRYAGAIN"));
+                assertEquals("+OK\r\n", client.call("SET", fresh, "present"));
+                assertEquals("+OK\r\n", client.call("SET", "q".repeat(600), "without a customer"));
             }
         }
     }

@@ -389,10 +389,16 @@ class InitStepsIT {
         String customer = "c".repeat(120);
         ItemId opaque = former(customer + ":" + "q".repeat(600));
         client.put(opaque, "kept");
+        List<ItemId> many = IntStream.range(0, 2500)
+                .mapToObj(n -> former("t".repeat(600) + n))
+                .toList();
+        many.parallelStream().forEach(item -> client.put(item, "v"));
 
         succeed("init");
 
-        assertEquals(KeyLayout.MIXED, new KeyRuleRegister(etcd).read().layout());
+        var left = new KeyRuleRegister(etcd).read().unconverted().orElseThrow();
+        assertTrue(many.stream().allMatch(left::mayContain));
+        assertTrue(left.mayContain(opaque) && !left.mayContain(former(customer + ":" + "r".repeat(600))));
         assertEquals(Optional.of("kept"), client.get(opaque));
         assertTrue(KeyStep.doubtAbout(customer, etcd).isPresent());
         assertEquals(Optional.empty(), KeyStep.doubtAbout("anna", etcd));

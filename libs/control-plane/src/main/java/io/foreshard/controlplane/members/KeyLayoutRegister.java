@@ -19,14 +19,10 @@ import java.util.Optional;
  */
 public record KeyLayoutRegister(EtcdClient client) {
 
-    private static final String EARLIER_RESULT = "earlierResult";
+    private static final String UNCONVERTED = "unconverted";
 
-    /**
-     * A conversion that has begun.
-     *
-     * @param earlierResult the layout that the deployment had before it went back to release 0.6
-     */
-    public record Conversion(Registered seen, long revision, Optional<KeyLayout> earlierResult) {}
+    /** A conversion that has begun. */
+    public record Conversion(Registered seen, long revision) {}
 
     /** Lets the sidecars use the former items, unless a conversion has ever begun. */
     public void keepFormer() {
@@ -39,32 +35,33 @@ public record KeyLayoutRegister(EtcdClient client) {
         if (!held.map(KeyLayoutRegister::layoutOf).equals(seen.recordedLayout())) {
             return Optional.empty();
         }
-        Optional<KeyLayout> earlier = seen.recordedLayout()
-                .filter(KeyLayout::isConverted)
-                .or(() -> held.flatMap(entry -> Json.read(
-                        entry, node -> Json.optionalText(node, EARLIER_RESULT).map(KeyLayout::valueOf))));
-        ObjectNode value = Json.object().put(StepRecord.LAYOUT, KeyLayout.CHANGING.name());
-        earlier.ifPresent(layout -> value.put(EARLIER_RESULT, layout.name()));
         TxnResponse answer = client.change(
                 "begin the conversion of keys",
                 List.of(
                         Ops.unchanged(client.keys().keyRules(), seen.revision()),
                         Ops.unchanged(key(), held.map(KeyValue::getModRevision).orElse(0L))),
                 new KeyRuleRegister(client).put(seen.rules(), true),
-                Ops.put(key(), Json.bytes(value)));
+                put(KeyLayout.CHANGING));
         return answer.isSucceeded()
-                ? Optional.of(new Conversion(seen, answer.getHeader().getRevision(), earlier))
+                ? Optional.of(new Conversion(seen, answer.getHeader().getRevision()))
                 : Optional.empty();
     }
 
-    /** Returns false if a later conversion has begun, the key rules have changed, or a sidecar of release 0.6 has joined. */
-    public boolean finish(Conversion conversion, KeyLayout result) {
+    /**
+     * Returns false if a later conversion has begun, the key rules have changed, or a sidecar of release 0.6 has joined.
+     *
+     * @param left empty if every stored key was converted
+     */
+    public boolean finish(Conversion conversion, Optional<UnconvertedItems> left) {
+        KeyLayout result = left.isPresent() ? KeyLayout.MIXED : KeyLayout.CURRENT;
+        ObjectNode value = Json.object().put(StepRecord.LAYOUT, result.name());
+        left.ifPresent(items -> value.put(UNCONVERTED, items.encode()));
         KeyRuleRegister rules = new KeyRuleRegister(client);
         return rules.read().rules().equals(conversion.seen().rules())
                 && client.change(
                                 "end the conversion of keys",
                                 List.of(Ops.unchanged(key(), conversion.revision())),
-                                put(result))
+                                Ops.put(key(), Json.bytes(value)))
                         .isSucceeded()
                 && rules.read().layout() == result;
     }
@@ -99,6 +96,10 @@ public record KeyLayoutRegister(EtcdClient client) {
 
     private Op put(KeyLayout layout) {
         return Ops.put(key(), Json.of(StepRecord.LAYOUT, layout.name()));
+    }
+
+    static Optional<UnconvertedItems> unconvertedOf(KeyValue stored) {
+        return Json.read(stored, node -> Json.optionalText(node, UNCONVERTED).map(UnconvertedItems::decode));
     }
 
     static KeyLayout layoutOf(KeyValue stored) {

@@ -8,7 +8,7 @@ public enum KeyLayout {
     FORMER(""),
     /** They may be under either item, so they are refused. */
     CHANGING(""),
-    /** They are under their present items, except for those whose former item has no known successor. The conversion has found such a key. */
+    /** They are under their present items, except for the stored ones whose customer the conversion could not find. */
     MIXED("+mixed"),
     /** They are under their present items. */
     CURRENT("+current");

@@ -4,6 +4,7 @@ import com.google.common.base.Suppliers;
 import com.google.common.collect.Maps;
 import io.foreshard.controlplane.client.EtcdClient;
 import io.foreshard.controlplane.homes.ErasureRegister;
+import io.foreshard.controlplane.members.UnconvertedItems;
 import io.foreshard.controlplane.shardmap.ShardMap;
 import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
@@ -49,6 +50,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
+import java.util.stream.LongStream;
 
 /**
  * Moves every key from its former item to its present one, while the sidecars refuse these keys. It needs neither an executor nor a sidecar.
@@ -61,6 +63,9 @@ final class KeyConversion {
 
     /** Each key takes several round trips to other regions, and its value is in memory meanwhile. */
     private static final int THREADS = 16;
+
+    /** Beyond this many, a key without a known successor is left without the round trips that show whether it still has a value. */
+    private static final int MAX_READ_AND_LEFT = 1000;
 
     private static final BusyRetry RETRY =
             new BusyRetry(12, Backoff.doubling(Duration.ofMillis(20), Duration.ofSeconds(2)));
@@ -75,10 +80,11 @@ final class KeyConversion {
     private final Supplier<PolicySet> policies;
     private final CustomerAssignments assignments;
     private final AtomicLong converted = new AtomicLong();
-    private volatile boolean hasUnknownSuccessor;
+    private final LongStream.Builder unconverted = LongStream.builder();
+    private final AtomicLong leftKeys = new AtomicLong();
 
-    /** @param hasUnknownSuccessor whether a key exists of which too little is stored to tell its customer */
-    record Outcome(long keys, boolean hasUnknownSuccessor) {}
+    /** @param left the keys of which too little is stored to find their customers, if there are any */
+    record Outcome(long keys, Optional<UnconvertedItems> left) {}
 
     KeyConversion(Servers servers, Map<PartitionId, AsyncPartitionStore> stores, FormerItems former) {
         this.etcd = servers.etcd();
@@ -109,7 +115,9 @@ final class KeyConversion {
         } finally {
             var _ = threads.shutdownNow();
         }
-        return new Outcome(converted.get(), hasUnknownSuccessor);
+        long[] left = unconverted.build().toArray();
+        return new Outcome(
+                converted.get(), left.length == 0 ? Optional.empty() : Optional.of(UnconvertedItems.of(left)));
     }
 
     /** Returns the customers of a page that have an item to convert, each with all its items in all stores. */
@@ -118,6 +126,11 @@ final class KeyConversion {
         List<String> suspects = page.stream().filter(FormerItems::mayBelongTo).toList();
         List<String> found = new ArrayList<>();
         itemsOf(suspects, List.of(store)).forEach((customerId, items) -> {
+            if (leavesUnread()) {
+                items.stream()
+                        .filter(item -> former.successorOf(item).isEmpty())
+                        .forEach(this::leave);
+            }
             if (items.stream().anyMatch(this::needsLook) && seen.add(customerId)) {
                 found.add(customerId);
             }
@@ -136,7 +149,7 @@ final class KeyConversion {
     }
 
     private boolean needsLook(ItemId item) {
-        return former.successorOf(item).map(next -> !next.equals(item)).orElse(!hasUnknownSuccessor);
+        return former.successorOf(item).map(next -> !next.equals(item)).orElseGet(() -> !leavesUnread());
     }
 
     private void convert(String customerId, Set<ItemId> items) {
@@ -147,7 +160,7 @@ final class KeyConversion {
                 Optional<ItemId> next = former.successorOf(item);
                 if (next.isEmpty()
                         && RETRY.get(() -> valueOf(item, homeOf(item))).isPresent()) {
-                    hasUnknownSuccessor = true;
+                    leave(item);
                 }
                 if (next.isEmpty() || next.get().equals(item)) {
                     isShared = true;
@@ -163,6 +176,15 @@ final class KeyConversion {
             Thread.currentThread().interrupt();
             throw OperationException.unavailable("interrupted; run foreshard init again", e);
         }
+    }
+
+    private boolean leavesUnread() {
+        return leftKeys.get() >= MAX_READ_AND_LEFT;
+    }
+
+    private synchronized void leave(ItemId item) {
+        leftKeys.incrementAndGet();
+        unconverted.add(UnconvertedItems.hash(item));
     }
 
     /** Returns whether no store has the former item's value any more. */

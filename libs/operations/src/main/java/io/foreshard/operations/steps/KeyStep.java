@@ -48,7 +48,8 @@ public record KeyStep(Servers servers, Map<PartitionId, AsyncPartitionStore> sto
         }
         if (FormerItems.mayLackSuccessors(customerId)
                 && new KeyRuleRegister(etcd).read().layout() == KeyLayout.MIXED) {
-            return Optional.of("long keys of such an id could not be converted; FORESHARD.KEY names their customers");
+            return Optional.of(
+                    "long keys that an earlier release has stored for such an id could not be converted; FORESHARD.KEY names their customers");
         }
         return reminder(etcd);
     }
@@ -86,9 +87,7 @@ public record KeyStep(Servers servers, Map<PartitionId, AsyncPartitionStore> sto
                                 : Optional.of("sidecars are completing their requests for long and binary keys"))
                 .ifPresent(KeyStep::refuse);
         KeyConversion.Outcome outcome = new KeyConversion(servers, stores, new FormerItems(seen.rules())).run();
-        KeyLayout result =
-                conversion.earlierResult().orElse(outcome.hasUnknownSuccessor() ? KeyLayout.MIXED : KeyLayout.CURRENT);
-        if (!layouts.finish(conversion, result)) {
+        if (!layouts.finish(conversion, outcome.left())) {
             throw overtaken();
         }
         onChange.accept(
