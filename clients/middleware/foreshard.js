@@ -22,17 +22,15 @@ const NAME = /(?:"[^"]*"|[\p{L}\w.])+/u;
 const LITERAL_OR_COMMENT = /'[^']*'|--.*|\/\*[^]*?\*\//g;
 const BEFORE_FROM = /^[^]*?(?=\b(?:from|using)\b|$)/;
 const TABLE = new RegExp(String.raw`(?:\b(?:from|join|update|into|using)\s|(?:^|[(;])\s*(?:table|copy)\s|,)[\s(]*(?:only\s+)?(?=(${NAME.source}))`, 'gu');
-// Lists the fenced tables and their views. A test database from a dump of the schema has the triggers too, but its table of groups is empty.
-const GROUP_TABLES = `
-WITH RECURSIVE grouped (id) AS (
-    SELECT tgrelid FROM pg_trigger WHERE tgname = 'zz_foreshard_row' AND pg_relation_size(to_regclass('foreshard_tables.table_group')) > 0
-    UNION SELECT ev_class FROM grouped JOIN pg_depend ON refobjid = id AND classid = 'pg_rewrite'::regclass JOIN pg_rewrite r ON r.oid = objid
-)
-SELECT lower(unnest(ARRAY[relname::text, nspname || '.' || relname])) AS name
-FROM grouped JOIN pg_class c ON c.oid = id JOIN pg_namespace n ON n.oid = relnamespace WHERE nspname <> 'foreshard_tables'`;
+const CALL = new RegExp(String.raw`(${NAME.source})\s*\(`, 'gu');
+// A test database from a dump of the schema has the fence too, but its table of groups is empty.
+const HAS_GROUP = "SELECT pg_relation_size(to_regclass('foreshard_tables.table_group')) > 0 AS has_group";
 
 const watchedLayers = new WeakSet();
-const guardedPools = new WeakSet();
+const guardedDrivers = new WeakSet();
+const borrowedInScope = new WeakSet();
+const latestChecks = new WeakMap();
+const catalogs = new Map();
 const requestScopes = new WeakMap();
 // A scope lets a request or a job use the group's tables while isOpen. With watch(promise), it keeps its customer until the promise has settled.
 const scopes = new AsyncLocalStorage();
@@ -59,8 +57,8 @@ class CustomerAway extends Error {
 class NoCustomer extends Error {
   name = 'NoCustomer';
 
-  constructor(table) {
-    super(`this code works for no customer, so its statement on ${table} would miss the rows of customers in other partitions. `
+  constructor(name) {
+    super(`this code works for no customer, so its statement on ${name.replace(/\($/, '')} would miss the rows of customers in other partitions. `
       + "Use req.db in another library's callback and for work that outlasts its request, and the middleware's hold(customer, work) for a job. "
       + 'Use its localCustomers(work) if the work is meant for whichever customers are in this database');
   }
@@ -70,7 +68,7 @@ class NoCustomer extends Error {
 module.exports = function foreshard(options) {
   checkOptions(options);
   const { pool, sequence, sessionKey = 'userId', lookUps = [], signUp = /(?!)/ } = options;
-  guardPool(pool);
+  guardDriver(pool);
 
   async function route(req, res, next) {
     req.db = pool;
@@ -125,59 +123,66 @@ async function inScope(work, watch) {
   }
 }
 
-// Refuses a statement on the group's tables outside a scope. A connection that is borrowed inside one prolongs it, so no transaction is cut in half.
-function guardPool(pool) {
-  if (guardedPools.has(pool)) return;
-  guardedPools.add(pool);
-  const connect = pool.connect.bind(pool);
-  const catalog = { tables: new Set(), expires: 0 };
-  const refusedTables = new WeakMap();
-
-  async function lend(scope) {
-    const returned = Promise.withResolvers();
-    scope?.watch?.(returned.promise);
-    let client;
-    try {
-      client = await connect();
-      after(client, 'release', returned.resolve);
-      if (!refusedTables.has(client)) guardClient(client, refusedTables);
-      refusedTables.set(client, null);
-      if (!scope) refusedTables.set(client, await groupTables(client, catalog));
-      return client;
-    } catch (error) {
-      client?.release(error);
-      returned.resolve();
-      throw error;
-    }
-  }
-  pool.connect = withCallback(() => lend(scopes.getStore()?.isOpen ? scopes.getStore() : null));
-}
-
-async function groupTables(client, catalog) {
-  if (performance.now() < catalog.expires) return catalog.tables;
-  // The pool does not listen to a borrowed client, and an error without a listener would end the process.
-  const ignore = () => {};
-  const { rows } = await client.on('error', ignore).query(GROUP_TABLES).finally(() => client.off('error', ignore));
-  return Object.assign(catalog, { tables: new Set(rows.map((row) => row.name)), expires: performance.now() + CATALOG_MILLIS }).tables;
-}
-
-// The driver would run a callback in the scope of whichever request has opened the connection.
-function guardClient(client, refusedTables) {
-  const query = client.query.bind(client);
-  client.query = (statement, ...rest) => {
-    const tables = !scopes.getStore()?.isOpen && refusedTables.get(client);
-    const table = tables && namesOfTables(String(statement?.text ?? statement?.cursor?.text ?? statement)).find((name) => tables.has(name));
-    if (!table) return query(statement, ...rest.map((value) => (typeof value === 'function' ? AsyncResource.bind(value) : value)));
-    const refusal = survivable(new NoCustomer(table));
-    if (statement.submit) throw refusal;
-    return withCallback(() => Promise.reject(refusal))(...rest);
+// Refuses a statement on the group's tables outside a scope, in every pool and client of the driver.
+function guardDriver({ constructor: Pool, Client }) {
+  if (guardedDrivers.has(Client)) return;
+  guardedDrivers.add(Client);
+  const { connect } = Pool.prototype;
+  const { query } = Client.prototype;
+  Pool.prototype.connect = function guardedConnect(...values) {
+    return withCallback(() => lend(() => connect.call(this)))(...values);
+  };
+  // The driver would run a callback in the scope of whichever request has opened the connection.
+  Client.prototype.query = function guardedQuery(statement, ...rest) {
+    const values = rest.map((value) => (typeof value === 'function' ? AsyncResource.bind(value) : value));
+    const isAllowed = scopes.getStore()?.isOpen || borrowedInScope.has(this);
+    const names = isAllowed ? [] : namesIn(String(statement?.text ?? statement?.cursor?.text ?? statement));
+    const send = () => query.call(this, statement, ...values);
+    if (names.length === 0 && !latestChecks.has(this)) return send();
+    const checked = checkInTurn(this, () => requireUnguarded(this, query.bind(this), names)).then(send);
+    const callback = values.findLast((value) => typeof value === 'function') ?? statement.callback;
+    if (!callback && !statement.submit) return checked;
+    checked.catch(callback ?? ((error) => statement.handleError(error, this.connection)));
+    return statement.submit ? statement : undefined;
   };
 }
 
+// A connection that is borrowed inside a scope prolongs it, so no transaction is cut in half.
+async function lend(connect) {
+  const scope = scopes.getStore();
+  if (!scope?.isOpen) return connect();
+  const returned = Promise.withResolvers();
+  scope.watch?.(returned.promise);
+  const client = await connect().catch((error) => { returned.resolve(); throw error; });
+  const { release } = client;
+  borrowedInScope.add(client);
+  client.release = (...values) => { borrowedInScope.delete(client); returned.resolve(); return release(...values); };
+  return client;
+}
+
+// A check may have to read the catalog, and the client's later statements must not overtake it.
+function checkInTurn(client, check) {
+  const checked = (latestChecks.get(client) ?? Promise.resolve()).then(check);
+  const ended = checked.catch(() => {}).then(() => { if (latestChecks.get(client) === ended) latestChecks.delete(client); });
+  latestChecks.set(client, ended);
+  return checked;
+}
+
+async function requireUnguarded({ host, port, database }, query, names) {
+  const key = JSON.stringify([host, port, database]);
+  if (names.length > 0 && !(performance.now() < catalogs.get(key)?.expires)) {
+    const { rows } = (await query(HAS_GROUP)).rows[0].has_group ? await query('SELECT foreshard_tables.guarded_names() AS name') : { rows: [] };
+    catalogs.set(key, { names: new Set(rows.map((row) => row.name)), expires: performance.now() + CATALOG_MILLIS });
+  }
+  const guarded = names.find((name) => catalogs.get(key).names.has(name));
+  if (guarded) throw survivable(new NoCustomer(guarded));
+}
+
 // Any name after a comma counts from the first FROM on, so a column can be taken for a table.
-function namesOfTables(sql) {
+function namesIn(sql) {
   const text = sql.toLowerCase().replace(LITERAL_OR_COMMENT, ' ').replace(BEFORE_FROM, (head) => head.replaceAll(',', ' '));
-  return [...text.matchAll(TABLE)].map((found) => found[1].replaceAll('"', ''));
+  const names = [...text.matchAll(TABLE).map((found) => found[1]), ...text.matchAll(CALL).map((found) => `${found[1]}(`)];
+  return names.map((name) => name.replaceAll('"', ''));
 }
 
 // Keeps the customer of a job or a timer from moving until the work's promise has settled, or rejects with CustomerAway.

@@ -28,6 +28,7 @@ from django.core.handlers.asgi import ASGIHandler
 from django.core.signals import request_finished, request_started
 from django.db import DEFAULT_DB_ALIAS, Error, close_old_connections, connection, connections, transaction
 from django.db.backends.signals import connection_created
+from django.db.backends.utils import CursorWrapper
 from django.db.models import Model
 from django.db.models.signals import pre_save
 from django.http import HttpRequest, HttpResponse
@@ -51,17 +52,11 @@ LITERAL_OR_COMMENT = re.compile(r"'[^']*'|--.*|/\*[\s\S]*?\*/")
 BEFORE_FROM = re.compile(r"\A[\s\S]*?(?=\b(?:from|using)\b|\Z)")
 # Any name after a comma counts from the first FROM on, so a column can be taken for a table.
 TABLE = re.compile(rf"(?:\b(?:from|join|update|into|using)\s|(?:^|[(;])\s*(?:table|copy)\s|,)[\s(]*(?:only\s+)?(?=({NAME}))")
+CALL = re.compile(rf"({NAME})\s*\(")
 # Migrations, start-up checks and Django's own commands are meant for one database.
 DJANGO_TOOL = re.compile(r"django\.(db\.migrations|core\.checks|.*\.management\.commands)\.")
-# Lists the fenced tables and their views. A test database from a dump of the schema has the triggers too, but its table of groups is empty.
-GROUP_TABLES = """
-WITH RECURSIVE grouped (id) AS (
-    SELECT tgrelid FROM pg_trigger WHERE tgname = 'zz_foreshard_row' AND pg_relation_size(to_regclass('foreshard_tables.table_group')) > 0
-    UNION SELECT ev_class FROM grouped JOIN pg_depend ON refobjid = id AND classid = 'pg_rewrite'::regclass JOIN pg_rewrite r ON r.oid = objid
-)
-SELECT lower(unnest(ARRAY[relname::text, nspname || '.' || relname])) AS name
-FROM grouped JOIN pg_class c ON c.oid = id JOIN pg_namespace n ON n.oid = relnamespace WHERE nspname <> 'foreshard_tables'
-"""
+# A test database from a dump of the schema has the fence too, but its table of groups is empty.
+HAS_GROUP = "SELECT pg_relation_size(to_regclass('foreshard_tables.table_group')) > 0"
 
 Send = Callable[[dict[str, object]], Awaitable[None]]
 
@@ -107,6 +102,7 @@ class App(AppConfig):
         request_started.connect(open_request_scope)
         request_finished.connect(close_request_scope)
         connection_created.connect(watch_statements)
+        watch_procedures()
         pass_scopes_to_threads()
         wrap_asgi_handler()
 
@@ -384,29 +380,52 @@ def watch_statements(connection: Any, **_: object) -> None:
 
 
 def refuse_without_scope(execute: Callable[..., object], sql: Any, parameters: object, many: bool, context: dict[str, Any]) -> object:
-    if not any(scope.is_open for scope in scopes.get()):
-        table = group_table_in(sql, context["connection"])
-        if table and not any(DJANGO_TOOL.match(str(frame.f_globals.get("__name__"))) for frame, _ in traceback.walk_stack(None)):
-            raise NoCustomer(
-                f"this thread works for no customer, so its statement on {table} would miss the rows of customers in other partitions. "
-                "Put the work into foreshard.hold(customer), or into foreshard.local_customers() if it is meant for whichever customers are in this database"
-            )
+    require_scope(sql, context["connection"])
     return execute(sql, parameters, many, context)
 
 
-def group_table_in(sql: Any, database: Any) -> str | None:
-    """Reads the catalog only for a statement with tables, since others may have to be the first of a transaction, or end a failed one."""
+@functools.lru_cache(maxsize=None)
+def watch_procedures() -> None:
+    """callproc() passes the wrappers by."""
+    call = CursorWrapper.callproc
+
+    def call_in_scope(self: CursorWrapper, name: str, *arguments: object, **named: object) -> object:
+        if self.db.vendor == "postgresql":
+            require_scope(f"{name}(", self.db)
+        return call(self, name, *arguments, **named)
+
+    setattr(CursorWrapper, "callproc", call_in_scope)
+
+
+def require_scope(sql: Any, database: Any) -> None:
+    name = not any(scope.is_open for scope in scopes.get()) and guarded_name_in(sql, database)
+    if not name:
+        return
+    modules = [str(frame.f_globals.get("__name__")) for frame, _ in traceback.walk_stack(None)]
+    if any(module.endswith(".management.commands.createsuperuser") for module in modules):
+        raise NoCustomer("createsuperuser cannot see the users of other regions. Register the user through your site, and grant the rights in the shell")
+    if not any(DJANGO_TOOL.match(module) for module in modules):
+        raise NoCustomer(
+            f"this thread works for no customer, so its statement on {name.rstrip('(')} would miss the rows of customers in other partitions. "
+            "Put the work into foreshard.hold(customer), or into foreshard.local_customers() if it is meant for whichever customers are in this database"
+        )
+
+
+def guarded_name_in(sql: Any, database: Any) -> str | None:
+    """Reads the catalog only for a statement with such names, since others may have to be the first of a transaction, or end a failed one."""
     text = sql.as_string(database.connection) if hasattr(sql, "as_string") else sql.decode(errors="replace") if isinstance(sql, bytes) else str(sql)
     text = BEFORE_FROM.sub(lambda head: head[0].replace(",", " "), LITERAL_OR_COMMENT.sub(" ", text.lower()))
-    names = (name.replace('"', "") for name in TABLE.findall(text))
-    return next((name for name in names if name in group_tables(database)), None)
+    names = (name.replace('"', "") for name in [*TABLE.findall(text), *(call + "(" for call in CALL.findall(text))])
+    return next((name for name in names if name in guarded_names(database)), None)
 
 
-def group_tables(database: Any) -> set[str]:
+def guarded_names(database: Any) -> set[str]:
     key = (database.alias, database.settings_dict["NAME"])
     if key not in catalogs or time.monotonic() >= catalogs[key][0]:
         with database.wrap_database_errors, database.connection.cursor() as cursor:
-            cursor.execute(GROUP_TABLES)
+            cursor.execute(HAS_GROUP)
+            if cursor.fetchone()[0]:
+                cursor.execute("SELECT foreshard_tables.guarded_names()")
             catalogs[key] = (time.monotonic() + CATALOG_SECONDS, {row[0] for row in cursor.fetchall()})
     return catalogs[key][1]
 

@@ -121,46 +121,46 @@ module Foreshard
     BEFORE_FROM = /\A.*?(?=\b(?:from|using)\b|\z)/m
     # Any name after a comma counts from the first FROM on, so a column can be taken for a table.
     TABLE = /(?:\b(?:from|join|update|into|using)\s|(?:\A|[(;])\s*(?:table|copy)\s|,)[\s(]*(?:only\s+)?(?=(#{NAME}))/
+    CALL = /(#{NAME})\s*\(/
     # Migrations, the db tasks and the console are meant for one database. A live action only learns at its next write that its request has ended.
     RAILS_TOOL = %r{/(active_record/(migration|fixtures|tasks/)|rails/commands/console/|action_controller/metal/live)}
-    # Lists the fenced tables and their views. A test database from a dump of the schema has the triggers too, but its table of groups is empty.
-    GROUP_TABLES = <<~SQL
-      WITH RECURSIVE grouped (id) AS (
-          SELECT tgrelid FROM pg_trigger WHERE tgname = 'zz_foreshard_row' AND pg_relation_size(to_regclass('foreshard_tables.table_group')) > 0
-          UNION SELECT ev_class FROM grouped JOIN pg_depend ON refobjid = id AND classid = 'pg_rewrite'::regclass JOIN pg_rewrite r ON r.oid = objid
-      )
-      SELECT lower(unnest(ARRAY[relname::text, nspname || '.' || relname])) AS name
-      FROM grouped JOIN pg_class c ON c.oid = id JOIN pg_namespace n ON n.oid = relnamespace WHERE nspname <> 'foreshard_tables'
-    SQL
+    # A test database from a dump of the schema has the fence too, but its table of groups is empty.
+    HAS_GROUP = "SELECT pg_relation_size(to_regclass('foreshard_tables.table_group')) > 0"
     CATALOGS = Concurrent::Map.new
 
     def self.start(_event, _id, payload)
       return if Foreshard.options.nil? || Scope.present.any? || payload[:name] == "SCHEMA"
 
-      table = group_table_in(payload[:sql], payload[:connection])
-      return if table.nil? || caller.any?(RAILS_TOOL)
+      name = guarded_name_in(payload[:sql], payload[:connection])
+      return if name.nil? || caller.any?(RAILS_TOOL)
 
-      raise NoCustomer, "this thread works for no customer, so its statement on #{table} would miss the rows of customers in other partitions. " \
+      raise NoCustomer, "this thread works for no customer, so its statement on #{name.chomp('(')} would miss the rows of customers in other partitions. " \
                         "Put the work into Foreshard.hold(customer), or queue the job there. " \
                         "Use Foreshard.local_customers if it is meant for whichever customers are in this database"
     end
 
     def self.finish(*) = nil
 
-    # Reads the catalog only for a statement with tables, since others may have to be the first of a transaction, or end a failed one.
-    def self.group_table_in(sql, connection)
+    # Reads the catalog only for a statement with such names, since others may have to be the first of a transaction, or end a failed one.
+    def self.guarded_name_in(sql, connection)
       return unless connection&.adapter_name&.start_with?("Post")
 
-      text = sql.scrub.downcase.gsub(LITERAL_OR_COMMENT, " ").sub(BEFORE_FROM) { |head| head.tr(",", " ") }
-      text.scan(TABLE).flatten.map { |name| name.delete('"') }.find { |name| group_tables(connection).include?(name) }
+      names_in(sql).find { |name| guarded_names(connection).include?(name) }
     end
 
-    def self.group_tables(connection)
-      now = Process.clock_gettime(Process::CLOCK_MONOTONIC)
-      expires, tables = CATALOGS[connection.pool]
-      return tables if expires && now < expires
+    def self.names_in(sql)
+      text = sql.scrub.downcase.gsub(LITERAL_OR_COMMENT, " ").sub(BEFORE_FROM) { |head| head.tr(",", " ") }
+      (text.scan(TABLE).flatten + text.scan(CALL).map { |(call)| "#{call}(" }).map { |name| name.delete('"') }
+    end
 
-      connection.execute(GROUP_TABLES, "SCHEMA").values.flatten.tap { |read| CATALOGS[connection.pool] = [now + CATALOG_SECONDS, read] }
+    def self.guarded_names(connection)
+      now = Process.clock_gettime(Process::CLOCK_MONOTONIC)
+      expires, names = CATALOGS[connection.pool]
+      return names if expires && now < expires
+
+      names = connection.select_value(HAS_GROUP, "SCHEMA") ? connection.select_values("SELECT foreshard_tables.guarded_names()", "SCHEMA") : []
+      CATALOGS[connection.pool] = [now + CATALOG_SECONDS, names]
+      names
     end
 
     ActiveSupport::Notifications.subscribe("sql.active_record", self)

@@ -61,6 +61,7 @@ final class Scripts {
                         "policies",
                         "fence",
                         "holds",
+                        "guarded-names",
                         "catalog",
                         "meaning",
                         "rules",

@@ -10,7 +10,7 @@ class InstallationStepsTest {
     @Test
     void changedFunctionsHaveANewRevision() {
         assertEquals(
-                "10 2741f1fc911b157a",
+                "11 d3ca22d1780217c5",
                 InstallationSteps.SQL.revision() + " " + InstallationSteps.SQL.checksum(),
                 "raise InstallationSteps.REVISION, and then record both here");
     }

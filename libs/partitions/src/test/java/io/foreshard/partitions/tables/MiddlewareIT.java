@@ -157,19 +157,37 @@ class MiddlewareIT extends MiddlewareFixture {
     @ParameterizedTest
     @EnumSource
     void workWithoutACustomerIsRefusedTheTablesOfTheGroup(Framework framework) throws Exception {
-        regions.run(TwoRegions.A, "CREATE TABLE plans (users int); CREATE VIEW names AS SELECT email FROM users");
+        regions.run(TwoRegions.A, """
+                CREATE TABLE plans (users int); CREATE VIEW names AS SELECT email FROM users;
+                CREATE FUNCTION user_count() RETURNS bigint LANGUAGE plpgsql AS 'BEGIN RETURN (SELECT count(*) FROM public."names"); END';
+                CREATE FUNCTION "Twice"() RETURNS bigint LANGUAGE sql AS 'SELECT 2 * user_count()'; CREATE VIEW totals AS SELECT "Twice"();
+                CREATE FUNCTION plan_count() RETURNS bigint LANGUAGE sql AS 'SELECT count(users) FROM plans'""");
         String expected = """
                 refused: UPDATE ONLY "public"."users" SET visits = 1
                 refused: SELECT 1 FROM plans AS p, Users u
                 refused: SELECT 1 FROM plans WHERE EXISTS (SELECT FROM (plans p JOIN names ON true))
                 refused: SELECT 1 FROM (SELECT 1) s JOIN plans ON true, users
                 refused: TABLE users
+                refused: SELECT public.user_count ()
+                refused: SELECT * FROM totals
+                done: SELECT plan_count()
                 done: SELECT 'from users', users FROM plans /* join users */
                 """;
         String statements = expected.replaceAll("(?m)^\\w+: ", "").strip();
         try (ChildProcess process = startWith(framework, Map.of("STATEMENTS", statements))) {
             awaitStart(process);
-            assertEquals(expected + "refused: a job\ndone: local customers\ndone: a migration\n", outcomes(process));
+            assertEquals(
+                    expected + "refused: a job\nrefused: another way in\ndone: local customers\ndone: a migration\n",
+                    outcomes(process));
+        }
+    }
+
+    /** It would give out a name that another region may have. */
+    @Test
+    void createsuperuserIsRefused() throws Exception {
+        try (ChildProcess process = startWith(Framework.DJANGO, Map.of("SUPERUSER", "root@example.org"))) {
+            awaitStart(process);
+            assertEquals("refused: createsuperuser\n", outcomes(process));
         }
     }
 

@@ -2,10 +2,11 @@
 const fs = require('node:fs');
 const { setTimeout: pause } = require('node:timers/promises');
 const express = require('express');
-const { Pool } = require('pg');
+const { Client, Pool } = require('pg');
 const foreshard = require('foreshard');
 
-const pool = new Pool({ host: '127.0.0.1', port: process.argv[3], database: process.argv[4], user: 'app', max: 1 });
+const database = { host: '127.0.0.1', port: process.argv[3], database: process.argv[4], user: 'app' };
+const pool = new Pool({ ...database, max: 1 });
 const lookUps = [
   { column: 'users.email', path: /^\/users$/, field: 'email' },
   { column: 'users.token', path: /^\/by\/(.+)/ },
@@ -26,10 +27,22 @@ function report(name, job) {
   return job.then(() => console.log(`done: ${name}`), (error) => console.log(`${error.name === 'NoCustomer' ? 'refused' : error}: ${name}`));
 }
 
+// It is refused only if a second pool and a single client both are.
+async function useOtherConnections() {
+  const [second, single] = [new Pool(database), new Client(database)];
+  await single.connect();
+  const statement = 'SELECT count(*) FROM users';
+  const calledBack = new Promise((resolve, reject) => { single.query(statement, (error) => (error ? reject(error) : resolve())); });
+  const outcomes = await Promise.allSettled([calledBack, second.query(statement)]);
+  await Promise.all([second.end(), single.end()]);
+  if (outcomes.every((outcome) => outcome.reason?.name === 'NoCustomer')) throw outcomes[0].reason;
+}
+
 async function workWithoutACustomer(statements) {
   for (const statement of statements) await report(statement, pool.query(statement));
   const client = await pool.connect();
   await report('a job', client.query('SELECT count(*) FROM users').finally(() => client.release()));
+  await report('another way in', useOtherConnections());
   await report('local customers', middleware.localCustomers(() => pool.query('SELECT count(*) FROM users')));
   await report('a migration', pool.query('ALTER TABLE users ALTER visits SET DEFAULT 0'));
 }

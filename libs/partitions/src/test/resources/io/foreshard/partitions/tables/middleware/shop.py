@@ -15,7 +15,9 @@ from wsgiref.simple_server import make_server
 import django
 import foreshard
 from django.conf import settings
+from django.contrib.auth.management.commands import createsuperuser
 from django.core.asgi import get_asgi_application
+from django.core.management import call_command
 from django.core.wsgi import get_wsgi_application
 from django.db import connection, migrations, models, transaction
 from django.db.backends.signals import connection_created
@@ -46,7 +48,16 @@ django.setup()
 logging.basicConfig()
 
 
+class UserManager(models.Manager):
+    def create_superuser(self, email: str) -> None:
+        self.create(email=email)
+
+
 class User(models.Model):
+    USERNAME_FIELD = "email"
+    REQUIRED_FIELDS: list[str] = []
+
+    objects = UserManager()
     email = models.TextField()
 
     class Meta:
@@ -120,6 +131,7 @@ def work_without_a_customer(statements: list[str]) -> None:
     for statement in statements:
         report(statement, lambda: connection.cursor().execute(statement))
     report("a job", User.objects.count)
+    report("another way in", lambda: connection.cursor().callproc("user_count"))
     report("local customers", lambda: foreshard.local_customers()(User.objects.count)())
     with connection.schema_editor() as editor:
         report("a migration", lambda: migrations.RunSQL("UPDATE users SET visits = 0").database_forwards("sessions", editor, None, None))
@@ -170,6 +182,8 @@ urlpatterns = [re_path("^tenant/(.+)", tenant), re_path("^gated/(.+)", gated), r
 urlpatterns.append(re_path("", view))
 if "STATEMENTS" in os.environ:
     work_without_a_customer(os.environ["STATEMENTS"].splitlines())
+if "SUPERUSER" in os.environ:
+    report("createsuperuser", lambda: call_command(createsuperuser.Command(), interactive=False, email=os.environ["SUPERUSER"]))
 if "ASGI" in os.environ:
     asyncio.run(print_events_under_asgi())
 else:

@@ -73,6 +73,7 @@ end
 def work_without_a_customer(statements)
   statements.each { |statement| report(statement) { User.connection.execute(statement) } }
   report("a job") { ActiveJob::Base.execute(VisitJob.new(User.new(id: 7)).serialize) }
+  report("another way in") { User.find_by_sql("SELECT user_count()") }
   report("local customers") { Foreshard.local_customers { User.count } }
   report("a migration") { ResetVisits.migrate(:up) }
 end
