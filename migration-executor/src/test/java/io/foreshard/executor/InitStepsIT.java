@@ -1,22 +1,15 @@
 package io.foreshard.executor;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.foreshard.configuration.ForeshardConfiguration;
-import io.foreshard.configuration.document.ConfigurationDocument;
-import io.foreshard.controlplane.client.EtcdClient;
-import io.foreshard.controlplane.client.EtcdKeys;
 import io.foreshard.controlplane.client.Json;
-import io.foreshard.controlplane.client.Ops;
 import io.foreshard.controlplane.client.SessionLease;
 import io.foreshard.controlplane.client.StepRecord;
 import io.foreshard.controlplane.controls.ControlKeys;
 import io.foreshard.controlplane.controls.PolicyRegister;
 import io.foreshard.controlplane.homes.Reservations;
-import io.foreshard.controlplane.members.KeyRuleRegister;
 import io.foreshard.controlplane.members.Membership;
 import io.foreshard.controlplane.migrations.LockClaims;
 import io.foreshard.controlplane.migrations.MigrationRecordStore;
@@ -24,82 +17,27 @@ import io.foreshard.core.DefaultRule;
 import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
-import io.foreshard.core.keys.FormerItems;
-import io.foreshard.core.keys.KeyLayout;
-import io.foreshard.core.keys.KeyRules;
 import io.foreshard.core.migration.MigrationRecord;
 import io.foreshard.core.migration.MigrationState;
 import io.foreshard.core.migration.Origin;
 import io.foreshard.core.migration.Verdict;
-import io.foreshard.core.store.Bytes;
 import io.foreshard.core.store.Fence;
-import io.foreshard.core.store.ItemSnapshot;
-import io.foreshard.core.store.ItemValue;
-import io.foreshard.core.store.Mutation;
-import io.foreshard.core.store.StoreCommand;
-import io.foreshard.operations.steps.KeyStep;
-import io.foreshard.partitions.AsyncPartitionStore;
-import io.foreshard.runtime.Resources;
 import io.foreshard.schemas.PlacementPolicy;
 import io.foreshard.servers.Await;
 import io.foreshard.servers.ChildProcess;
-import io.foreshard.servers.PostgresServer;
-import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
-import java.util.Set;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
-import redis.clients.jedis.Jedis;
 
-/** The numbered steps of {@code foreshard init}. Each test begins with a new deployment, and writes what the release that it names has stored. */
-@TestInstance(TestInstance.Lifecycle.PER_CLASS)
-class InitStepsIT {
+/** The numbered steps of {@code foreshard init}. Each test writes what the release that it names has stored. */
+class InitStepsIT extends InitFixture {
 
-    private static final PartitionId EU = new PartitionId("eu-1");
-    private static final PartitionId US = new PartitionId("us-1");
-    private static final PartitionId AP = new PartitionId("ap-1");
     private static final String REMEDY = "lacks a step of this release; run foreshard init";
-
-    private final Resources resources = new Resources();
-    private final TestServers servers = resources.add(new TestServers());
-    private final ConfigurationDocument document = servers.document()
-            .set("executor.leaseTimeToLive", Duration.ofSeconds(2))
-            .set("caches.ap-south.host", "127.0.0.1")
-            .set("caches.ap-south.port", servers.ap.port())
-            .set("sidecars.ap-south.port", 6380);
-    private final Path file = servers.folder.resolve("foreshard.yaml");
-    private final ForeshardConfiguration configuration = document.toConfiguration(Map.of());
-    private final TestClient client = resources.add(new TestClient(configuration));
-    private final EtcdClient etcd = client.etcd();
-    private final EtcdKeys keys = etcd.keys();
-    private final Jedis redis = resources.add(new Jedis("127.0.0.1", servers.ap.port()));
-
-    @BeforeEach
-    void createDeployment() throws IOException {
-        document.write(file);
-        emptyEtcd();
-        sql(servers.eu, "DROP SCHEMA IF EXISTS foreshard CASCADE");
-        sql(servers.us, "DROP SCHEMA IF EXISTS foreshard CASCADE");
-        redis.flushAll();
-        assertEquals(List.of(), init(), "a new deployment has nothing to convert");
-        client.initialize();
-    }
-
-    @AfterAll
-    void stop() {
-        resources.close();
-    }
 
     @Test
     void a_stopped_deployment_of_release_0_5_is_refused_until_init_has_converted_it() throws Exception {
@@ -311,115 +249,6 @@ class InitStepsIT {
         assertFalse(client.store(US).stamps().prove().lacksStep());
     }
 
-    @Test
-    void long_and_binary_keys_go_to_their_customers_with_their_expiry_from_both_kinds_of_store() {
-        returnToFormerKeys();
-        var expiry = new Mutation.Expiry.At(System.currentTimeMillis() + 3_600_000);
-        List<String> names = IntStream.range(0, 24)
-                .mapToObj(n ->
-                        "c" + n + ":" + List.of("\u00ff", "q".repeat(600), "").get(n % 3))
-                .toList();
-        for (String name : names) {
-            var value = new ItemValue.StringValue(Bytes.utf8(name));
-            client.write(former(name), new Mutation.Put(value, expiry, Mutation.Condition.ALWAYS, false));
-        }
-        assertEquals(
-                Set.of(AP, EU, US),
-                names.stream()
-                        .map(name -> client.home(former(name)).partition())
-                        .collect(Collectors.toSet()));
-        client.put(former("gone:\u00ff"), "deleted");
-        client.write(former("gone:\u00ff"), new Mutation.Delete(false));
-        // A run that was killed has written this key, and not yet deleted it.
-        client.put(present(names.get(0)), "half done");
-        ItemId frozen = former(names.get(1));
-        Fence fence = new Fence(client.map().currentEpoch() + 1, 1);
-        assertTrue(
-                storeOf(frozen).execute(frozen, new StoreCommand.Freeze(fence)).done());
-
-        assertTrue(succeed("init").contains("belong to their customers; 24 converted"));
-
-        for (String name : names) {
-            assertEquals(name.substring(0, name.indexOf(':')), present(name).customerId());
-            assertEquals(Optional.of(name), client.get(present(name)));
-            ItemSnapshot stored =
-                    storeOf(present(name)).inspect(present(name)).snapshot().orElseThrow();
-            assertEquals(OptionalLong.of(expiry.epochMillis()), stored.expiresAtMillis());
-            assertEquals(Optional.empty(), client.get(former(name)));
-        }
-        assertEquals(Optional.empty(), client.get(present("gone:\u00ff")));
-        assertEquals(KeyLayout.CURRENT, new KeyRuleRegister(etcd).read().layout());
-        assertFalse(succeed("init").contains("keys:"));
-    }
-
-    @Test
-    void keys_are_converted_only_without_release_0_6_and_again_after_its_return() {
-        returnToFormerKeys();
-        String name = "anna:\u00ff";
-        client.put(former(name), "first");
-        PartitionId forbidden = client.home(present(name)).partition();
-        PartitionId pin = client.otherThan(forbidden);
-        succeed("policy", "set", "anna", "--customers", "anna", "--pin", pin.name());
-        put(keys.sidecars() + "1", "\"id\":\"ap-south-17\",\"protocolLevel\":3");
-
-        assertTrue(succeed("init").contains("release 0.6 is running; upgrade sidecar ap-south-17"));
-
-        assertEquals(KeyLayout.FORMER, new KeyRuleRegister(etcd).read().layout());
-        assertEquals(Optional.of("first"), client.get(former(name)));
-        delete(keys.sidecars() + "1");
-        assertTrue(succeed("check").contains("WARNING keys: long and binary keys do not belong"));
-        assertRefused("run foreshard init once no process", "policy", "violations", "--stores-only");
-        assertRefused("run foreshard init once no process", "erase", "bert", "--yes", "--timeout", "1");
-
-        succeed("init");
-        assertEquals(Optional.of("first"), client.get(present(name)));
-        assertEquals(pin, client.home(present(name)).partition());
-        succeed("policy", "remove", "anna");
-
-        put(keys.keyRules(), "\"rules\":[]"); // as a sidecar of release 0.6 does when it starts
-        assertEquals(KeyLayout.CHANGING, new KeyRuleRegister(etcd).read().layout());
-        client.put(former(name), "second");
-        succeed("init");
-        assertEquals(Optional.of("second"), client.get(present(name)));
-    }
-
-    @Test
-    void a_long_key_whose_customer_was_not_kept_stays_under_its_former_item() {
-        returnToFormerKeys();
-        String customer = "c".repeat(120);
-        ItemId opaque = former(customer + ":" + "q".repeat(600));
-        client.put(opaque, "kept");
-        List<ItemId> many = IntStream.range(0, 2500)
-                .mapToObj(n -> former("t".repeat(600) + n))
-                .toList();
-        many.parallelStream().forEach(item -> client.put(item, "v"));
-
-        succeed("init");
-
-        var left = new KeyRuleRegister(etcd).read().unconverted().orElseThrow();
-        assertTrue(many.stream().allMatch(left::mayContain));
-        assertTrue(left.mayContain(opaque) && !left.mayContain(former(customer + ":" + "r".repeat(600))));
-        assertEquals(Optional.of("kept"), client.get(opaque));
-        assertTrue(KeyStep.doubtAbout(customer, etcd).isPresent());
-        assertEquals(Optional.empty(), KeyStep.doubtAbout("anna", etcd));
-    }
-
-    private void returnToFormerKeys() {
-        delete(keys.keyLayout());
-    }
-
-    private static ItemId former(String key) {
-        return new FormerItems(KeyRules.NONE).of(0, key.getBytes(ISO_8859_1));
-    }
-
-    private static ItemId present(String key) {
-        return KeyRules.NONE.map(0, key.getBytes(ISO_8859_1)).item();
-    }
-
-    private AsyncPartitionStore storeOf(ItemId item) {
-        return client.store(client.home(item).partition());
-    }
-
     private DefaultRule returnToRelease05() {
         delete(keys.initStep());
         delete(keys.forgetting());
@@ -470,26 +299,6 @@ class InitStepsIT {
         }
     }
 
-    /** Returns who has taken which step, such as {@code etcd 3}. */
-    private List<String> init() {
-        return succeed("init")
-                .lines()
-                .filter(line -> line.contains(": step "))
-                .map(line -> line.replaceAll("CHANGED (?:partition )?(\\S+): step (\\d+),.*", "$1 $2"))
-                .toList();
-    }
-
-    private String succeed(String... words) {
-        Outcome outcome = Outcome.of(file, words);
-        assertEquals(0, outcome.code(), outcome::toString);
-        return outcome.out();
-    }
-
-    private void assertRefused(String reason, String... words) {
-        Outcome refused = Outcome.of(file, words);
-        assertTrue(refused.code() != 0 && (refused.out() + refused.err()).contains(reason), refused::toString);
-    }
-
     private void assertStep1IsRefused(String reason) {
         Outcome refused = Outcome.of(file, "init");
         assertEquals(1, refused.code(), refused::toString);
@@ -508,21 +317,5 @@ class InitStepsIT {
     private static void awaitLog(ChildProcess process, String text) {
         Await.atMost(Duration.ofSeconds(90))
                 .until(text, () -> Files.readString(process.log()).contains(text));
-    }
-
-    private static void sql(PostgresServer server, String statement) {
-        server.execute("\\connect " + server.database() + "\n" + statement);
-    }
-
-    private void emptyEtcd() {
-        etcd.list(keys.prefix() + "/").forEach(entry -> delete(EtcdKeys.text(entry.getKey())));
-    }
-
-    private void put(String key, String fields) {
-        etcd.change("set " + key, List.of(), Ops.put(key, EtcdKeys.bytes("{\"v\":1," + fields + "}")));
-    }
-
-    private void delete(String key) {
-        etcd.change("delete " + key, List.of(), Ops.delete(key));
     }
 }
