@@ -15,6 +15,7 @@ import java.util.Collections;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -27,7 +28,7 @@ final class KeyLayoutGate implements KeySpace.Layout {
 
     private final FormerItems former;
     private final Supplier<KeyLayout> layout;
-    private final Supplier<Optional<UnconvertedItems>> unconverted;
+    private final LongSupplier layoutRevision;
     private final KeyLayoutRegister register;
     private final SessionLease lease;
     private final Duration requestTimeout;
@@ -41,19 +42,23 @@ final class KeyLayoutGate implements KeySpace.Layout {
     private final Set<ItemId> chosenUnderPermit =
             Collections.newSetFromMap(new MapMaker().weakKeys().makeMap());
 
+    private volatile Optional<Loaded> loaded = Optional.empty();
+
     /** A call without an answer may have left the permit in etcd. */
     private boolean mayBeInEtcd;
+
+    private record Loaded(long layoutRevision, UnconvertedItems items) {}
 
     KeyLayoutGate(
             FormerItems former,
             Supplier<KeyLayout> layout,
-            Supplier<Optional<UnconvertedItems>> unconverted,
+            LongSupplier layoutRevision,
             KeyLayoutRegister register,
             SessionLease lease,
             Duration requestTimeout) {
         this.former = former;
         this.layout = layout;
-        this.unconverted = unconverted;
+        this.layoutRevision = layoutRevision;
         this.register = register;
         this.lease = lease;
         this.requestTimeout = requestTimeout;
@@ -68,7 +73,7 @@ final class KeyLayoutGate implements KeySpace.Layout {
         }
         if (now == KeyLayout.MIXED) {
             return former.successorOf(before)
-                    .or(() -> unconverted.get().map(left -> left.mayContain(before) ? before : present));
+                    .or(() -> unconverted().map(left -> left.contains(before) ? before : present));
         }
         if (now != KeyLayout.FORMER || !hasPermit()) {
             return Optional.empty();
@@ -90,7 +95,13 @@ final class KeyLayoutGate implements KeySpace.Layout {
     }
 
     private boolean wasLeft(ItemId item) {
-        return unconverted.get().filter(left -> left.mayContain(item)).isPresent();
+        return unconverted().filter(left -> left.contains(item)).isPresent();
+    }
+
+    /** Only etcd has them, so they are unknown until it has answered. */
+    private Optional<UnconvertedItems> unconverted() {
+        return loaded.filter(held -> held.layoutRevision() == layoutRevision.getAsLong())
+                .map(Loaded::items);
     }
 
     private boolean hasPermit() {
@@ -103,8 +114,16 @@ final class KeyLayoutGate implements KeySpace.Layout {
                 .failureMeans("long and binary keys may be refused");
     }
 
-    /** Takes the permit, or returns it once the requests for former items have ended. */
     synchronized void follow() {
+        long revision = layoutRevision.getAsLong();
+        if (layout.get() == KeyLayout.MIXED && revision != 0 && unconverted().isEmpty()) {
+            loaded = register.unconverted(revision).map(items -> new Loaded(revision, items));
+        }
+        followPermit();
+    }
+
+    /** Takes the permit, or returns it once the requests for former items have ended. */
+    private void followPermit() {
         OptionalLong held = lease.id();
         if (held.isEmpty()) {
             return;

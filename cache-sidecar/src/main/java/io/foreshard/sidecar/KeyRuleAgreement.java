@@ -4,7 +4,6 @@ import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.controlplane.client.ControlPlaneException;
 import io.foreshard.controlplane.client.SessionLease;
 import io.foreshard.controlplane.members.KeyRuleRegister;
-import io.foreshard.controlplane.members.UnconvertedItems;
 import io.foreshard.core.DefaultRule;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.keys.ClientKey;
@@ -51,7 +50,7 @@ final class KeyRuleAgreement {
     private final LimitedLog mismatches = LimitedLog.oncePerOutage(LOG);
     private volatile boolean agreed = true;
     private volatile KeyLayout layout = KeyLayout.CHANGING;
-    private volatile Optional<UnconvertedItems> unconverted = Optional.empty();
+    private volatile long layoutRevision;
     private boolean hasHeardEtcd;
     private boolean wasConverted;
 
@@ -90,7 +89,7 @@ final class KeyRuleAgreement {
                 mayStart = tryToJoin(sidecar, lease, System.nanoTime() < deadlineNanos);
                 if (mayStart) {
                     KeyRuleRegister.Registered joined = register.read();
-                    unconverted = joined.unconverted();
+                    layoutRevision = joined.layoutRevision();
                     layout = joined.layout();
                     snapshots.replaceOtherThan(joined.rules());
                 }
@@ -224,15 +223,15 @@ final class KeyRuleAgreement {
         return layout;
     }
 
-    /** Only etcd has them, so they are unknown to a sidecar that has started without it. */
-    Optional<UnconvertedItems> unconverted() {
-        return unconverted;
+    /** Returns 0 until etcd has answered. It is at least as new as a {@link #layout} that was read before. */
+    long layoutRevision() {
+        return layoutRevision;
     }
 
     private synchronized void compare(KeyRuleRegister.Registered seen) {
         hasHeardEtcd = true;
         wasConverted |= layout.isConverted();
-        unconverted = seen.unconverted();
+        layoutRevision = seen.layoutRevision();
         // An etcd that returns from a backup does not bring the former items back.
         layout = wasConverted && seen.layout() == KeyLayout.FORMER ? KeyLayout.CHANGING : seen.layout();
         KeyRules registered = seen.rules();

@@ -280,19 +280,16 @@ final class SidecarProcess implements Service {
         }
     }
 
-    /** A layout that is converted never becomes FORMER again, so most sidecars need no permit. */
     private KeyLayoutGate followKeyLayout(SessionLease lease) {
         SidecarSettings settings = configuration.sidecar();
         var gate = new KeyLayoutGate(
                 new FormerItems(new KeyRules(settings.keyRules())),
                 keyRules::layout,
-                keyRules::unconverted,
+                keyRules::layoutRevision,
                 new KeyLayoutRegister(etcd),
                 lease,
                 settings.requestTimeout());
-        if (!keyRules.layout().isConverted()) {
-            supervisor.start(gate.following());
-        }
+        supervisor.start(gate.following());
         return gate;
     }
 

@@ -50,7 +50,9 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SplittableRandom;
 import java.util.UUID;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /** Sidecars agree on key rules and policies on real servers, through etcd or through the snapshots in their stores. */
@@ -174,7 +176,10 @@ class KeyRuleAgreementIT {
                 assertEquals("+OK\r\n", client.call("SET", "anna:cart", "v"));
 
                 long left = UnconvertedItems.hash(new FormerItems(KeyRules.NONE).of(0, stored.getBytes(UTF_8)));
-                assertTrue(layouts.finish(conversion, Optional.of(UnconvertedItems.of(new long[] {left}))));
+                assertTrue(layouts.finish(
+                        conversion,
+                        new UnconvertedItems(
+                                LongStream.concat(new SplittableRandom(1).longs(25_000), LongStream.of(left)))));
 
                 awaitReply(client, "+OK", "SET", key, "present");
                 String late = queued.call("EXEC");
@@ -182,7 +187,7 @@ class KeyRuleAgreementIT {
                 assertTrue(client.call("FORESHARD.KEY", key).contains("\r\nanna\r\n"));
                 assertTrue(client.call("KEYS", "anna:q*").startsWith("*1\r\n"));
 
-                assertEquals("$4\r\nkept\r\n", client.call("GET", stored));
+                awaitReply(client, "$4\r\nkept", "GET", stored);
                 assertTrue(client.call("FORESHARD.KEY", fresh).contains("\r\n" + longCustomer + "\r\n"));
                 assertTrue(unstored.call("EXEC").contains("TRYAGAIN"));
                 assertEquals("+OK\r\n", client.call("SET", fresh, "present"));

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.foreshard.controlplane.members.KeyLayoutRegister;
 import io.foreshard.controlplane.members.KeyRuleRegister;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
@@ -108,16 +109,15 @@ class KeyConversionIT extends InitFixture {
         String customer = "c".repeat(120);
         ItemId opaque = former(customer + ":" + "q".repeat(600));
         client.put(opaque, "kept");
-        List<ItemId> many = IntStream.range(0, 2500)
-                .mapToObj(n -> former("t".repeat(600) + n))
-                .toList();
-        many.parallelStream().forEach(item -> client.put(item, "v"));
+        ItemId deleted = former(customer + ":" + "r".repeat(600));
+        client.put(deleted, "gone");
+        client.write(deleted, new Mutation.Delete(false));
 
         succeed("init");
 
-        var left = new KeyRuleRegister(etcd).read().unconverted().orElseThrow();
-        assertTrue(many.stream().allMatch(left::mayContain));
-        assertTrue(left.mayContain(opaque) && !left.mayContain(former(customer + ":" + "r".repeat(600))));
+        long revision = new KeyRuleRegister(etcd).read().layoutRevision();
+        var left = new KeyLayoutRegister(etcd).unconverted(revision).orElseThrow();
+        assertTrue(left.contains(opaque) && !left.contains(deleted));
         assertEquals(Optional.of("kept"), client.get(opaque));
         assertTrue(KeyStep.doubtAbout(customer, etcd).isPresent());
         assertEquals(Optional.empty(), KeyStep.doubtAbout("anna", etcd));

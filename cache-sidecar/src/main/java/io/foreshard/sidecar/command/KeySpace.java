@@ -70,8 +70,9 @@ public final class KeySpace {
     private KeyRules.Mapped stored(int database, byte[] name) throws CommandException {
         KeyRules.Mapped present = rules.map(database, name);
         ItemId item = layout.itemOf(database, name, present.item())
-                .orElseThrow(() -> new CommandException(
-                        "TRYAGAIN long and binary keys may be under conversion; if this lasts, see foreshard status"));
+                .orElseThrow(
+                        () -> new CommandException(
+                                "TRYAGAIN long and binary keys may be under conversion, or need etcd; if this lasts, see foreshard status"));
         return item.equals(present.item()) ? present : new KeyRules.Mapped(item, present.strict(), false);
     }
 

@@ -249,6 +249,11 @@ public record EtcdKeys(String prefix) {
         return keyRules() + "/layout";
     }
 
+    /** {@code foreshard init} writes the numbered pages of the keys that it could not convert, and the layout says how many of them count. */
+    public String unconvertedItems() {
+        return prefix + "/unconverted/";
+    }
+
     /** A sidecar has a key here under its lease while it may use the former items of such keys, which keeps {@code foreshard init} from converting them. */
     public String formerItemUsers() {
         return prefix + "/former-item-user/";

@@ -12,6 +12,8 @@ import io.foreshard.controlplane.members.KeyRuleRegister.Registered;
 import io.foreshard.core.keys.KeyLayout;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.stream.LongStream;
 
 /**
  * Changes the {@link KeyLayout}, which {@link KeyRuleRegister} reads. A sidecar uses former items only under a permit. It gets that only while the layout is
@@ -19,7 +21,8 @@ import java.util.Optional;
  */
 public record KeyLayoutRegister(EtcdClient client) {
 
-    private static final String UNCONVERTED = "unconverted";
+    private static final String PAGES = "pages";
+    private static final String HASHES = "hashes";
 
     /** A conversion that has begun. */
     public record Conversion(Registered seen, long revision) {}
@@ -47,15 +50,18 @@ public record KeyLayoutRegister(EtcdClient client) {
                 : Optional.empty();
     }
 
-    /**
-     * Returns false if a later conversion has begun, the key rules have changed, or a sidecar of release 0.6 has joined.
-     *
-     * @param left empty if every stored key was converted
-     */
-    public boolean finish(Conversion conversion, Optional<UnconvertedItems> left) {
-        KeyLayout result = left.isPresent() ? KeyLayout.MIXED : KeyLayout.CURRENT;
-        ObjectNode value = Json.object().put(StepRecord.LAYOUT, result.name());
-        left.ifPresent(items -> value.put(UNCONVERTED, items.encode()));
+    /** Returns false if a later conversion has begun, the key rules have changed, or a sidecar of release 0.6 has joined. */
+    public boolean finish(Conversion conversion, UnconvertedItems left) {
+        List<String> pages = left.pages();
+        for (int page = 0; page < pages.size(); page++) {
+            // Once a later conversion has begun, this fails like the last step.
+            var _ = client.change(
+                    "record the keys that were not converted",
+                    List.of(Ops.unchanged(key(), conversion.revision())),
+                    Ops.put(client.keys().unconvertedItems() + page, Json.of(HASHES, pages.get(page))));
+        }
+        KeyLayout result = pages.isEmpty() ? KeyLayout.CURRENT : KeyLayout.MIXED;
+        ObjectNode value = Json.object().put(StepRecord.LAYOUT, result.name()).put(PAGES, pages.size());
         KeyRuleRegister rules = new KeyRuleRegister(client);
         return rules.read().rules().equals(conversion.seen().rules())
                 && client.change(
@@ -64,6 +70,23 @@ public record KeyLayoutRegister(EtcdClient client) {
                                 Ops.put(key(), Json.bytes(value)))
                         .isSucceeded()
                 && rules.read().layout() == result;
+    }
+
+    /** Returns what the conversion has left that ended at this {@link Registered#layoutRevision}, or empty if the layout has changed since. */
+    public Optional<UnconvertedItems> unconverted(long layoutRevision) {
+        Supplier<Optional<KeyValue>> unchanged =
+                () -> client.find(key()).filter(held -> held.getModRevision() == layoutRevision);
+        return unchanged
+                .get()
+                .map(held -> new UnconvertedItems(
+                        LongStream.range(0, Json.number(held, PAGES)).flatMap(this::hashesOfPage)))
+                .filter(_ -> unchanged.get().isPresent());
+    }
+
+    private LongStream hashesOfPage(long page) {
+        String key = client.keys().unconvertedItems() + page;
+        return UnconvertedItems.hashesIn(Json.text(
+                client.find(key).orElseThrow(() -> new IllegalStateException("etcd lacks the key " + key)), HASHES));
     }
 
     /** Returns whether the holder of this lease may use former items until the lease ends. */
@@ -96,10 +119,6 @@ public record KeyLayoutRegister(EtcdClient client) {
 
     private Op put(KeyLayout layout) {
         return Ops.put(key(), Json.of(StepRecord.LAYOUT, layout.name()));
-    }
-
-    static Optional<UnconvertedItems> unconvertedOf(KeyValue stored) {
-        return Json.read(stored, node -> Json.optionalText(node, UNCONVERTED).map(UnconvertedItems::decode));
     }
 
     static KeyLayout layoutOf(KeyValue stored) {

@@ -44,14 +44,14 @@ public final class KeyRuleRegister {
      * @param revision changes whenever a sidecar joins
      * @param hasOnlyNewSidecars false once a sidecar of release 0.6 has joined, which rewrites the rules without this field
      * @param recordedLayout what {@code foreshard init} has last recorded
-     * @param unconverted what that has left under a layout that is MIXED
+     * @param layoutRevision changes whenever it records one
      */
     public record Registered(
             KeyRules rules,
             long revision,
             boolean hasOnlyNewSidecars,
             Optional<KeyLayout> recordedLayout,
-            Optional<UnconvertedItems> unconverted) {
+            long layoutRevision) {
 
         /** A sidecar of release 0.6 that has joined after a conversion writes former items again, so the conversion has to be repeated. */
         public KeyLayout layout() {
@@ -84,16 +84,16 @@ public final class KeyRuleRegister {
         Optional<KeyValue> record =
                 Optional.ofNullable(stored.get(client.keys().keyLayout().substring(key.length())));
         Optional<KeyLayout> layout = record.map(KeyLayoutRegister::layoutOf);
-        Optional<UnconvertedItems> unconverted = record.flatMap(KeyLayoutRegister::unconvertedOf);
+        long layoutRevision = record.map(KeyValue::getModRevision).orElse(0L);
         KeyValue rules = stored.get("");
         return rules == null
-                ? new Registered(KeyRules.NONE, 0, true, layout, unconverted)
+                ? new Registered(KeyRules.NONE, 0, true, layout, layoutRevision)
                 : new Registered(
                         decode(rules),
                         rules.getModRevision(),
                         Json.read(rules, node -> node.path(ONLY_NEW_SIDECARS).asBoolean()),
                         layout,
-                        unconverted);
+                        layoutRevision);
     }
 
     /** The names of the running sidecars. */

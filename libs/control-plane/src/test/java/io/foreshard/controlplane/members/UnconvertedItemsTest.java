@@ -1,11 +1,10 @@
 package io.foreshard.controlplane.members;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.foreshard.core.ItemId;
+import java.util.List;
 import java.util.stream.IntStream;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 class UnconvertedItemsTest {
@@ -14,34 +13,23 @@ class UnconvertedItemsTest {
         return new ItemId("c" + number, "key");
     }
 
-    @Test
-    void itHasAllItsItemsAndNoOthersAfterAWayThroughEtcd() {
-        long[] hashes = IntStream.range(0, 2000)
-                .mapToLong(n -> UnconvertedItems.hash(item(n)))
-                .toArray();
-
-        UnconvertedItems read =
-                UnconvertedItems.decode(UnconvertedItems.of(hashes).encode());
-
-        assertTrue(IntStream.range(0, 2000).allMatch(n -> read.mayContain(item(n))));
-        assertEquals(
-                0,
-                IntStream.range(2000, 200_000)
-                        .filter(n -> read.mayContain(item(n)))
-                        .count());
-    }
-
-    /** The expected value is the beginning of what sha256sum prints for c1:key, in reverse order. */
-    @Test
-    void theStoredHashStaysAsItIs() {
-        assertEquals(0xfa2dbee8acc16d4dL, UnconvertedItems.hash(item(1)));
+    private static UnconvertedItems of(IntStream numbers) {
+        return new UnconvertedItems(numbers.mapToLong(n -> UnconvertedItems.hash(item(n))));
     }
 
     @Test
-    void millionsOfItemsFitIntoOneRequestOfEtcd() {
-        String encoded =
-                UnconvertedItems.of(LongStream.range(0, 2_000_000).toArray()).encode();
+    void itsPagesHaveAllItsItemsAndNoOthers() {
+        List<String> pages = of(IntStream.range(0, 20_001)).pages();
 
-        assertTrue(encoded.length() < 1 << 20, encoded.length() + " characters");
+        var read = new UnconvertedItems(pages.stream().flatMapToLong(UnconvertedItems::hashesIn));
+
+        assertEquals(3, pages.size());
+        IntStream.range(0, 40_000).forEach(n -> assertEquals(n < 20_001, read.contains(item(n))));
+    }
+
+    /** The expected value has the first eight bytes that sha256sum prints for c1:key, in reverse order. */
+    @Test
+    void theStoredFormStaysAsItIs() {
+        assertEquals(List.of("+i2+6KzBbU0="), of(IntStream.of(1)).pages());
     }
 }

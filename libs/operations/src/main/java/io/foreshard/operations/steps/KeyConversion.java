@@ -64,9 +64,6 @@ final class KeyConversion {
     /** Each key takes several round trips to other regions, and its value is in memory meanwhile. */
     private static final int THREADS = 16;
 
-    /** Beyond this many, a key without a known successor is left without the round trips that show whether it still has a value. */
-    private static final int MAX_READ_AND_LEFT = 1000;
-
     private static final BusyRetry RETRY =
             new BusyRetry(12, Backoff.doubling(Duration.ofMillis(20), Duration.ofSeconds(2)));
 
@@ -81,10 +78,9 @@ final class KeyConversion {
     private final CustomerAssignments assignments;
     private final AtomicLong converted = new AtomicLong();
     private final LongStream.Builder unconverted = LongStream.builder();
-    private final AtomicLong leftKeys = new AtomicLong();
 
-    /** @param left the keys of which too little is stored to find their customers, if there are any */
-    record Outcome(long keys, Optional<UnconvertedItems> left) {}
+    /** @param left the keys that have a value, and of which too little is stored to find their customers */
+    record Outcome(long keys, UnconvertedItems left) {}
 
     KeyConversion(Servers servers, Map<PartitionId, AsyncPartitionStore> stores, FormerItems former) {
         this.etcd = servers.etcd();
@@ -115,9 +111,7 @@ final class KeyConversion {
         } finally {
             var _ = threads.shutdownNow();
         }
-        long[] left = unconverted.build().toArray();
-        return new Outcome(
-                converted.get(), left.length == 0 ? Optional.empty() : Optional.of(UnconvertedItems.of(left)));
+        return new Outcome(converted.get(), new UnconvertedItems(unconverted.build()));
     }
 
     /** Returns the customers of a page that have an item to convert, each with all its items in all stores. */
@@ -126,11 +120,6 @@ final class KeyConversion {
         List<String> suspects = page.stream().filter(FormerItems::mayBelongTo).toList();
         List<String> found = new ArrayList<>();
         itemsOf(suspects, List.of(store)).forEach((customerId, items) -> {
-            if (leavesUnread()) {
-                items.stream()
-                        .filter(item -> former.successorOf(item).isEmpty())
-                        .forEach(this::leave);
-            }
             if (items.stream().anyMatch(this::needsLook) && seen.add(customerId)) {
                 found.add(customerId);
             }
@@ -149,7 +138,7 @@ final class KeyConversion {
     }
 
     private boolean needsLook(ItemId item) {
-        return former.successorOf(item).map(next -> !next.equals(item)).orElseGet(() -> !leavesUnread());
+        return former.successorOf(item).map(next -> !next.equals(item)).orElse(true);
     }
 
     private void convert(String customerId, Set<ItemId> items) {
@@ -178,12 +167,7 @@ final class KeyConversion {
         }
     }
 
-    private boolean leavesUnread() {
-        return leftKeys.get() >= MAX_READ_AND_LEFT;
-    }
-
     private synchronized void leave(ItemId item) {
-        leftKeys.incrementAndGet();
         unconverted.add(UnconvertedItems.hash(item));
     }
 
