@@ -22,9 +22,11 @@ const NAME = /(?:"[^"]*"|[\p{L}\w.])+/u;
 const LITERAL_OR_COMMENT = /'[^']*'|--.*|\/\*[^]*?\*\//g;
 const BEFORE_FROM = /^[^]*?(?=\b(?:from|using)\b|$)/;
 const TABLE = new RegExp(String.raw`(?:\b(?:from|join|update|into|using)\s|(?:^|[(;])\s*(?:table|copy)\s|,)[\s(]*(?:only\s+)?(?=(${NAME.source}))`, 'gu');
-const CALL = new RegExp(String.raw`(${NAME.source})\s*\(`, 'gu');
+// It consumes every name, since a search that began inside quotes would take quadratic time.
+const CALL = new RegExp(String.raw`(${NAME.source})(\s*\()?`, 'gu');
 // A test database from a dump of the schema has the fence too, but its table of groups is empty.
-const HAS_GROUP = "SELECT pg_relation_size(to_regclass('foreshard_tables.table_group')) > 0 AS has_group";
+const HAS_GROUP = `SELECT pg_relation_size(to_regclass('foreshard_tables.table_group')) > 0 AS has_group,
+    to_regproc('foreshard_tables.guarded_names') IS NOT NULL AS is_current`;
 
 const watchedLayers = new WeakSet();
 const guardedDrivers = new WeakSet();
@@ -137,13 +139,19 @@ function guardDriver({ constructor: Pool, Client }) {
     const values = rest.map((value) => (typeof value === 'function' ? AsyncResource.bind(value) : value));
     const isAllowed = scopes.getStore()?.isOpen || borrowedInScope.has(this);
     const names = isAllowed ? [] : namesIn(String(statement?.text ?? statement?.cursor?.text ?? statement));
-    const send = () => query.call(this, statement, ...values);
-    if (names.length === 0 && !latestChecks.has(this)) return send();
-    const checked = checkInTurn(this, () => requireUnguarded(this, query.bind(this), names)).then(send);
-    const callback = values.findLast((value) => typeof value === 'function') ?? statement.callback;
-    if (!callback && !statement.submit) return checked;
-    checked.catch(callback ?? ((error) => statement.handleError(error, this.connection)));
-    return statement.submit ? statement : undefined;
+    // A cursor that is closed before it is sent would block its connection, so it does not wait for a renewal of the catalog.
+    const known = namesOfDatabase(this, statement?.submit ? -Infinity : performance.now());
+    if (!latestChecks.has(this) && names.every((name) => known && !known.has(name))) return query.call(this, statement, ...values);
+    const copies = values.map((value) => (Array.isArray(value) ? [...value] : value));
+    const checked = checkInTurn(this, () => requireUnguarded(this, query.bind(this), names)).then(() => query.call(this, statement, ...copies));
+    const callback = values.findLast((value) => typeof value === 'function');
+    if (statement.submit) {
+      checked.catch((error) => Object.assign(statement, { callback: statement.callback ?? callback }).handleError(error, this.connection));
+      return statement;
+    }
+    if (!callback && !statement.callback) return checked;
+    checked.catch(callback ?? statement.callback);
+    return undefined;
   };
 }
 
@@ -168,20 +176,33 @@ function checkInTurn(client, check) {
   return checked;
 }
 
-async function requireUnguarded({ host, port, database }, query, names) {
-  const key = JSON.stringify([host, port, database]);
-  if (names.length > 0 && !(performance.now() < catalogs.get(key)?.expires)) {
-    const { rows } = (await query(HAS_GROUP)).rows[0].has_group ? await query('SELECT foreshard_tables.guarded_names() AS name') : { rows: [] };
-    catalogs.set(key, { names: new Set(rows.map((row) => row.name)), expires: performance.now() + CATALOG_MILLIS });
-  }
-  const guarded = names.find((name) => catalogs.get(key).names.has(name));
+const databaseOf = ({ host, port, database }) => JSON.stringify([host, port, database]);
+
+function namesOfDatabase(client, now) {
+  const catalog = catalogs.get(databaseOf(client));
+  return now < catalog?.expires ? catalog.names : null;
+}
+
+async function requireUnguarded(client, query, names) {
+  if (names.length === 0) return;
+  const known = namesOfDatabase(client, performance.now()) ?? await readNames(client, query);
+  const guarded = names.find((name) => known.has(name));
   if (guarded) throw survivable(new NoCustomer(guarded));
+}
+
+async function readNames(client, query) {
+  const [fence] = (await query(HAS_GROUP)).rows;
+  if (fence.has_group && !fence.is_current) throw new Error('The fence is older than this middleware: run foreshard tables install');
+  const rows = fence.has_group ? (await query('SELECT foreshard_tables.guarded_names() AS name')).rows : [];
+  const names = new Set(rows.map((row) => row.name));
+  catalogs.set(databaseOf(client), { names, expires: performance.now() + CATALOG_MILLIS });
+  return names;
 }
 
 // Any name after a comma counts from the first FROM on, so a column can be taken for a table.
 function namesIn(sql) {
   const text = sql.toLowerCase().replace(LITERAL_OR_COMMENT, ' ').replace(BEFORE_FROM, (head) => head.replaceAll(',', ' '));
-  const names = [...text.matchAll(TABLE).map((found) => found[1]), ...text.matchAll(CALL).map((found) => `${found[1]}(`)];
+  const names = [...text.matchAll(TABLE).map((found) => found[1]), ...text.matchAll(CALL).filter((found) => found[2]).map((found) => `${found[1]}(`)];
   return names.map((name) => name.replaceAll('"', ''));
 }
 

@@ -52,11 +52,12 @@ LITERAL_OR_COMMENT = re.compile(r"'[^']*'|--.*|/\*[\s\S]*?\*/")
 BEFORE_FROM = re.compile(r"\A[\s\S]*?(?=\b(?:from|using)\b|\Z)")
 # Any name after a comma counts from the first FROM on, so a column can be taken for a table.
 TABLE = re.compile(rf"(?:\b(?:from|join|update|into|using)\s|(?:^|[(;])\s*(?:table|copy)\s|,)[\s(]*(?:only\s+)?(?=({NAME}))")
-CALL = re.compile(rf"({NAME})\s*\(")
+# It consumes every name, since a search that began inside quotes would take quadratic time.
+CALL = re.compile(rf"({NAME})(\s*\()?")
 # Migrations, start-up checks and Django's own commands are meant for one database.
 DJANGO_TOOL = re.compile(r"django\.(db\.migrations|core\.checks|.*\.management\.commands)\.")
 # A test database from a dump of the schema has the fence too, but its table of groups is empty.
-HAS_GROUP = "SELECT pg_relation_size(to_regclass('foreshard_tables.table_group')) > 0"
+HAS_GROUP = "SELECT pg_relation_size(to_regclass('foreshard_tables.table_group')) > 0, to_regproc('foreshard_tables.guarded_names') IS NOT NULL"
 
 Send = Callable[[dict[str, object]], Awaitable[None]]
 
@@ -415,7 +416,7 @@ def guarded_name_in(sql: Any, database: Any) -> str | None:
     """Reads the catalog only for a statement with such names, since others may have to be the first of a transaction, or end a failed one."""
     text = sql.as_string(database.connection) if hasattr(sql, "as_string") else sql.decode(errors="replace") if isinstance(sql, bytes) else str(sql)
     text = BEFORE_FROM.sub(lambda head: head[0].replace(",", " "), LITERAL_OR_COMMENT.sub(" ", text.lower()))
-    names = (name.replace('"', "") for name in [*TABLE.findall(text), *(call + "(" for call in CALL.findall(text))])
+    names = (name.replace('"', "") for name in [*TABLE.findall(text), *(name + "(" for name, is_call in CALL.findall(text) if is_call)])
     return next((name for name in names if name in guarded_names(database)), None)
 
 
@@ -424,7 +425,10 @@ def guarded_names(database: Any) -> set[str]:
     if key not in catalogs or time.monotonic() >= catalogs[key][0]:
         with database.wrap_database_errors, database.connection.cursor() as cursor:
             cursor.execute(HAS_GROUP)
-            if cursor.fetchone()[0]:
+            has_group, is_current = cursor.fetchone()
+            if has_group and not is_current:
+                raise ImproperlyConfigured("The fence is older than this middleware: run foreshard tables install")
+            if has_group:
                 cursor.execute("SELECT foreshard_tables.guarded_names()")
             catalogs[key] = (time.monotonic() + CATALOG_SECONDS, {row[0] for row in cursor.fetchall()})
     return catalogs[key][1]

@@ -121,11 +121,12 @@ module Foreshard
     BEFORE_FROM = /\A.*?(?=\b(?:from|using)\b|\z)/m
     # Any name after a comma counts from the first FROM on, so a column can be taken for a table.
     TABLE = /(?:\b(?:from|join|update|into|using)\s|(?:\A|[(;])\s*(?:table|copy)\s|,)[\s(]*(?:only\s+)?(?=(#{NAME}))/
-    CALL = /(#{NAME})\s*\(/
+    # It consumes every name, since a search that began inside quotes would take quadratic time.
+    CALL = /(#{NAME})(\s*\()?/
     # Migrations, the db tasks and the console are meant for one database. A live action only learns at its next write that its request has ended.
     RAILS_TOOL = %r{/(active_record/(migration|fixtures|tasks/)|rails/commands/console/|action_controller/metal/live)}
     # A test database from a dump of the schema has the fence too, but its table of groups is empty.
-    HAS_GROUP = "SELECT pg_relation_size(to_regclass('foreshard_tables.table_group')) > 0"
+    HAS_GROUP = "SELECT pg_relation_size(to_regclass('foreshard_tables.table_group')) > 0, to_regproc('foreshard_tables.guarded_names') IS NOT NULL"
     CATALOGS = Concurrent::Map.new
 
     def self.start(_event, _id, payload)
@@ -150,7 +151,7 @@ module Foreshard
 
     def self.names_in(sql)
       text = sql.scrub.downcase.gsub(LITERAL_OR_COMMENT, " ").sub(BEFORE_FROM) { |head| head.tr(",", " ") }
-      (text.scan(TABLE).flatten + text.scan(CALL).map { |(call)| "#{call}(" }).map { |name| name.delete('"') }
+      (text.scan(TABLE).flatten + text.scan(CALL).filter_map { |name, is_call| "#{name}(" if is_call }).map { |name| name.delete('"') }
     end
 
     def self.guarded_names(connection)
@@ -158,9 +159,15 @@ module Foreshard
       expires, names = CATALOGS[connection.pool]
       return names if expires && now < expires
 
-      names = connection.select_value(HAS_GROUP, "SCHEMA") ? connection.select_values("SELECT foreshard_tables.guarded_names()", "SCHEMA") : []
-      CATALOGS[connection.pool] = [now + CATALOG_SECONDS, names]
-      names
+      read_names(connection).tap { |read| CATALOGS[connection.pool] = [now + CATALOG_SECONDS, read] }
+    end
+
+    def self.read_names(connection)
+      has_group, is_current = connection.select_rows(HAS_GROUP, "SCHEMA").first
+      return [] unless has_group
+      raise "The fence is older than this middleware: run foreshard tables install" unless is_current
+
+      connection.select_values("SELECT foreshard_tables.guarded_names()", "SCHEMA")
     end
 
     ActiveSupport::Notifications.subscribe("sql.active_record", self)

@@ -154,6 +154,7 @@ class MiddlewareIT extends MiddlewareFixture {
         }
     }
 
+    /** The last statement would outlast the timeout if its search took quadratic time. */
     @ParameterizedTest
     @EnumSource
     void workWithoutACustomerIsRefusedTheTablesOfTheGroup(Framework framework) throws Exception {
@@ -161,7 +162,8 @@ class MiddlewareIT extends MiddlewareFixture {
                 CREATE TABLE plans (users int); CREATE VIEW names AS SELECT email FROM users;
                 CREATE FUNCTION user_count() RETURNS bigint LANGUAGE plpgsql AS 'BEGIN RETURN (SELECT count(*) FROM public."names"); END';
                 CREATE FUNCTION "Twice"() RETURNS bigint LANGUAGE sql AS 'SELECT 2 * user_count()'; CREATE VIEW totals AS SELECT "Twice"();
-                CREATE FUNCTION plan_count() RETURNS bigint LANGUAGE sql AS 'SELECT count(users) FROM plans'""");
+                CREATE FUNCTION touch() RETURNS void LANGUAGE plpgsql AS $$ BEGIN EXECUTE format('UPDATE %I SET visits = 1', 'users'); END $$;
+                CREATE FUNCTION plan_count() RETURNS bigint LANGUAGE sql AS 'SELECT count(users) FROM plans /* and nothing from users */'""");
         String expected = """
                 refused: UPDATE ONLY "public"."users" SET visits = 1
                 refused: SELECT 1 FROM plans AS p, Users u
@@ -170,15 +172,26 @@ class MiddlewareIT extends MiddlewareFixture {
                 refused: TABLE users
                 refused: SELECT public.user_count ()
                 refused: SELECT * FROM totals
+                refused: SELECT touch()
                 done: SELECT plan_count()
                 done: SELECT 'from users', users FROM plans /* join users */
-                """;
+                done: SELECT 1 FROM plans WHERE %s true
+                """.formatted("\"plans\".\"users\" = 1 OR ".repeat(5000));
         String statements = expected.replaceAll("(?m)^\\w+: ", "").strip();
         try (ChildProcess process = startWith(framework, Map.of("STATEMENTS", statements))) {
             awaitStart(process);
             assertEquals(
                     expected + "refused: a job\nrefused: another way in\ndone: local customers\ndone: a migration\n",
                     outcomes(process));
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void workWithoutACustomerNamesAFenceThatIsTooOld(Framework framework) throws Exception {
+        regions.run(TwoRegions.A, "DROP FUNCTION foreshard_tables.guarded_names");
+        try (ChildProcess process = startWith(framework, Map.of("STATEMENTS", "TABLE users"))) {
+            Await.atMost(TIMEOUT).until("the remedy", () -> linesWith(process, "run foreshard tables install") > 0);
         }
     }
 

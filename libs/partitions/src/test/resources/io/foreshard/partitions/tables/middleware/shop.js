@@ -33,7 +33,9 @@ async function useOtherConnections() {
   await single.connect();
   const statement = 'SELECT count(*) FROM users';
   const calledBack = new Promise((resolve, reject) => { single.query(statement, (error) => (error ? reject(error) : resolve())); });
-  const outcomes = await Promise.allSettled([calledBack, second.query(statement)]);
+  // Like the stream of a COPY, it has a callback that tells nobody.
+  const streamed = new Promise((resolve, reject) => { single.query({ text: 'COPY users FROM STDIN', submit: resolve, callback() {}, handleError: reject }); });
+  const outcomes = await Promise.allSettled([calledBack, streamed, second.query(statement)]);
   await Promise.all([second.end(), single.end()]);
   if (outcomes.every((outcome) => outcome.reason?.name === 'NoCustomer')) throw outcomes[0].reason;
 }
