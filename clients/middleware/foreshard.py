@@ -15,6 +15,7 @@ import tempfile
 import threading
 import time
 import traceback
+import unicodedata
 import uuid
 from concurrent.futures import ThreadPoolExecutor
 from typing import Any, Awaitable, Callable, Iterable, Iterator
@@ -56,6 +57,11 @@ TABLE = re.compile(rf"(?:\b(?:from|join|update|into|using)\s|(?:^|[(;])\s*(?:tab
 CALL = re.compile(rf"({NAME})(\s*\()?")
 # Migrations, start-up checks and Django's own commands are meant for one database.
 DJANGO_TOOL = re.compile(r"django\.(db\.migrations|core\.checks|.*\.management\.commands)\.")
+OTHER_METHODS: dict[str, Callable[[Any], object]] = {
+    "callproc": lambda arguments: f"{arguments[0]}(",
+    "copy_to": lambda arguments: f"TABLE {arguments[1]}",
+    **dict.fromkeys(("copy", "copy_expert", "stream"), lambda arguments: arguments[0]),
+}
 # A test database from a dump of the schema has the fence too, but its table of groups is empty.
 HAS_GROUP = "SELECT pg_relation_size(to_regclass('foreshard_tables.table_group')) > 0, to_regproc('foreshard_tables.guarded_names') IS NOT NULL"
 
@@ -103,7 +109,6 @@ class App(AppConfig):
         request_started.connect(open_request_scope)
         request_finished.connect(close_request_scope)
         connection_created.connect(watch_statements)
-        watch_procedures()
         pass_scopes_to_threads()
         wrap_asgi_handler()
 
@@ -208,8 +213,11 @@ class Middleware:
             else:
                 value = field(request, rule["field"]) if "field" in rule else path[1]
             if isinstance(value, str) and 0 < len(value.strip()) <= MAX_VALUE:
-                question.setdefault("Look-Up", []).append(rule["column"])
-                question.setdefault("Value", []).append(value.strip())
+                # Django's forms for users normalize a name, so a full-width letter finds the user with the ordinary one.
+                normalized = unicodedata.normalize("NFKC", value.strip())[:MAX_VALUE] if "field" in rule else value.strip()
+                for spelling in dict.fromkeys((value.strip(), normalized)):
+                    question.setdefault("Look-Up", []).append(rule["column"])
+                    question.setdefault("Value", []).append(spelling)
                 if not signs_up:
                     break
         return question
@@ -378,6 +386,8 @@ def watch_statements(connection: Any, **_: object) -> None:
     """Django's own execute_wrapper() removes the last entry, so this one goes first."""
     if connection.vendor == "postgresql" and refuse_without_scope not in connection.execute_wrappers:
         connection.execute_wrappers.insert(0, refuse_without_scope)
+        with connection.connection.cursor() as cursor:
+            watch_other_methods(cursor.__class__, connection.make_debug_cursor(cursor).__class__)
 
 
 def refuse_without_scope(execute: Callable[..., object], sql: Any, parameters: object, many: bool, context: dict[str, Any]) -> object:
@@ -386,16 +396,21 @@ def refuse_without_scope(execute: Callable[..., object], sql: Any, parameters: o
 
 
 @functools.lru_cache(maxsize=None)
-def watch_procedures() -> None:
-    """callproc() passes the wrappers by."""
-    call = CursorWrapper.callproc
+def watch_other_methods(driver_cursor: type, debug_wrapper: type) -> None:
+    """These methods of a cursor pass the execute wrappers by. Libraries choose among them by which ones exist, so none may be added."""
+    for name, statement in OTHER_METHODS.items():
+        for wrapper in (CursorWrapper, debug_wrapper):
+            if name in vars(wrapper) or (wrapper is CursorWrapper and hasattr(driver_cursor, name)):
+                setattr(wrapper, name, in_scope_only(name, statement, vars(wrapper).get(name)))
 
-    def call_in_scope(self: CursorWrapper, name: str, *arguments: object, **named: object) -> object:
+
+def in_scope_only(name: str, statement: Callable[[Any], object], method: Callable[..., object] | None) -> Callable[..., object]:
+    def call(self: CursorWrapper, *arguments: object, **named: object) -> object:
         if self.db.vendor == "postgresql":
-            require_scope(f"{name}(", self.db)
-        return call(self, name, *arguments, **named)
+            require_scope(statement([*arguments, *named.values()]), self.db)
+        return method(self, *arguments, **named) if method else getattr(self.cursor, name)(*arguments, **named)
 
-    setattr(CursorWrapper, "callproc", call_in_scope)
+    return call
 
 
 def require_scope(sql: Any, database: Any) -> None:

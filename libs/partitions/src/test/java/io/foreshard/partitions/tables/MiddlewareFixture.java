@@ -107,6 +107,10 @@ abstract class MiddlewareFixture {
                 .withEnvironment(environment));
     }
 
+    ChildProcess startWith(Framework framework, Map<String, String> environment) throws Exception {
+        return start(framework, regions.server(TwoRegions.A).port(), "foreshard", environment);
+    }
+
     static Map<String, String> loadingTheMiddleware() {
         String path = MIDDLEWARE.toAbsolutePath().toString();
         return Map.of("PYTHONPATH", path, "RUBYLIB", path, "NODE_PATH", path);

@@ -126,12 +126,20 @@ def report(name: str, job: Callable[[], object]) -> None:
         print(f"refused: {name}", flush=True)
 
 
+def use_other_methods() -> None:
+    """It is refused only if a procedure and a COPY both are."""
+    with contextlib.suppress(foreshard.NoCustomer):
+        connection.cursor().callproc("user_count")
+        return
+    connection.cursor().copy_expert("COPY users TO STDOUT", sys.stdout)
+
+
 def work_without_a_customer(statements: list[str]) -> None:
     """A worker has not loaded the middleware."""
     for statement in statements:
         report(statement, lambda: connection.cursor().execute(statement))
     report("a job", User.objects.count)
-    report("another way in", lambda: connection.cursor().callproc("user_count"))
+    report("another way in", use_other_methods)
     report("local customers", lambda: foreshard.local_customers()(User.objects.count)())
     with connection.schema_editor() as editor:
         report("a migration", lambda: migrations.RunSQL("UPDATE users SET visits = 0").database_forwards("sessions", editor, None, None))
