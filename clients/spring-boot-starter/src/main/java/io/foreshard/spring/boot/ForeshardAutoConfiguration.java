@@ -96,6 +96,16 @@ public class ForeshardAutoConfiguration {
     }
 
     @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(name = "org.hibernate.SessionFactory")
+    static class WithHibernate {
+
+        @Bean
+        SmartInitializingSingleton foreshardCustomerIds(ListableBeanFactory beans) {
+            return new InheritedCustomerIds(beans);
+        }
+    }
+
+    @Configuration(proxyBeanMethods = false)
     @ConditionalOnClass(MeterRegistry.class)
     static class WithMicrometer {
 

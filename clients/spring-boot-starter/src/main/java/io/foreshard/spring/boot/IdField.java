@@ -16,9 +16,14 @@ import org.springframework.util.ReflectionUtils;
 /** The field of an entity that has {@link CustomerId}. Immutable. */
 record IdField(Class<?> type, String sequence) {
 
-    static IdField of(Class<?> entity) {
+    static List<Field> annotatedIn(Class<?> entity) {
         List<Field> fields = new ArrayList<>();
         ReflectionUtils.doWithFields(entity, fields::add, field -> field.isAnnotationPresent(CustomerId.class));
+        return fields;
+    }
+
+    static IdField of(Class<?> entity) {
+        List<Field> fields = annotatedIn(entity);
         if (fields.size() != 1) {
             throw new IllegalStateException(
                     entity.getName() + ": expected @CustomerId in place of @GeneratedValue on the field of its id");

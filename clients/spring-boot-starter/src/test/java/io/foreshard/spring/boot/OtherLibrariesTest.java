@@ -5,10 +5,16 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.foreshard.jdbc.ForeshardDataSource;
+import io.foreshard.spring.CustomerId;
+import jakarta.persistence.Entity;
+import jakarta.persistence.Id;
+import jakarta.persistence.MappedSuperclass;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
 import javax.sql.DataSource;
+import org.hibernate.SessionFactory;
+import org.hibernate.cfg.Configuration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -130,6 +136,37 @@ class OtherLibrariesTest {
                 () -> new JdbcUserDetailsManager(context.getBean(DataSource.class)));
 
         assertStart("foreshard.safe-libraries=" + safe, refusal);
+    }
+
+    @MappedSuperclass
+    static class Audited {
+
+        @Id
+        @CustomerId(sequence = "ids")
+        long id;
+    }
+
+    @Entity
+    static class Account extends Audited {}
+
+    @Entity
+    static class Administrator extends Account {}
+
+    @Entity
+    static class Token extends Audited {}
+
+    @ParameterizedTest
+    @CsvSource({"false, ''", "true, 'the entities [Account, Token] inherit @CustomerId'"})
+    void aCustomerIdThatAnotherEntityInheritsStopsTheStart(boolean isShared, String refusal) {
+        var hibernate = new Configuration()
+                .setProperty("hibernate.dialect", "org.hibernate.dialect.PostgreSQLDialect")
+                .setProperty("hibernate.boot.allow_jdbc_metadata_access", "false")
+                .setProperty("hibernate.cache.use_second_level_cache", "false")
+                .addAnnotatedClass(Account.class)
+                .addAnnotatedClass(isShared ? Token.class : Administrator.class);
+        context.registerBean(SessionFactory.class, () -> hibernate.buildSessionFactory());
+
+        assertStart("foreshard.safe-caches=", refusal);
     }
 
     @EnableCaching
