@@ -121,6 +121,14 @@ record CustomerMethod(
         if (clue.column().isEmpty()) {
             return Optional.of(value);
         }
-        return creation == null ? source.find(clue.column(), value) : source.findFresh(clue.column(), value);
+        Optional<String> customer = lookUp(clue.column(), value, source);
+        // Many applications trim a name before they use it.
+        return customer.isPresent() || value.equals(value.strip())
+                ? customer
+                : lookUp(clue.column(), value.strip(), source);
+    }
+
+    private Optional<String> lookUp(String column, String value, ForeshardDataSource source) throws SQLException {
+        return creation == null ? source.find(column, value) : source.findFresh(column, value);
     }
 }

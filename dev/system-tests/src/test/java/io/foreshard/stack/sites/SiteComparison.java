@@ -200,13 +200,13 @@ abstract class SiteComparison {
         }
     }
 
-    /** The region that has the value is the one that can refuse it. */
+    /** The region that has the value is the one that can refuse it. The plus sign is a space, which an application would trim. */
     @Test
     void aRegistrationDoesNotStayHereIfItsSecondValueIsTakenElsewhere() throws Exception {
         int far = ++lastUser;
         sites.move(far, EU);
 
-        var _ = sites.visitor(US, 0).postAnonymously("/users", "email=a,fresh,one&other=" + far + "@example.org");
+        var _ = sites.visitor(US, 0).postAnonymously("/users", "email=a,fresh,one&other=+" + far + "@example.org");
 
         assertEquals(List.of("0"), sites.sql(US, "SELECT count(*) FROM public.users WHERE email = 'a,fresh,one'"));
         assertEquals("200 created", sites.visitor(US, 0).postAnonymously("/users", "email=a,free,one&other=free"));
