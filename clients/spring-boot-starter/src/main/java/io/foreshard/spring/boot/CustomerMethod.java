@@ -119,7 +119,7 @@ record CustomerMethod(
             return Optional.empty();
         }
         if (clue.column().isEmpty()) {
-            return Optional.of(value);
+            return Optional.of(value).filter(id -> !id.contains(":")); // No customer has such an id.
         }
         Optional<String> customer = lookUp(clue.column(), value, source);
         // Many applications trim a name before they use it.

@@ -18,6 +18,7 @@ import java.sql.SQLTransientConnectionException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -181,6 +182,23 @@ class StarterTest {
     interface Misspelled {
         @FindCustomer(column = "users.email", value = "#mail.strip()")
         void login(String email);
+    }
+
+    interface Administration {
+        @FindCustomer("#id")
+        void show(String id);
+    }
+
+    /** The method then runs, and gives the application's own answer. */
+    @Test
+    void anIdThatNoCustomerCanHaveFindsNobody() throws Exception {
+        var show = CustomerMethod.of(Administration.class.getMethod("show", String.class))
+                .orElseThrow();
+        try (var source =
+                ForeshardDataSource.builder("redis://127.0.0.1:1", "shop").build()) {
+            assertEquals(Optional.of("ab"), show.find(source, show.contextOf(this, new Object[] {"ab"})));
+            assertEquals(Optional.empty(), show.find(source, show.contextOf(this, new Object[] {"a:b"})));
+        }
     }
 
     @Test
