@@ -12,6 +12,7 @@ import java.net.UnknownHostException;
 import java.sql.SQLException;
 import java.sql.SQLTimeoutException;
 import java.sql.SQLTransientConnectionException;
+import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.postgresql.util.PSQLException;
@@ -48,10 +49,12 @@ public final class PostgresFailures {
     /** The class of violated constraints, whose detail names the row. */
     private static final String VIOLATION = "23";
 
-    private static final String DUPLICATE = "23505";
-
-    private static final String DUPLICATE_REMEDY =
-            "; change the value in one of the partitions, or if both rows mean the same shared thing, give them the same primary key";
+    /** They are for a duplicate value, and for a foreign key. */
+    private static final Map<String, String> REMEDIES = Map.of(
+            "23505",
+            "; change the value in one of the partitions, or if both rows mean the same shared thing, give them the same primary key",
+            "23503",
+            "; a referenced row that is not the customer's has to be in every partition under the same id, so copy it, or list its table under shared:");
 
     /** The detail may hold a whole row. */
     private static final int MAX_DETAIL_CHARS = 200;
@@ -190,7 +193,7 @@ public final class PostgresFailures {
             if ("ExecFindPartition".equals(server.getRoutine())) {
                 return violation + " Create that partition here, or a DEFAULT one.";
             }
-            return state.equals(DUPLICATE) ? violation.replaceFirst("\\.$", "") + DUPLICATE_REMEDY : violation;
+            return REMEDIES.containsKey(state) ? violation.replaceFirst("\\.$", "") + REMEDIES.get(state) : violation;
         }
         Throwable cause = innermost.getCause();
         return String.valueOf(innermost.getMessage()).lines().findFirst().orElse("no reason given")

@@ -235,9 +235,10 @@ final class GroupFinder {
             doubts.add(
                     "Its rows seem to be one customer's each. Give it the column " + key
                             + " before the first move. Otherwise their copies stay behind, and a customer cannot return after changing one.");
-        } else if (hasKeyColumn(table) && keysToGroup(name).isEmpty()) {
-            doubts.add("It has the column " + key
-                    + ", which may be null. List it under tables if its rows are that customer's.");
+        } else if (hasKeyColumn(table)) {
+            doubts.add(
+                    "It has the column " + key
+                            + ", which may be null. List it under tables if its rows are that customer's, and copy built-in rows without one to all partitions.");
         }
         if (!table.unique().isEmpty()) {
             doubts.add(

@@ -48,9 +48,12 @@ UNION ALL
         format('GRANT %s TO %2$s; and run this with --user %2$s', relowner::regrole, proowner::regrole)
     FROM owned, pg_proc WHERE proname = 'sequences' AND pronamespace = to_regnamespace('foreshard_tables') AND NOT pg_has_role(proowner, relowner, 'USAGE')
 UNION ALL
-    SELECT 'WARNING', format('rows of %s without %s belong to no customer and stay; a customer whose rows they reference cannot move', k.id, a.attname),
-        format('ALTER TABLE %s ALTER COLUMN %I SET NOT NULL;', k.id, a.attname)
+    SELECT 'WARNING', format('rows of %s without %s belong to no customer and stay; a customer whose rows they reference cannot move%s', k.id, a.attname,
+            CASE WHEN is_referenced THEN ', and one who references them moves only to where they are the same' END),
+        format('%sALTER TABLE %s ALTER COLUMN %I SET NOT NULL;',
+            CASE WHEN is_referenced THEN 'if they are built in, copy them with their ids to all partitions; if there are none: ' END, k.id, a.attname)
     FROM (SELECT id, key_number FROM member UNION ALL SELECT conrelid, unnest(conkey) FROM link) k (id, number)
+    CROSS JOIN LATERAL (SELECT EXISTS (SELECT FROM reference WHERE parent = k.id AND through IS DISTINCT FROM parent)) r (is_referenced)
     JOIN pg_attribute a ON a.attrelid = k.id AND a.attnum = k.number WHERE NOT a.attnotnull
 UNION ALL
     SELECT 'WARNING', format('%s references %s, which is not in the group: a customer moves only to where the referenced rows are the same', child, parent),
@@ -59,7 +62,8 @@ UNION ALL
         AND NOT EXISTS (SELECT FROM shared WHERE id = parent) AND parent NOT IN (SELECT srrelid FROM pg_subscription_rel UNION ALL SELECT prrelid FROM pg_publication_rel)
 UNION ALL
     SELECT 'WARNING', format('the shared table %s references %s of the group: a customer whose rows it references cannot move', f.conrelid::regclass, m.id),
-        format('give %s the column %s and add it to tables:, if its rows belong to customers', f.conrelid::regclass, $1 ->> 'key')
+        format(CASE WHEN EXISTS (SELECT FROM pg_attribute WHERE attrelid = s.id AND attname = $1 ->> 'key' AND attname <> 'id') THEN 'move %s from shared: to tables:'
+            ELSE 'give %s the column %s and add it to tables:' END || ', if its rows belong to customers', f.conrelid::regclass, $1 ->> 'key')
     FROM shared s JOIN pg_constraint f ON f.conrelid = s.id JOIN member m ON m.id = f.confrelid
 UNION ALL
     SELECT 'WARNING', format('the shared table %s has the column %s, but its rows do not move with that customer', s.id, $1 ->> 'key'),

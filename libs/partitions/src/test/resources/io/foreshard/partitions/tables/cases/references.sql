@@ -147,3 +147,19 @@ CREATE TABLE posts (owner_id int NOT NULL, id int PRIMARY KEY); CREATE TABLE lik
 INSERT INTO posts VALUES (1, 10); INSERT INTO likes VALUES (NULL, 10);
 --! install
 --! move b: give that row its customer or change its reference
+
+--! case a table with built-in rows beside those of customers moves once the former are everywhere
+--! group owner_id owners(id) payments +categories
+--! both
+CREATE TABLE owners (id int PRIMARY KEY); CREATE TABLE categories (id uuid PRIMARY KEY, owner_id int REFERENCES owners);
+CREATE TABLE payments (owner_id int NOT NULL REFERENCES owners, category uuid NOT NULL REFERENCES categories, PRIMARY KEY (owner_id, category));
+--! a
+INSERT INTO owners VALUES (1); INSERT INTO categories VALUES (md5('built in')::uuid, NULL), (md5('own')::uuid, 1); INSERT INTO payments SELECT 1, id FROM categories;
+--! warnings: move categories from shared: to tables:
+--! group owner_id owners(id) payments categories
+--! warnings: if they are built in, copy them with their ids to all partitions
+--! install
+--! move b: has to be in every partition under the same id
+--! b
+INSERT INTO categories VALUES (md5('built in')::uuid, NULL);
+--! move b
