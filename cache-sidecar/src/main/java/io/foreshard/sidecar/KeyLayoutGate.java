@@ -1,12 +1,14 @@
 package io.foreshard.sidecar;
 
 import com.google.common.collect.MapMaker;
+import io.foreshard.controlplane.client.ControlPlaneException;
 import io.foreshard.controlplane.client.SessionLease;
 import io.foreshard.controlplane.members.KeyLayoutRegister;
 import io.foreshard.controlplane.members.UnconvertedItems;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.keys.FormerItems;
 import io.foreshard.core.keys.KeyLayout;
+import io.foreshard.runtime.Supervisor;
 import io.foreshard.runtime.Task;
 import io.foreshard.sidecar.command.KeySpace;
 import io.foreshard.sidecar.items.Key;
@@ -109,17 +111,28 @@ final class KeyLayoutGate implements KeySpace.Layout {
         return taken.isPresent() && taken.equals(lease.id());
     }
 
-    Task following() {
-        return Task.every("former-items", CHECK_EVERY, this::follow)
-                .failureMeans("long and binary keys may be refused");
+    /** The unconverted items are loaded before the first request, if etcd answers. */
+    void start(Supervisor supervisor) {
+        try {
+            loadUnconverted();
+        } catch (ControlPlaneException _) {
+            // The task tries again, and reports the failure.
+        }
+        supervisor.start(Task.every("former-items", CHECK_EVERY, this::follow)
+                .failureMeans("long and binary keys may be refused"));
     }
 
-    synchronized void follow() {
+    private void follow() {
+        loadUnconverted();
+        followPermit();
+    }
+
+    /** It asks etcd only under a layout that is MIXED, and once for each. */
+    private void loadUnconverted() {
         long revision = layoutRevision.getAsLong();
         if (layout.get() == KeyLayout.MIXED && revision != 0 && unconverted().isEmpty()) {
             loaded = register.unconverted(revision).map(items -> new Loaded(revision, items));
         }
-        followPermit();
     }
 
     /** Takes the permit, or returns it once the requests for former items have ended. */

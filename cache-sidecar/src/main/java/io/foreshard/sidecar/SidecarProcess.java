@@ -289,7 +289,7 @@ final class SidecarProcess implements Service {
                 new KeyLayoutRegister(etcd),
                 lease,
                 settings.requestTimeout());
-        supervisor.start(gate.following());
+        gate.start(supervisor);
         return gate;
     }
 

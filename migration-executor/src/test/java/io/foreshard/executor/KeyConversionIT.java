@@ -121,6 +121,15 @@ class KeyConversionIT extends InitFixture {
         assertEquals(Optional.of("kept"), client.get(opaque));
         assertTrue(KeyStep.doubtAbout(customer, etcd).isPresent());
         assertEquals(Optional.empty(), KeyStep.doubtAbout("anna", etcd));
+
+        client.write(opaque, new Mutation.Delete(false));
+        client.put(deleted, "again");
+        put(keys.keyRules(), "\"rules\":[]"); // as a sidecar of release 0.6 does when it starts
+        succeed("init");
+
+        long later = new KeyRuleRegister(etcd).read().layoutRevision();
+        var both = new KeyLayoutRegister(etcd).unconverted(later).orElseThrow();
+        assertTrue(both.contains(opaque) && both.contains(deleted), "a sidecar without etcd may write the former");
     }
 
     private void returnToFormerKeys() {

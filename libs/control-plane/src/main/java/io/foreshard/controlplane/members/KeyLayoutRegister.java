@@ -12,7 +12,6 @@ import io.foreshard.controlplane.members.KeyRuleRegister.Registered;
 import io.foreshard.core.keys.KeyLayout;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Supplier;
 import java.util.stream.LongStream;
 
 /**
@@ -50,18 +49,22 @@ public record KeyLayoutRegister(EtcdClient client) {
                 : Optional.empty();
     }
 
-    /** Returns false if a later conversion has begun, the key rules have changed, or a sidecar of release 0.6 has joined. */
+    /**
+     * Returns false if a later conversion has begun, the key rules have changed, or a sidecar of release 0.6 has joined. What an earlier conversion has left
+     * stays recorded, since a sidecar without etcd may still be using it.
+     */
     public boolean finish(Conversion conversion, UnconvertedItems left) {
-        List<String> pages = left.pages();
-        for (int page = 0; page < pages.size(); page++) {
+        long pages = LongStream.iterate(0, page -> client.find(keyOfPage(page)).isPresent(), page -> page + 1)
+                .count();
+        for (String page : left.without(read(pages)).pages()) {
             // Once a later conversion has begun, this fails like the last step.
             var _ = client.change(
                     "record the keys that were not converted",
                     List.of(Ops.unchanged(key(), conversion.revision())),
-                    Ops.put(client.keys().unconvertedItems() + page, Json.of(HASHES, pages.get(page))));
+                    Ops.put(keyOfPage(pages++), Json.of(HASHES, page)));
         }
-        KeyLayout result = pages.isEmpty() ? KeyLayout.CURRENT : KeyLayout.MIXED;
-        ObjectNode value = Json.object().put(StepRecord.LAYOUT, result.name()).put(PAGES, pages.size());
+        KeyLayout result = pages == 0 ? KeyLayout.CURRENT : KeyLayout.MIXED;
+        ObjectNode value = Json.object().put(StepRecord.LAYOUT, result.name()).put(PAGES, pages);
         KeyRuleRegister rules = new KeyRuleRegister(client);
         return rules.read().rules().equals(conversion.seen().rules())
                 && client.change(
@@ -74,19 +77,21 @@ public record KeyLayoutRegister(EtcdClient client) {
 
     /** Returns what the conversion has left that ended at this {@link Registered#layoutRevision}, or empty if the layout has changed since. */
     public Optional<UnconvertedItems> unconverted(long layoutRevision) {
-        Supplier<Optional<KeyValue>> unchanged =
-                () -> client.find(key()).filter(held -> held.getModRevision() == layoutRevision);
-        return unchanged
-                .get()
-                .map(held -> new UnconvertedItems(
-                        LongStream.range(0, Json.number(held, PAGES)).flatMap(this::hashesOfPage)))
-                .filter(_ -> unchanged.get().isPresent());
+        return client.find(key())
+                .filter(held -> held.getModRevision() == layoutRevision)
+                .map(held -> read(Json.number(held, PAGES)));
     }
 
-    private LongStream hashesOfPage(long page) {
-        String key = client.keys().unconvertedItems() + page;
-        return UnconvertedItems.hashesIn(Json.text(
-                client.find(key).orElseThrow(() -> new IllegalStateException("etcd lacks the key " + key)), HASHES));
+    /** A page never changes once it is written. */
+    private UnconvertedItems read(long pages) {
+        return new UnconvertedItems(LongStream.range(0, pages)
+                .mapToObj(this::keyOfPage)
+                .map(key -> client.find(key).orElseThrow(() -> new IllegalStateException("etcd lacks the key " + key)))
+                .flatMapToLong(page -> UnconvertedItems.hashesIn(Json.text(page, HASHES))));
+    }
+
+    private String keyOfPage(long page) {
+        return client.keys().unconvertedItems() + page;
     }
 
     /** Returns whether the holder of this lease may use former items until the lease ends. */

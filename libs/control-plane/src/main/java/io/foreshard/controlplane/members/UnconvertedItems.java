@@ -35,6 +35,10 @@ public final class UnconvertedItems {
         return Arrays.binarySearch(sorted, hash(item)) >= 0;
     }
 
+    UnconvertedItems without(UnconvertedItems others) {
+        return new UnconvertedItems(Arrays.stream(sorted).filter(hash -> Arrays.binarySearch(others.sorted, hash) < 0));
+    }
+
     List<String> pages() {
         return IntStream.iterate(0, first -> first < sorted.length, first -> first + HASHES_PER_PAGE)
                 .mapToObj(first -> page(first, Math.min(HASHES_PER_PAGE, sorted.length - first)))
