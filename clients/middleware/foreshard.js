@@ -139,20 +139,26 @@ function guardDriver({ constructor: Pool, Client }) {
     const values = rest.map((value) => (typeof value === 'function' ? AsyncResource.bind(value) : value));
     const isAllowed = scopes.getStore()?.isOpen || borrowedInScope.has(this);
     const names = isAllowed ? [] : namesIn(String(statement?.text ?? statement?.cursor?.text ?? statement));
-    // A cursor that is closed before it is sent would block its connection, so it does not wait for a renewal of the catalog.
-    const known = namesOfDatabase(this, statement?.submit ? -Infinity : performance.now());
+    const known = namesOfDatabase(this);
     if (!latestChecks.has(this) && names.every((name) => known && !known.has(name))) return query.call(this, statement, ...values);
     const copies = values.map((value) => (Array.isArray(value) ? [...value] : value));
     const checked = checkInTurn(this, () => requireUnguarded(this, query.bind(this), names)).then(() => query.call(this, statement, ...copies));
     const callback = values.findLast((value) => typeof value === 'function');
     if (statement.submit) {
       checked.catch((error) => Object.assign(statement, { callback: statement.callback ?? callback }).handleError(error, this.connection));
+      closeOnlyAfter(checked, statement.cursor ?? statement);
       return statement;
     }
     if (!callback && !statement.callback) return checked;
     checked.catch(callback ?? statement.callback);
     return undefined;
   };
+}
+
+// A cursor that is closed before it is sent would block its connection.
+function closeOnlyAfter(sent, cursor) {
+  const close = cursor.close?.bind(cursor);
+  if (close) cursor.close = (...values) => sent.catch(() => {}).then(() => close(...values));
 }
 
 // A connection that is borrowed inside a scope prolongs it, so no transaction is cut in half.
@@ -178,14 +184,14 @@ function checkInTurn(client, check) {
 
 const databaseOf = ({ host, port, database }) => JSON.stringify([host, port, database]);
 
-function namesOfDatabase(client, now) {
+function namesOfDatabase(client) {
   const catalog = catalogs.get(databaseOf(client));
-  return now < catalog?.expires ? catalog.names : null;
+  return performance.now() < catalog?.expires ? catalog.names : null;
 }
 
 async function requireUnguarded(client, query, names) {
   if (names.length === 0) return;
-  const known = namesOfDatabase(client, performance.now()) ?? await readNames(client, query);
+  const known = namesOfDatabase(client) ?? await readNames(client, query);
   const guarded = names.find((name) => known.has(name));
   if (guarded) throw survivable(new NoCustomer(guarded));
 }

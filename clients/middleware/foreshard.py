@@ -57,10 +57,10 @@ TABLE = re.compile(rf"(?:\b(?:from|join|update|into|using)\s|(?:^|[(;])\s*(?:tab
 CALL = re.compile(rf"({NAME})(\s*\()?")
 # Migrations, start-up checks and Django's own commands are meant for one database.
 DJANGO_TOOL = re.compile(r"django\.(db\.migrations|core\.checks|.*\.management\.commands)\.")
-OTHER_METHODS: dict[str, Callable[[Any], object]] = {
-    "callproc": lambda arguments: f"{arguments[0]}(",
-    "copy_to": lambda arguments: f"TABLE {arguments[1]}",
-    **dict.fromkeys(("copy", "copy_expert", "stream"), lambda arguments: arguments[0]),
+# Each has the position and the name of the argument that says what is used, and the statement that it stands for.
+OTHER_METHODS: dict[str, tuple[int, str, str | None]] = {
+    "callproc": (0, "procname", "{}("), "copy_to": (1, "table", "TABLE {}"), "copy_from": (1, "table", "TABLE {}"),
+    "copy": (0, "statement", None), "copy_expert": (0, "sql", None), "stream": (0, "query", None),
 }
 # A test database from a dump of the schema has the fence too, but its table of groups is empty.
 HAS_GROUP = "SELECT pg_relation_size(to_regclass('foreshard_tables.table_group')) > 0, to_regproc('foreshard_tables.guarded_names') IS NOT NULL"
@@ -387,7 +387,7 @@ def watch_statements(connection: Any, **_: object) -> None:
     if connection.vendor == "postgresql" and refuse_without_scope not in connection.execute_wrappers:
         connection.execute_wrappers.insert(0, refuse_without_scope)
         with connection.connection.cursor() as cursor:
-            watch_other_methods(cursor.__class__, connection.make_debug_cursor(cursor).__class__)
+            watch_other_methods(cursor, type(connection.make_debug_cursor(cursor)))
 
 
 def refuse_without_scope(execute: Callable[..., object], sql: Any, parameters: object, many: bool, context: dict[str, Any]) -> object:
@@ -395,21 +395,25 @@ def refuse_without_scope(execute: Callable[..., object], sql: Any, parameters: o
     return execute(sql, parameters, many, context)
 
 
-@functools.lru_cache(maxsize=None)
-def watch_other_methods(driver_cursor: type, debug_wrapper: type) -> None:
+def watch_other_methods(driver_cursor: object, debug_wrapper: type) -> None:
     """These methods of a cursor pass the execute wrappers by. Libraries choose among them by which ones exist, so none may be added."""
-    for name, statement in OTHER_METHODS.items():
+    for name in OTHER_METHODS:
         for wrapper in (CursorWrapper, debug_wrapper):
-            if name in vars(wrapper) or (wrapper is CursorWrapper and hasattr(driver_cursor, name)):
-                setattr(wrapper, name, in_scope_only(name, statement, vars(wrapper).get(name)))
+            method = vars(wrapper).get(name)
+            if (method or (wrapper is CursorWrapper and hasattr(driver_cursor, name))) and not hasattr(method, "needs_scope"):
+                setattr(wrapper, name, in_scope_only(name, method))
 
 
-def in_scope_only(name: str, statement: Callable[[Any], object], method: Callable[..., object] | None) -> Callable[..., object]:
+def in_scope_only(name: str, method: Callable[..., object] | None) -> Callable[..., object]:
+    position, keyword, template = OTHER_METHODS[name]
+
     def call(self: CursorWrapper, *arguments: object, **named: object) -> object:
+        used = arguments[position] if position < len(arguments) else named.get(keyword)
         if self.db.vendor == "postgresql":
-            require_scope(statement([*arguments, *named.values()]), self.db)
+            require_scope(template.format(used) if template else used, self.db)
         return method(self, *arguments, **named) if method else getattr(self.cursor, name)(*arguments, **named)
 
+    setattr(call, "needs_scope", True)
     return call
 
 

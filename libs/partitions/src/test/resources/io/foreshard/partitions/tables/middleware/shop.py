@@ -127,11 +127,15 @@ def report(name: str, job: Callable[[], object]) -> None:
 
 
 def use_other_methods() -> None:
-    """It is refused only if a procedure and a COPY both are."""
+    """It is refused only if a procedure and a COPY both are. Each connection must leave the methods as the first one has made them."""
+    guarded = type(connection.cursor()).callproc
+    connection.execute_wrappers.clear()
+    connection.close()
+    assert type(connection.cursor()).callproc is guarded
     with contextlib.suppress(foreshard.NoCustomer):
         connection.cursor().callproc("user_count")
         return
-    connection.cursor().copy_expert("COPY users TO STDOUT", sys.stdout)
+    connection.cursor().copy_expert(file=sys.stdout, sql="COPY users TO STDOUT")
 
 
 def work_without_a_customer(statements: list[str]) -> None:
