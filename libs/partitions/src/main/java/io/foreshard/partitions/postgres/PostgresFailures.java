@@ -54,7 +54,7 @@ public final class PostgresFailures {
             "23505",
             "; change the value in one of the partitions, or if both rows mean the same shared thing, give them the same primary key",
             "23503",
-            "; a referenced row that is not the customer's has to be in every partition under the same id, so copy it, or list its table under shared:");
+            "; if the referenced row is missing, it has to be in every partition under the same id, so copy it, or list its table under shared:");
 
     /** The detail may hold a whole row. */
     private static final int MAX_DETAIL_CHARS = 200;
