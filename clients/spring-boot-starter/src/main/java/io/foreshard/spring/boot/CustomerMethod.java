@@ -13,6 +13,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.context.expression.MethodBasedEvaluationContext;
 import org.springframework.core.DefaultParameterNameDiscoverer;
@@ -121,11 +122,16 @@ record CustomerMethod(
         if (clue.column().isEmpty()) {
             return Optional.of(value).filter(id -> !id.contains(":")); // No customer has such an id.
         }
-        Optional<String> customer = lookUp(clue.column(), value, source);
-        // Many applications trim a name before they use it.
-        return customer.isPresent() || value.equals(value.strip())
-                ? customer
-                : lookUp(clue.column(), value.strip(), source);
+        // Many applications trim a name before they use it, and Java's two methods for that remove different
+        // characters.
+        for (String spelling :
+                Stream.of(value, value.trim(), value.strip()).distinct().toList()) {
+            Optional<String> customer = lookUp(clue.column(), spelling, source);
+            if (customer.isPresent()) {
+                return customer;
+            }
+        }
+        return Optional.empty();
     }
 
     private Optional<String> lookUp(String column, String value, ForeshardDataSource source) throws SQLException {

@@ -8,6 +8,7 @@ import jakarta.persistence.EntityManagerFactory;
 import jakarta.persistence.metamodel.EntityType;
 import java.util.Objects;
 import java.util.stream.Stream;
+import org.hibernate.annotations.Immutable;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 
@@ -24,6 +25,7 @@ record InheritedCustomerIds(ListableBeanFactory beans) implements SmartInitializ
                 .<Class<?>>map(EntityType::getJavaType)
                 .filter(entity -> entity != null
                         && isRoot(entity)
+                        && !entity.isAnnotationPresent(Immutable.class)
                         && !IdField.annotatedIn(entity).isEmpty())
                 .collect(groupingBy(entity -> IdField.annotatedIn(entity).getFirst()))
                 .forEach((field, entities) -> {

@@ -14,6 +14,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
 import javax.sql.DataSource;
 import org.hibernate.SessionFactory;
+import org.hibernate.annotations.Immutable;
 import org.hibernate.cfg.Configuration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -155,6 +156,10 @@ class OtherLibrariesTest {
     @Entity
     static class Token extends Audited {}
 
+    @Entity
+    @Immutable
+    static class AccountSummary extends Audited {}
+
     @ParameterizedTest
     @CsvSource({"false, ''", "true, 'the entities [Account, Token] inherit @CustomerId'"})
     void aCustomerIdThatAnotherEntityInheritsStopsTheStart(boolean isShared, String refusal) {
@@ -163,6 +168,7 @@ class OtherLibrariesTest {
                 .setProperty("hibernate.boot.allow_jdbc_metadata_access", "false")
                 .setProperty("hibernate.cache.use_second_level_cache", "false")
                 .addAnnotatedClass(Account.class)
+                .addAnnotatedClass(AccountSummary.class)
                 .addAnnotatedClass(isShared ? Token.class : Administrator.class);
         context.registerBean(SessionFactory.class, () -> hibernate.buildSessionFactory());
 
