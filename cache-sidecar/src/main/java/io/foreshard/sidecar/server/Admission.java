@@ -9,7 +9,7 @@ import io.netty.util.concurrent.GlobalEventExecutor;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/** Decides which new connections a port serves, and tells the others why it does not. Thread-safe. */
+/** Decides which new connections a port serves, and gives the others the reason. Thread-safe. */
 final class Admission {
 
     private final int maxConnections;
@@ -54,13 +54,13 @@ final class Admission {
     private void refuse(Channel channel, String reason) {
         TlsServer server = tls;
         if (server == null) {
-            rejections.tell(channel, reason);
+            rejections.reject(channel, reason);
             return;
         }
         rejections.awaitTurn(channel).addListener(_ -> {
             var handler = server.newHandler(channel);
             channel.pipeline().addLast(new TlsRecords(handler), handler);
-            rejections.tellAfterHandshake(channel, handler, reason);
+            rejections.rejectAfterHandshake(channel, handler, reason);
         });
     }
 

@@ -17,7 +17,7 @@ import java.util.Queue;
 import java.util.function.UnaryOperator;
 
 /**
- * Tells the clients of one port why their connections end. A client of TLS can read that only after a handshake, for which the budget has no room. So these
+ * Gives the clients of one port the reason why their connections end. A client of TLS can read that only after a handshake, for which the budget has no room. So these
  * handshakes take turns, and while one has to wait, further clients stay in the port's backlog. Thread-safe.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // A failed write or close leaves nothing to do.
@@ -39,7 +39,7 @@ final class Rejections {
     }
 
     /** Ends a connection whose client can read a reply. An encoder of HTTP takes no bytes, so they begin their way behind it. */
-    void tell(Channel channel, String reason) {
+    void reject(Channel channel, String reason) {
         ChannelHandlerContext codec = channel.pipeline().context(HttpServerCodec.class);
         ChannelOutboundInvoker start = codec == null ? channel : codec;
         start.writeAndFlush(Unpooled.copiedBuffer(inProtocol.apply(reason), US_ASCII));
@@ -47,10 +47,10 @@ final class Rejections {
     }
 
     /** Nothing that the client sends is served from now on. */
-    void tellAfterHandshake(Channel channel, SslHandler tls, String reason) {
+    void rejectAfterHandshake(Channel channel, SslHandler tls, String reason) {
         ChannelPipeline pipeline = channel.pipeline();
         pipeline.addAfter(pipeline.context(tls).name(), null, new Discard());
-        tls.handshakeFuture().addListener(_ -> tell(channel, reason));
+        tls.handshakeFuture().addListener(_ -> reject(channel, reason));
     }
 
     /** Reads nothing from the connection until it may take memory outside the budget. Its turn lasts until it is closed. */

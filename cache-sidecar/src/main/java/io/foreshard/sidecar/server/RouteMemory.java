@@ -38,7 +38,7 @@ final class RouteMemory extends ChannelInboundHandlerAdapter {
         requestBytes = completeRequests.getAsLong() == before ? requestBytes + bytes : bytes;
         largestBytes = Math.max(largestBytes, requestBytes);
         if (!charge.resize(largestBytes)) {
-            rejections.tell(context.channel(), Rejections.NO_ROOM);
+            rejections.reject(context.channel(), Rejections.NO_ROOM);
         }
     }
 

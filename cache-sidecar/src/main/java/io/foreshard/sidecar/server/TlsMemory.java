@@ -44,7 +44,7 @@ final class TlsMemory extends ChannelDuplexHandler {
             if (handshake.isSuccess()
                     && turnOfRejection == null
                     && !charge.resize(SESSION_BYTES + CERTIFICATE_FACTOR * certificateBytes())) {
-                rejections.tellAfterHandshake(context.channel(), tls, Rejections.NO_ROOM);
+                rejections.rejectAfterHandshake(context.channel(), tls, Rejections.NO_ROOM);
             }
         });
     }
@@ -54,7 +54,7 @@ final class TlsMemory extends ChannelDuplexHandler {
         if (turnOfRejection == null && !tls.handshakeFuture().isDone()) {
             handshakeBytes += ((ByteBuf) message).readableBytes();
             if (!charge.resize(handshakeBytes)) {
-                rejections.tellAfterHandshake(context.channel(), tls, Rejections.NO_ROOM);
+                rejections.rejectAfterHandshake(context.channel(), tls, Rejections.NO_ROOM);
                 turnOfRejection = rejections.awaitTurn(context.channel());
             }
         }
