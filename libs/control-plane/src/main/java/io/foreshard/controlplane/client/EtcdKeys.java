@@ -46,6 +46,7 @@ import java.util.stream.IntStream;
  *   <li>{@code /ctl/pause/named/NAME} is a named pause. The further pauses that release 0.6 sets with it have the field {@code standIn}.
  *   <li>{@code /ctl/limit/NAME} has a value with its reason, who has set it and when. {@code /ctl/epoch-floor} has only a value.
  *   <li>{@code /differing/GROUP} names the shared tables of this group whose copies differ.
+ *   <li>{@code /unconverted/PAGE} has hashes of the long keys whose customers {@code foreshard init} could not find.
  *   <li>{@code /followed/GROUP} is empty, and says that an application follows the moves of this table group.
  *   <li>{@code /evacuation/PARTITION} has the customers that are left, the time that is left, and the obstacles.
  * </ul>
