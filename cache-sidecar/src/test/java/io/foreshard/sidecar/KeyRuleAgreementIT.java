@@ -163,6 +163,7 @@ class KeyRuleAgreementIT {
                 awaitReply(client, "+OK", "SET", key, "former");
                 assertTrue(client.call("FORESHARD.KEY", key).contains("\r\nanna%3Aqqq"));
                 assertEquals(1, layouts.permits());
+                assertRefusedOnlyWhileEtcdIsSilent(world, client, key);
                 assertEquals("+OK\r\n", queued.call("MULTI"));
                 assertEquals("+QUEUED\r\n", queued.call("SET", key, "late"));
                 assertEquals("+OK\r\n", client.call("SET", stored, "kept"));
@@ -194,6 +195,18 @@ class KeyRuleAgreementIT {
                 assertEquals("+OK\r\n", client.call("SET", "q".repeat(600), "without a customer"));
             }
         }
+    }
+
+    /** The permit ends with the lease, and a conversion may begin unnoticed then. */
+    private static void assertRefusedOnlyWhileEtcdIsSilent(SidecarWorld world, RawConnection client, String key)
+            throws Exception {
+        world.etcd.pause();
+        try {
+            awaitReply(client, "-TRYAGAIN", "GET", key);
+        } finally {
+            world.etcd.resume();
+        }
+        awaitReply(client, "$6\r\nformer", "GET", key);
     }
 
     private static void awaitReply(RawConnection client, String start, String... command) throws Exception {

@@ -11,7 +11,9 @@ import io.foreshard.stack.LocalStack;
 import io.foreshard.stack.chaos.Violation;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import redis.clients.jedis.Jedis;
 import redis.clients.jedis.exceptions.JedisDataException;
 
@@ -24,39 +26,55 @@ final class LongKeys {
 
     private final LocalStack stack;
     private final List<Violation> violations = new ArrayList<>();
-    private long expected;
+    private final Map<String, Long> counts = new HashMap<>();
 
     LongKeys(LocalStack stack) {
         this.stack = stack;
     }
 
+    /** @param unknown how many increments before this one have ended with {@code UNKNOWN} */
+    private record Answer(long count, int unknown) {}
+
     /** Increments each counter at each sidecar. */
     void count() throws InterruptedException {
         for (Region region : stack.configuration().sidecars().keySet()) {
-            expected++;
             try (Jedis sidecar = new Jedis("127.0.0.1", stack.sidecarPort(region), (int) TIMEOUT.toMillis())) {
                 for (String key : KEYS) {
-                    long found = increment(sidecar, key.getBytes(ISO_8859_1));
-                    if (found != expected) {
-                        violations.add(new Violation(
-                                found < expected ? Violation.Kind.LOST : Violation.Kind.DOUBLED,
-                                key.substring(0, key.indexOf(':')),
-                                "the sidecar of " + region + " has counted " + found + ", not " + expected));
-                    }
+                    check(region, key, increment(sidecar, key.getBytes(ISO_8859_1)));
                 }
             }
         }
     }
 
-    /** A refusal has had no effect. */
-    private static long increment(Jedis sidecar, byte[] key) throws InterruptedException {
+    private void check(Region region, String key, Answer answer) {
+        long before = counts.getOrDefault(key, 0L);
+        long growth = answer.count() - before;
+        if (growth < 1 || growth > 1 + answer.unknown()) {
+            violations.add(new Violation(
+                    growth < 1 ? Violation.Kind.LOST : Violation.Kind.DOUBLED,
+                    key.substring(0, key.indexOf(':')),
+                    "the sidecar of " + region + " has continued " + before + " with " + answer));
+        }
+        counts.put(key, answer.count());
+    }
+
+    /**
+     * Until the conversion, a sidecar serves these keys only while it holds its lease. If that lapses, it refuses them, which has no effect, and answers
+     * {@code UNKNOWN} for a write that is under way. The connection's next write settles whether that one counts.
+     */
+    private static Answer increment(Jedis sidecar, byte[] key) throws InterruptedException {
         long deadline = System.nanoTime() + TIMEOUT.toNanos();
+        int unknown = 0;
         while (true) {
             try {
-                return sidecar.incr(key);
+                return new Answer(sidecar.incr(key), unknown);
             } catch (JedisDataException e) {
-                if (!String.valueOf(e.getMessage()).startsWith("TRYAGAIN") || System.nanoTime() - deadline > 0) {
+                String error = String.valueOf(e.getMessage());
+                if (!error.matches("(TRYAGAIN|UNKNOWN) .*") || System.nanoTime() - deadline > 0) {
                     throw e;
+                }
+                if (error.startsWith("UNKNOWN")) {
+                    unknown++;
                 }
                 Thread.sleep(POLL_INTERVAL.toMillis());
             }
