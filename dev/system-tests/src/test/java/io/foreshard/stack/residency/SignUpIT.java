@@ -212,6 +212,16 @@ class SignUpIT {
                 deployment.sql("us-1", "SELECT email FROM bank.holders WHERE login = 'eve'"));
     }
 
+    /** An application that trims its names would register the same name twice. {@code strip()} keeps this character. */
+    @Test
+    void a_name_is_also_looked_up_as_trim_leaves_it() throws Exception {
+        europeanBank.create(200, "register", "tim", "tim@example.org");
+
+        americanBank.create(500, "register", "tim%01", "other-tim@example.org");
+
+        assertTrue(americanBank.log().contains("set replacesFound"));
+    }
+
     /** The bank answers 409 for the name of an active holder, and otherwise 400 for the address of one. */
     @Test
     void the_application_itself_refuses_a_replacement_with_a_value_from_another_region() throws Exception {

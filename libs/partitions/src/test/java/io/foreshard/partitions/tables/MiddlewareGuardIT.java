@@ -60,6 +60,14 @@ class MiddlewareGuardIT extends MiddlewareFixture {
         }
     }
 
+    @Test
+    void aCursorWaitsForARenewedCatalogAndSoDoesItsClose() throws Exception {
+        try (ChildProcess process = startWith(Framework.EXPRESS, Map.of("CURSORS", "late"))) {
+            awaitStart(process);
+            assertEquals("refused: a new view\ndone: after a cursor that was never read\n", outcomes(process));
+        }
+    }
+
     /** It would give out a name that another region may have. */
     @Test
     void createsuperuserIsRefused() throws Exception {

@@ -3,6 +3,7 @@ const fs = require('node:fs');
 const { setTimeout: pause } = require('node:timers/promises');
 const express = require('express');
 const { Client, Pool } = require('pg');
+const Cursor = require('pg-cursor');
 const foreshard = require('foreshard');
 
 const database = { host: '127.0.0.1', port: process.argv[3], database: process.argv[4], user: 'app' };
@@ -49,6 +50,22 @@ async function workWithoutACustomer(statements) {
   await report('a migration', pool.query('ALTER TABLE users ALTER visits SET DEFAULT 0'));
 }
 
+// Each cursor begins an hour after the middleware has last read the catalog.
+async function useLateCursors() {
+  const client = await pool.connect();
+  const anHourLater = (statement) => {
+    const now = performance.now.bind(performance);
+    performance.now = () => now() + 3_600_000;
+    return client.query(new Cursor(statement));
+  };
+  await client.query('SELECT FROM pg_class');
+  await middleware.localCustomers(() => client.query('CREATE VIEW late AS TABLE users'));
+  await report('a new view', anHourLater('TABLE late').read(1));
+  await anHourLater('TABLE pg_class').close();
+  await report('after a cursor that was never read', client.query('SELECT 1'));
+  client.release();
+}
+
 const app = express()
   // The driver calls back from a connection that is older than this request, which has not reached the middleware yet.
   .use('/threads', (req, res, next) => count(() => count((users) => { res.locals.users = users; next(); })))
@@ -91,4 +108,6 @@ const app = express()
     res.sendStatus(req.path.endsWith('failed') ? 500 : 200);
   });
 
-Promise.resolve(process.env.STATEMENTS && workWithoutACustomer(process.env.STATEMENTS.split('\n'))).then(() => app.listen(process.argv[2], '127.0.0.1'));
+const { STATEMENTS, CURSORS } = process.env;
+Promise.all([STATEMENTS && workWithoutACustomer(STATEMENTS.split('\n')), CURSORS && useLateCursors()])
+  .then(() => app.listen(process.argv[2], '127.0.0.1'));
