@@ -18,7 +18,8 @@ import java.util.stream.Collectors;
 final class ClientHistory {
 
     private static final Pattern WORD = Pattern.compile("\"[^\"]*\"|\\S+");
-    private static final Pattern REFUSAL = Pattern.compile("-(TRYAGAIN|UNAVAILABLE|OVERLOADED) .*", Pattern.DOTALL);
+    private static final Pattern REFUSAL =
+            Pattern.compile("(\\*\\d+\r\n)?(-(TRYAGAIN|UNAVAILABLE|OVERLOADED) .*\r\n)+");
     private static final String STATE = "GET KEY & HMGET KEY f g & TTL KEY";
     private static final int TTL_STEP_SECONDS = 1000;
 
@@ -29,6 +30,7 @@ final class ClientHistory {
     /** Commands that take effect together: a single one, a transaction, or the reads of a key's state. Without replies, any are right. */
     private record Call(String commands, List<String> replies, RawConnection client, int sent, int answered) {
 
+        /** A batch is refused if all its commands are. */
         boolean isRefused() {
             return REFUSAL.matcher(lastReply()).matches();
         }

@@ -15,7 +15,6 @@ import io.foreshard.core.store.StoreException;
 import io.foreshard.partitions.Durability;
 import io.foreshard.partitions.PartitionOptions;
 import io.foreshard.servers.Await;
-import io.foreshard.sidecar.routing.StoreWrites;
 import io.foreshard.sidecar.server.FullBudgets;
 import io.foreshard.simulation.ModelPartitionStore;
 import java.io.ByteArrayOutputStream;
@@ -45,7 +44,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class CustomerOrderIT {
 
     private static final DefaultRule RULE = new DefaultRule(List.of(EU_1), 1);
-    private static final Set<String> CLIENT_CALLS = Set.of("apply", "applyOne", "readUpTo");
+    private static final Set<String> CLIENT_CALLS = Set.of("apply", "inquire", "readUpTo");
     private static final Await SOON = Await.atMost(Duration.ofSeconds(30));
     private static final Map<String, Object> PATIENT = Map.of("sidecar.requestTimeout", "30s");
     private static final String HELD = "$4\r\nheld\r\n";
@@ -72,7 +71,7 @@ class CustomerOrderIT {
                 (proxy, method, given) -> CLIENT_CALLS.contains(method.getName())
                         ? link.carry(() -> method.invoke(far, given))
                         : method.invoke(far, given));
-        sidecar = ModelSidecar.on(RULE, Map.of(EU_1, store(EU_1), US_1, linked), options, StoreWrites::direct);
+        sidecar = ModelSidecar.on(RULE, Map.of(EU_1, store(EU_1), US_1, linked), options, PartitionStore::apply);
         client = new RawConnection(sidecar.port());
         other = new RawConnection(sidecar.port());
         assertEquals("+OK\r\n", client.call("READWRITE"));

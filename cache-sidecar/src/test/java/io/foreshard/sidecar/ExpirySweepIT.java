@@ -13,7 +13,6 @@ import io.foreshard.core.keys.KeyRules;
 import io.foreshard.core.store.Bytes;
 import io.foreshard.core.store.ItemValue;
 import io.foreshard.core.store.Mutation;
-import io.foreshard.core.store.OperationId;
 import io.foreshard.core.store.PartitionStore;
 import io.foreshard.core.store.WriteOutcome;
 import io.foreshard.partitions.AsyncPartitionStore;
@@ -91,9 +90,7 @@ class ExpirySweepIT {
                 .findFirst()
                 .orElseThrow();
         Duration life = Duration.ofMinutes(30);
-        assertInstanceOf(
-                WriteOutcome.Accepted.class,
-                store.apply(item, rule.epoch(), new OperationId(2, 1), put(life.toMillis())));
+        assertInstanceOf(WriteOutcome.Accepted.class, store.apply(item, rule.epoch(), put(life.toMillis())));
 
         await.until("the write causes a pass", () -> sweep.passesAfter(round));
         await.until("the sweep rests again", () -> !sweep.passesAfter(longestPause));
@@ -137,10 +134,7 @@ class ExpirySweepIT {
         for (int from = 0; from < sessions.size(); from += PartitionStore.MAX_WRITES) {
             store.apply(IntStream.range(from, Math.min(sessions.size(), from + PartitionStore.MAX_WRITES))
                             .mapToObj(i -> new PartitionStore.Write(
-                                    sessions.get(i),
-                                    rule.epoch(),
-                                    new OperationId(1, i),
-                                    put(i == 0 ? 86_400_000 : 1_000)))
+                                    sessions.get(i), rule.epoch(), put(i == 0 ? 86_400_000 : 1_000)))
                             .toList())
                     .forEach(outcome -> assertInstanceOf(WriteOutcome.Accepted.class, outcome));
         }

@@ -110,7 +110,7 @@ final class ModelSidecar implements AutoCloseable {
             Map<String, Object> options,
             InstantSource clock,
             int distanceMillis) {
-        this(rule, stores, options, clock, distanceMillis, StoreWrites::direct);
+        this(rule, stores, options, clock, distanceMillis, PartitionStore::apply);
     }
 
     /** @param stores of {@link #EU_1} and {@link #US_1}, which are closed together with the sidecar */
@@ -197,7 +197,7 @@ final class ModelSidecar implements AutoCloseable {
         stores.forEach((id, store) -> distant.put(id, (PartitionStore) Proxy.newProxyInstance(
                 ModelSidecar.class.getClassLoader(), new Class<?>[] {PartitionStore.class}, (proxy, method, given) -> {
                     if (millis > 0
-                            && Set.of("apply", "applyOne", "readUpTo", "list").contains(method.getName())) {
+                            && Set.of("apply", "inquire", "readUpTo", "list").contains(method.getName())) {
                         int before = roundTrips.get();
                         TimeUnit.MILLISECONDS.sleep(millis);
                         roundTrips.accumulateAndGet(before + 1, Math::max);

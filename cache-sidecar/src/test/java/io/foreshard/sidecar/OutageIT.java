@@ -13,7 +13,6 @@ import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.Region;
 import io.foreshard.core.store.Mutation;
-import io.foreshard.core.store.OperationId;
 import io.foreshard.core.store.PartitionStore;
 import io.foreshard.core.store.WriteOutcome;
 import io.foreshard.runtime.Resources;
@@ -30,7 +29,6 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
-import java.util.UUID;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -90,7 +88,7 @@ class OutageIT {
             for (Partition partition : partitions) {
                 partition.overwriteBeyondCap();
             }
-            ageOperations();
+            ageReceipts();
             for (Partition partition : partitions) {
                 SOON.until(partition::records, partition::holdsNothingDue);
             }
@@ -143,20 +141,20 @@ class OutageIT {
         }
     }
 
-    /** The limit is so low that the operations and most of the log have to go. */
+    /** The limit is so low that most of the log have to go. */
     private void fillWithRecords(RawConnection redis, ItemId item) throws IOException, SQLException {
         long used = Long.parseLong(redis.call("INFO", "memory").replaceAll("(?s).*\nused_memory:(\\d+).*", "$1"));
         try (PartitionStore store = world.store(US_1)) {
             long epoch = store.heldRule().orElseThrow().epoch();
-            for (int batch = 0; batch < 30; batch++) {
-                List<PartitionStore.Write> writes = Stream.generate(OutageIT::operation)
-                        .map(id -> new PartitionStore.Write(item, epoch, id, new Mutation.Add(1)))
+            redis.call("HSET", "fs:i:" + item.key(), "tracked", "1000000");
+            for (int batch = 0; batch < 100; batch++) {
+                List<PartitionStore.Write> writes = Stream.generate(
+                                () -> new PartitionStore.Write(item, epoch, new Mutation.Add(1)))
                         .limit(PartitionStore.MAX_WRITES)
                         .toList();
                 store.apply(writes).forEach(outcome -> assertInstanceOf(WriteOutcome.Accepted.class, outcome));
             }
         }
-        ageOperations();
         assertEquals(OK, redis.call("CONFIG", "SET", "maxmemory", Long.toString(used + 1_000_000)));
         String refusal = redis.call("SET", "probe", "1");
         assertTrue(refusal.startsWith("-OOM"), refusal);
@@ -168,10 +166,6 @@ class OutageIT {
 
     private SidecarProcess open(Region region) throws InterruptedException {
         return new SidecarProcess(world.configuration(), region, InstantSource.system(), Duration.ofSeconds(3), LIMITS);
-    }
-
-    private static OperationId operation() {
-        return OperationId.of(UUID.randomUUID());
     }
 
     private static String customerAt(PartitionId partition) {
@@ -232,9 +226,11 @@ class OutageIT {
                     "the heartbeats end", () -> lagSeconds() > LIMITS.silence().toSeconds());
         }
 
-        void overwriteBeyondCap() {
+        void overwriteBeyondCap() throws IOException {
             for (int i = 0; i < 5 * CAP; i++) {
                 set("busy", "value");
+                // The read has the store track the key, so that its writes are logged.
+                assertEquals("$5\r\nvalue\r\n", writer.call("GET", customer + ":busy"));
             }
         }
 
@@ -250,7 +246,7 @@ class OutageIT {
         boolean holdsNothingDue() throws IOException, SQLException {
             Records records = count();
             return records.changes() <= CAP + 1
-                    && records.operations() == 0
+                    && records.receipts() == 0
                     && records.values() == 2
                     && dropped() >= 4 * CAP;
         }
@@ -268,14 +264,11 @@ class OutageIT {
         }
     }
 
-    /** Makes all operations due, since the shortest retry window is half a minute. */
-    private void ageOperations() throws IOException, SQLException {
-        try (RawConnection redis = new RawConnection(world.usStore.port());
-                Connection sql = connectToPostgres();
+    /** Makes all receipts due, since the shortest retry window is half a minute. In Redis they expire by themselves. */
+    private void ageReceipts() throws SQLException {
+        try (Connection sql = connectToPostgres();
                 Statement statement = sql.createStatement()) {
-            assertTrue(
-                    lastNumber(redis.call("ZUNIONSTORE", "fs:operations", "1", "fs:operations", "WEIGHTS", "0")) > 0);
-            statement.execute("UPDATE foreshard.operation SET applied_at = 0 WHERE customer <> ''");
+            assertTrue(statement.executeUpdate("UPDATE foreshard.receipt SET kept_until = 0 WHERE number > 0") > 0);
         }
     }
 
@@ -283,13 +276,13 @@ class OutageIT {
         return DriverManager.getConnection(world.postgres.jdbcUrl(), world.postgres.user(), world.postgres.password());
     }
 
-    private record Records(long changes, long operations, long values) {}
+    private record Records(long changes, long receipts, long values) {}
 
     private Records countInPostgres() throws SQLException {
         try (Connection sql = connectToPostgres();
                 Statement statement = sql.createStatement();
                 ResultSet row = statement.executeQuery("""
-                        SELECT (SELECT count(*) FROM foreshard.change_log), (SELECT count(*) FROM foreshard.operation WHERE customer <> ''),
+                        SELECT (SELECT count(*) FROM foreshard.change_log), (SELECT count(*) FROM foreshard.receipt WHERE number > 0),
                             (SELECT count(value) FROM foreshard.item WHERE customer <> '')""")) {
             assertTrue(row.next());
             return new Records(row.getLong(1), row.getLong(2), row.getLong(3));
@@ -299,9 +292,7 @@ class OutageIT {
     private Records countInRedis() throws IOException {
         try (RawConnection redis = new RawConnection(world.usStore.port())) {
             return new Records(
-                    lastNumber(redis.call("XLEN", "fs:log")),
-                    lastNumber(redis.call("ZCARD", "fs:operations")),
-                    lastNumber(redis.call("HGET", "fs:size", "items")));
+                    lastNumber(redis.call("XLEN", "fs:log")), 0, lastNumber(redis.call("HGET", "fs:size", "items")));
         }
     }
 

@@ -11,7 +11,6 @@ import io.foreshard.core.ItemId;
 import io.foreshard.core.store.Fence;
 import io.foreshard.core.store.ItemSnapshot;
 import io.foreshard.core.store.Mutation;
-import io.foreshard.core.store.OperationId;
 import io.foreshard.core.store.PartitionStore;
 import io.foreshard.core.store.StoreCommand;
 import java.io.IOException;
@@ -117,7 +116,7 @@ class ScanIT {
     void a_search_through_all_customers_is_bounded() throws IOException {
         PartitionStore store = Objects.requireNonNull(sidecar.stores.get(EU_1));
         for (int i = 0; i <= 10_000; i++) {
-            store.apply(new ItemId("c" + i, "a"), 1, new OperationId(1, i), new Mutation.Add(1));
+            store.apply(new ItemId("c" + i, "a"), 1, new Mutation.Add(1));
         }
 
         assertTrue(client.call("KEYS", "c*").startsWith("-UNSUPPORTED a pattern that names no customer is limited"));

@@ -12,7 +12,6 @@ import io.foreshard.core.ItemId;
 import io.foreshard.core.store.Bytes;
 import io.foreshard.core.store.ItemValue;
 import io.foreshard.core.store.Mutation;
-import io.foreshard.core.store.OperationId;
 import io.foreshard.core.store.PartitionStore;
 import io.foreshard.core.store.StoreException;
 import io.foreshard.sidecar.routing.StoreWrites;
@@ -23,7 +22,6 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
-import java.util.UUID;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -59,9 +57,9 @@ class SecondLifeIT {
                 RULE,
                 Map.of(EU_1, first, US_1, second),
                 Map.of("sidecar.requestTimeout", "30s", "sidecar.freezeWaitBound", "30s"),
-                (store, writes) -> nextCalls.isEmpty()
-                        ? StoreWrites.direct(store, writes)
-                        : nextCalls.remove().apply(store, writes));
+                (store, batch, writes) -> nextCalls.isEmpty()
+                        ? store.apply(batch, writes)
+                        : nextCalls.remove().apply(store, batch, writes));
         client = new RawConnection(sidecar.port());
         client.call("READWRITE");
     }
@@ -94,7 +92,7 @@ class SecondLifeIT {
     @Test
     void a_paused_rename_does_not_delete_the_second_life_unseen() throws IOException {
         client.call("SET", "c:n", "10");
-        nextCalls.add(StoreWrites::direct);
+        nextCalls.add(PartitionStore::apply);
         beforeNextWrite(() -> beginSecondLife("100"));
 
         assertEquals("+OK\r\n", client.call("RENAME", "c:n", "d:n"));
@@ -122,9 +120,9 @@ class SecondLifeIT {
     @ValueSource(booleans = {false, true})
     void a_transaction_whose_key_moves_takes_effect_once(boolean isAppliedBefore) throws IOException {
         client.call("SET", "c:n", "10");
-        nextCalls.add((store, writes) -> {
+        nextCalls.add((store, batch, writes) -> {
             if (isAppliedBefore) {
-                var _ = StoreWrites.direct(store, writes);
+                var _ = store.apply(batch, writes);
             }
             sidecar.move(ITEM, NEXT_HOME.epoch());
             throw new StoreException(StoreException.Code.OUTCOME_UNKNOWN, "the connection broke", null);
@@ -143,14 +141,14 @@ class SecondLifeIT {
     }
 
     private void beforeNextWrite(Runnable meanwhile) {
-        nextCalls.add((store, writes) -> {
+        nextCalls.add((store, batch, writes) -> {
             meanwhile.run();
-            return StoreWrites.direct(store, writes);
+            return store.apply(batch, writes);
         });
     }
 
     private void beginSecondLife(String value) {
-        var deleted = first.apply(ITEM, 1, OperationId.of(UUID.randomUUID()), new Mutation.Delete(false));
+        var deleted = first.apply(ITEM, 1, new Mutation.Delete(false));
         clockAhead = RETRY_WINDOW.multipliedBy(2);
         first.trim(0);
         assertEquals(1, first.sweep("", 10, Duration.ZERO).forgotten(), deleted::toString);
@@ -160,7 +158,7 @@ class SecondLifeIT {
                 new Mutation.Expiry.Never(),
                 Mutation.Condition.ALWAYS,
                 false);
-        var created = second.apply(ITEM, NEXT_HOME.epoch(), OperationId.of(UUID.randomUUID()), put);
+        var created = second.apply(ITEM, NEXT_HOME.epoch(), put);
         assertEquals(1, second.inspect(ITEM).snapshot().orElseThrow().version(), created::toString);
     }
 

@@ -3,6 +3,7 @@ package io.foreshard.sidecar;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
+import io.foreshard.core.store.PartitionStore;
 import io.foreshard.partitions.PartitionOptions;
 import io.foreshard.partitions.PartitionOptions.Kind;
 import io.foreshard.servers.PostgresServer;
@@ -11,7 +12,6 @@ import io.foreshard.servers.RedisServer;
 import io.foreshard.servers.TemporaryFolder;
 import io.foreshard.sidecar.WireLane.Fault;
 import io.foreshard.sidecar.WireLane.Situation;
-import io.foreshard.sidecar.routing.StoreWrites;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -51,7 +51,7 @@ class WireFaultsIT {
                     PartitionOptions.of(ModelSidecar.US_1, Kind.REDIS, "127.0.0.1", redis.port(), "0"))
             .map(options -> options.withTimeouts(PATIENT).withIdleConnections(PartitionOptions.IdleConnections.ONE))
             .toList();
-    private final ModelSidecar undisturbed = WireLane.sidecar(partitions, "30s", StoreWrites::direct);
+    private final ModelSidecar undisturbed = WireLane.sidecar(partitions, "30s", PartitionStore::apply, store -> store);
     private final ExecutorService lanes = Executors.newCachedThreadPool();
 
     @AfterAll

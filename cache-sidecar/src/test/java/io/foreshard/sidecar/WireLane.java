@@ -8,6 +8,7 @@ import io.foreshard.core.DefaultRule;
 import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
+import io.foreshard.core.store.BatchId;
 import io.foreshard.core.store.CommandOutcome;
 import io.foreshard.core.store.Fence;
 import io.foreshard.core.store.ItemSnapshot;
@@ -20,6 +21,8 @@ import io.foreshard.servers.BreakingRelay;
 import io.foreshard.servers.BreakingRelay.HeldRequest;
 import io.foreshard.sidecar.routing.StoreWrites;
 import java.io.IOException;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
@@ -31,6 +34,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -62,11 +66,11 @@ final class WireLane implements AutoCloseable {
     /** What the key has gone through when the connection is reset. */
     enum Situation {
         AT_REST,
-        /** It is frozen, and is thawed after the store has answered the repetition. */
+        /** It is frozen, and is thawed after the store has answered the inquiry or the repetition. */
         THAWED_LATER,
         /** It is frozen until the writer has got its reply. */
         FROZEN,
-        /** It is frozen, and moves to the other store after its home has answered the repetition. */
+        /** It is frozen, and moves to the other store after its home has answered the inquiry or the repetition. */
         COMMITTED_LATER,
         /** It has moved to the other store. */
         COMMITTED;
@@ -88,7 +92,7 @@ final class WireLane implements AutoCloseable {
     private final RawConnection other;
     private volatile @Nullable Disturbance disturbance;
 
-    /** Completes its futures when the item's first write has been caught, and when a store has answered a write of it. */
+    /** Completes its futures when the item's first write has been caught, and when a store has answered a further write of it, or an inquiry that has found it done. */
     private record Disturbance(
             ItemId item,
             AtomicBoolean armed,
@@ -105,15 +109,20 @@ final class WireLane implements AutoCloseable {
         List<PartitionOptions> relayed = partitions.stream()
                 .map(one -> one.equals(home) ? one.withAddress(one.host(), relay.port(), one.database()) : one)
                 .toList();
-        this.disturbed = sidecar(relayed, situation == Situation.FROZEN ? "10ms" : "30s", this::apply);
+        this.disturbed =
+                sidecar(relayed, situation == Situation.FROZEN ? "10ms" : "30s", this::apply, this::notingInquiries);
         this.writer = new RawConnection(disturbed.port());
         this.other = new RawConnection(undisturbed.port());
         other.call("READWRITE");
     }
 
-    static ModelSidecar sidecar(List<PartitionOptions> partitions, String freezeWait, StoreWrites writes) {
+    static ModelSidecar sidecar(
+            List<PartitionOptions> partitions,
+            String freezeWait,
+            StoreWrites writes,
+            UnaryOperator<PartitionStore> watched) {
         Map<PartitionId, PartitionStore> stores = new HashMap<>();
-        partitions.forEach(options -> stores.put(options.id(), PartitionStores.open(options)));
+        partitions.forEach(options -> stores.put(options.id(), watched.apply(PartitionStores.open(options))));
         stores.values().forEach(store -> store.initialize(RULE));
         return ModelSidecar.on(
                 RULE,
@@ -128,16 +137,34 @@ final class WireLane implements AutoCloseable {
                 writes);
     }
 
+    private PartitionStore notingInquiries(PartitionStore store) {
+        return (PartitionStore) Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {PartitionStore.class}, (_, method, given) -> {
+                    try {
+                        Object answer = method.invoke(store, given);
+                        Disturbance current = disturbance;
+                        if (current != null
+                                && method.getName().equals("inquire")
+                                && ((List<?>) answer).stream().anyMatch(WriteOutcome.Accepted.class::isInstance)) {
+                            current.answered().complete(true);
+                        }
+                        return answer;
+                    } catch (InvocationTargetException e) {
+                        throw e.getCause();
+                    }
+                });
+    }
+
     /** Sets the relay's trap only now, because a script's read of the key has to pass. */
-    private List<WriteOutcome> apply(PartitionStore store, List<PartitionStore.Write> writes) {
+    private List<WriteOutcome> apply(PartitionStore store, BatchId batch, List<PartitionStore.Write> writes) {
         Disturbance current = disturbance;
         if (current == null || writes.stream().noneMatch(write -> write.item().equals(current.item()))) {
-            return StoreWrites.direct(store, writes);
+            return store.apply(batch, writes);
         }
         if (!current.armed().getAndSet(true)) {
             var _ = relay.holdNext(current.item().itemId()).thenAccept(current.held()::complete);
         }
-        List<WriteOutcome> outcomes = StoreWrites.direct(store, writes);
+        List<WriteOutcome> outcomes = store.apply(batch, writes);
         if (!outcomes.stream().allMatch(WriteOutcome.Failed.class::isInstance)) {
             current.answered().complete(true);
         }

@@ -15,11 +15,8 @@ import io.foreshard.core.DefaultRule;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.store.Mutation;
-import io.foreshard.core.store.OperationId;
 import io.foreshard.core.store.PartitionStore;
 import io.foreshard.core.store.WriteOutcome;
-import io.foreshard.partitions.ConfiguredPartitions;
-import io.foreshard.partitions.PartitionStores;
 import io.foreshard.runtime.Resources;
 import io.foreshard.schemas.ShardMapChange;
 import io.foreshard.schemas.codec.Topic;
@@ -29,7 +26,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -74,7 +70,6 @@ class EndedKeysIT {
         List<ItemId> live = all.subList(0, 100);
         writeAtRuleHome(leaving, all, COUNT);
         writeAtRuleHome(leaving, all.subList(100, all.size()), DELETE);
-        endRetryWindows();
         var _ = resources.add(RunningExecutor.start(configuration));
 
         new ControlKeys(client.etcd()).evacuate(leaving, "test");
@@ -107,7 +102,6 @@ class EndedKeysIT {
         List<ItemId> live = all.subList(0, 10);
 
         all.subList(10, all.size()).forEach(key -> client.write(key, DELETE));
-        endRetryWindows();
 
         TestClient.await(
                 "only live keys have records",
@@ -166,21 +160,9 @@ class EndedKeysIT {
         for (List<ItemId> page : Lists.partition(keys, 500)) {
             List<WriteOutcome> outcomes = client.store(home)
                     .apply(page.stream()
-                            .map(key ->
-                                    new PartitionStore.Write(key, epoch, OperationId.of(UUID.randomUUID()), mutation))
+                            .map(key -> new PartitionStore.Write(key, epoch, mutation))
                             .toList());
             assertTrue(outcomes.stream().allMatch(WriteOutcome.Accepted.class::isInstance));
-        }
-    }
-
-    private void endRetryWindows() throws InterruptedException {
-        Thread.sleep(10);
-        for (var partition : configuration.partitions().values()) {
-            try (PartitionStore store = PartitionStores.open(
-                    ConfiguredPartitions.optionsUnverified(configuration, partition, TestServers.EU)
-                            .withRetryWindow(Duration.ofMillis(1)))) {
-                store.trim(0);
-            }
         }
     }
 

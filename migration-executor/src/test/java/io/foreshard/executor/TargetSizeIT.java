@@ -10,7 +10,6 @@ import io.foreshard.core.relocation.Relocation;
 import io.foreshard.core.store.Bytes;
 import io.foreshard.core.store.ItemValue;
 import io.foreshard.core.store.Mutation;
-import io.foreshard.core.store.OperationId;
 import io.foreshard.core.store.PartitionStore;
 import io.foreshard.executor.residency.Destinations;
 import io.foreshard.executor.residency.PolicyEnforcer;
@@ -26,7 +25,6 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.UUID;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -67,8 +65,7 @@ class TargetSizeIT {
         var _ = client.store(TARGET)
                 .apply(IntStream.range(0, ITEMS_PER_CUSTOMER)
                         .mapToObj(number -> new ItemId(customer, "item" + number))
-                        .map(item ->
-                                new PartitionStore.Write(item, rule.epoch(), OperationId.of(UUID.randomUUID()), put))
+                        .map(item -> new PartitionStore.Write(item, rule.epoch(), put))
                         .toList());
     }
 

@@ -14,7 +14,6 @@ import io.foreshard.core.PartitionId;
 import io.foreshard.core.store.Bytes;
 import io.foreshard.core.store.ItemValue;
 import io.foreshard.core.store.Mutation;
-import io.foreshard.core.store.OperationId;
 import io.foreshard.core.store.ReadOutcome;
 import io.foreshard.core.store.Refusal;
 import io.foreshard.core.store.WriteOutcome;
@@ -116,13 +115,12 @@ public final class TestClient implements AutoCloseable {
                 .orElseThrow();
     }
 
-    /** Writes at the home, wherever that goes meanwhile, as the same operation. */
+    /** Writes at the home, wherever that goes meanwhile. */
     public WriteOutcome.Accepted write(ItemId item, Mutation mutation) {
-        OperationId operation = OperationId.of(UUID.randomUUID());
         long deadline = System.nanoTime() + MAX.toNanos();
         Home home = home(item);
         while (System.nanoTime() < deadline) {
-            WriteOutcome outcome = store(home.partition()).apply(item, home.epoch(), operation, mutation);
+            WriteOutcome outcome = store(home.partition()).apply(item, home.epoch(), mutation);
             if (outcome instanceof WriteOutcome.Accepted accepted) {
                 return accepted;
             }

@@ -385,7 +385,7 @@ public final class ReadPath {
 
     /** Reads from the homes, with one round trip to each. */
     private void askHomes(List<Lookup> lookups) {
-        var answers = homes.read(lookups, lookup -> lookup.key, regionalLookups::locate);
+        var answers = homes.read(lookups, lookup -> lookup.key, ReadPath::isForCache, regionalLookups::locate);
         for (int i = 0; i < answers.size(); i++) {
             Lookup lookup = lookups.get(i);
             Callbacks.whenDone(guard.read(lookup.key, answers.get(i)), (copy, failure) -> {
@@ -443,6 +443,11 @@ public final class ReadPath {
         return distantStrictReads.sum();
     }
 
+    /** A copy that no read asks for would only spread sessions over the regions. */
+    private static boolean isForCache(Lookup lookup) {
+        return !lookup.isStrict || lookup.key.caching() == Caching.BY_DEFAULT;
+    }
+
     private ItemCopy keep(Lookup lookup, ItemCopy read) {
         long now = clock.millis();
         ItemCopy copy = read.keptUntil(Math.max(usage.retainedUntilMillis(now), lookup.keepUntilMillis));
@@ -452,8 +457,7 @@ public final class ReadPath {
         // A request can find the copy as soon as it is kept, and has to see that it was prefetched.
         boolean isAwaited = lookup.isPrefetch() && homes.tierOf(read.home().partition()) == Tier.REMOTE_HOME;
         ItemCopy held = isAwaited ? copy.with(lookup.keepUntilMillis, ItemCopy.Origin.AWAITED) : copy;
-        // A copy that no read asks for would only spread sessions over the regions.
-        if (!lookup.isStrict || lookup.key.caching() == Caching.BY_DEFAULT) {
+        if (isForCache(lookup)) {
             if (local.fill(held, lookup.token, now)) {
                 regionalLookups.fill(lookup, copy);
             }

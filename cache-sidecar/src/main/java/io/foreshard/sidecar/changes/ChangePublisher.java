@@ -253,7 +253,7 @@ public final class ChangePublisher {
 
     /**
      * Removes published entries from the log if that is due. A busy log is trimmed in small steps, because heartbeats wait meanwhile. An idle one is still
-     * trimmed, since that also forgets old operation ids.
+     * trimmed, since that also forgets old receipts.
      */
     private void trimIfDue(PublishingPace pace) {
         long now = clock.millis();

@@ -14,11 +14,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Trims a partition of this region while its publisher does not: it forgets old operations, and caps the change log. The publisher needs etcd and Kafka, so the
+ * Trims a partition of this region while its publisher does not: it forgets old receipts, and caps the change log. The publisher needs etcd and Kafka, so the
  * sidecars agree in the store itself which of them does this. Runs on one thread, but any may ask {@link #hasTurn}.
  *
- * <p>Once the heartbeats are missing, each round asks the store for the turn. The turn is the key {@code fs:turn} in Redis, and the row of
- * {@code foreshard.operation} with an empty customer in PostgreSQL. The sidecar that holds it also erases expired values.
+ * <p>Once the heartbeats are missing, each round asks the store for the turn. The turn is the key {@code fs:turn} in Redis, and a row of
+ * {@code foreshard.receipt} in PostgreSQL. The sidecar that holds it also erases expired values.
  *
  * <p>A cache must not trust a log that has lost entries. The step that drops them therefore also leaves an entry of the kind {@code GAP}, which no
  * publisher can read past. When etcd and Kafka are back, any sidecar of the region sends heartbeats that name another server, and then removes that entry.
@@ -71,7 +71,7 @@ public final class FallbackTrimmer {
                 .after(limits.silence())
                 .when(isPublisherAbsent)
                 .otherwise(() -> hasTurn = false)
-                .failureMeans("partition '" + store.id() + "' keeps the records of all its writes, and grows");
+                .failureMeans("partition '" + store.id() + "' keeps its change log, and grows");
     }
 
     /** Returns whether this process does the work for which no sidecar can be elected at present. */

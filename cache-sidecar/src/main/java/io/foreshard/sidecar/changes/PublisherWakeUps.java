@@ -2,6 +2,7 @@ package io.foreshard.sidecar.changes;
 
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
+import io.foreshard.core.store.BatchId;
 import io.foreshard.core.store.PartitionStore;
 import io.foreshard.core.store.WriteOutcome;
 import io.foreshard.runtime.RunningTask;
@@ -20,13 +21,18 @@ public final class PublisherWakeUps {
         publishers.put(partition, publisher);
     }
 
-    /** Returns the same writes, each followed by a wake-up. */
+    /** Returns the same writes, with a wake-up after those that caches may have to learn of. */
     public StoreWrites after(StoreWrites delegate) {
         return new StoreWrites() {
             @Override
-            public List<WriteOutcome> apply(PartitionStore store, List<PartitionStore.Write> writes) {
-                List<WriteOutcome> outcomes = delegate.apply(store, writes);
-                Optional.ofNullable(publishers.get(store.id())).ifPresent(RunningTask::expectWork);
+            public List<WriteOutcome> apply(PartitionStore store, BatchId batch, List<PartitionStore.Write> writes) {
+                List<WriteOutcome> outcomes = delegate.apply(store, batch, writes);
+                if (outcomes.stream()
+                                .anyMatch(outcome ->
+                                        outcome instanceof WriteOutcome.Accepted accepted && accepted.isTracked())
+                        || writes.stream().anyMatch(PartitionStore.Write::isCacheable)) {
+                    Optional.ofNullable(publishers.get(store.id())).ifPresent(RunningTask::expectWork);
+                }
                 return outcomes;
             }
 

@@ -46,7 +46,9 @@ public record ItemCopy(
         /** Prefetched, and requested since. */
         FORESEEN,
         /** Left by a write of this process, and not read yet. */
-        WRITTEN
+        WRITTEN,
+        /** Its home would not log a change of it, so only its age counts. It stays in this process. */
+        UNTRACKED
     }
 
     /** A copy that a client has requested. */
@@ -64,7 +66,10 @@ public record ItemCopy(
     /** What a store answered. */
     public static ItemCopy of(Key key, ReadOutcome.Answered read, Home home, long asOfMillis, Watermark watermark) {
         long expiry = read.expiresAtMillis().orElse(NEVER);
-        return new ItemCopy(key, read.value().orElse(null), home, read.version(), expiry, asOfMillis, watermark);
+        Origin origin =
+                read.isTracked() || !ForgettingRules.hasRecord(read.version()) ? Origin.REQUESTED : Origin.UNTRACKED;
+        return new ItemCopy(
+                key, read.value().orElse(null), home, read.version(), expiry, asOfMillis, watermark, NEVER, origin);
     }
 
     /** The same copy, to be dropped by caches at another time. */
@@ -79,7 +84,16 @@ public record ItemCopy(
     }
 
     public ItemCopy with(long untilMillis, Origin other) {
-        return new ItemCopy(key, value, home, version, expiresAtMillis, asOfMillis, watermark, untilMillis, other);
+        return new ItemCopy(
+                key,
+                value,
+                home,
+                version,
+                expiresAtMillis,
+                asOfMillis,
+                watermark,
+                untilMillis,
+                isUntracked() ? origin : other);
     }
 
     /** What the item holds at this time, null for nothing. */
@@ -111,6 +125,10 @@ public record ItemCopy(
         return ForgettingRules.hasRecord(version);
     }
 
+    public boolean isUntracked() {
+        return origin == Origin.UNTRACKED;
+    }
+
     /** Whether it was prefetched. */
     public boolean isPrefetched() {
         return origin == Origin.AWAITED || origin == Origin.FORESEEN;
@@ -131,7 +149,7 @@ public record ItemCopy(
      * change log this watermark does not follow.
      */
     public boolean isAsYoungAs(long oldestMillis) {
-        return (hasRecord() ? watermark : Watermark.NONE).vouchesFor(asOfMillis, oldestMillis);
+        return (hasRecord() && !isUntracked() ? watermark : Watermark.NONE).vouchesFor(asOfMillis, oldestMillis);
     }
 
     /** Returns the bytes that it takes on the heap. */

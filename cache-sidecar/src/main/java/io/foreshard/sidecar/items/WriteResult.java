@@ -13,14 +13,14 @@ import java.util.Optional;
  *
  * @param version of the item afterwards
  * @param endMillis when the item ends by the home's clock: 0 if the write has left it without a value, and {@link ItemCopy#NEVER} if it does not expire
- * @param isRepeated whether the home has answered from its memory of an earlier attempt
+ * @param isTracked whether the change log will report the next change, so that a cache may keep this state
  */
-public record WriteResult(Key key, Mutation.Reply reply, Home home, long version, long endMillis, boolean isRepeated) {
+public record WriteResult(Key key, Mutation.Reply reply, Home home, long version, long endMillis, boolean isTracked) {
 
     public static WriteResult of(Key key, Mutation mutation, Home home, WriteOutcome.Accepted accepted) {
         boolean gone = !ForgettingRules.hasRecord(accepted.version()) || deletes(mutation, accepted.reply());
         long end = gone ? 0 : accepted.expiresAtMillis().orElse(ItemCopy.NEVER);
-        return new WriteResult(key, accepted.reply(), home, accepted.version(), end, accepted.repeated());
+        return new WriteResult(key, accepted.reply(), home, accepted.version(), end, accepted.isTracked());
     }
 
     /** Other writes can end an item too, such as the removal of a hash's last field. The next read shows that. */
@@ -32,9 +32,9 @@ public record WriteResult(Key key, Mutation.Reply reply, Home home, long version
         return mutation instanceof Mutation.Delete && !(reply instanceof Mutation.Reply.Failed);
     }
 
-    /** Returns the string that a {@code SET} has left. Other writes may have followed the first attempt of a repeated one. */
+    /** Returns the string that a {@code SET} has left, if a cache may keep it. */
     public Optional<ItemValue> valueAfter(Mutation mutation) {
-        boolean isDone = reply instanceof Mutation.Reply.Done && !isRepeated && endMillis > 0;
+        boolean isDone = reply instanceof Mutation.Reply.Done && isTracked && endMillis > 0;
         return isDone && mutation instanceof Mutation.Put put && leavesString(put)
                 ? Optional.of(put.value())
                 : Optional.empty();

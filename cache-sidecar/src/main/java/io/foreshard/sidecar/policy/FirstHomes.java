@@ -14,7 +14,6 @@ import io.foreshard.core.policy.OperatorPolicy;
 import io.foreshard.core.store.Bytes;
 import io.foreshard.core.store.ForgettingRules;
 import io.foreshard.core.store.Mutation;
-import io.foreshard.core.store.OperationId;
 import io.foreshard.core.store.PartitionStore;
 import io.foreshard.core.store.StoreException;
 import io.foreshard.core.store.WriteOutcome;
@@ -182,7 +181,7 @@ public final class FirstHomes implements AutoCloseable {
         Bytes field = Bytes.utf8(UUID.randomUUID().toString());
         List<WriteOutcome> outcomes = store.apply(Stream.of(
                         new Mutation.HashPut(Map.of(field, Bytes.EMPTY), false), new Mutation.HashRemove(Set.of(field)))
-                .map(mutation -> new PartitionStore.Write(item, epoch, OperationId.of(UUID.randomUUID()), mutation))
+                .map(mutation -> new PartitionStore.Write(item, epoch, mutation))
                 .toList());
         return outcomes.get(1) instanceof WriteOutcome.Accepted accepted
                 && ForgettingRules.hasRecord(accepted.version());

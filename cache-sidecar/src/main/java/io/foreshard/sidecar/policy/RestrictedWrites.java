@@ -5,7 +5,9 @@ import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.policy.AllowedHomes;
 import io.foreshard.core.policy.OperatorPolicy;
+import io.foreshard.core.store.BatchId;
 import io.foreshard.core.store.ForgettingRules;
+import io.foreshard.core.store.Mutation;
 import io.foreshard.core.store.PartitionStore;
 import io.foreshard.core.store.PartitionStore.Located;
 import io.foreshard.core.store.PartitionStore.Write;
@@ -13,7 +15,6 @@ import io.foreshard.core.store.ReadOutcome;
 import io.foreshard.core.store.Refusal;
 import io.foreshard.core.store.WriteOutcome;
 import io.foreshard.sidecar.routing.StoreWrites;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -24,7 +25,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
+import java.util.stream.IntStream;
 
 /**
  * Creates nothing in a partition that the placement policies forbid there. Such a write is refused as if the item were on its way to
@@ -35,33 +36,29 @@ import org.jspecify.annotations.Nullable;
 record RestrictedWrites(RegionPolicies policies, AllowedHomes allowed, Consumer<FirstHomes.Homeless> firstHomes)
         implements StoreWrites {
 
-    /** Of an item that may not be created here no write of the batch is done, nor one that follows it, so that none overtakes another. */
+    private static final Mutation NO_CHANGE = new Mutation.Expire(new Mutation.Expiry.Keep(), false);
+
+    /**
+     * Of an item that may not be created here no write of the batch is done, nor one that follows it, so that none overtakes another. Such a write keeps its
+     * place, by which a receipt names it. It loses its value, and gets the epoch 0, which no home has.
+     */
     @Override
-    public List<WriteOutcome> apply(PartitionStore store, List<Write> writes) {
+    public List<WriteOutcome> apply(PartitionStore store, BatchId batch, List<Write> writes) {
         Map<ItemId, Refusal> refused = policies.isEveryHomeAllowed() ? Map.of() : refusals(store, writes);
         if (refused.isEmpty()) {
-            return StoreWrites.direct(store, writes);
+            return store.apply(batch, writes);
         }
-        List<@Nullable WriteOutcome> withheld = new ArrayList<>(writes.size());
-        List<Write> others = new ArrayList<>();
-        for (Write write : writes) {
-            Refusal refusal = refused.get(write.item());
-            if (write.follows() && withheld.getLast() != null) {
-                withheld.add(WriteOutcome.notTried());
-            } else if (refusal != null) {
-                withheld.add(new WriteOutcome.Refused(refusal));
-            } else {
-                withheld.add(null);
-                others.add(write);
-            }
-        }
-        List<WriteOutcome> applied = others.isEmpty() ? List.of() : store.apply(others);
-        Iterator<WriteOutcome> next = applied.iterator();
-        List<WriteOutcome> outcomes = new ArrayList<>(writes.size());
-        for (WriteOutcome outcome : withheld) {
-            outcomes.add(outcome == null ? next.next() : outcome);
-        }
-        return outcomes;
+        List<Write> sent = writes.stream()
+                .map(write -> refused.containsKey(write.item()) ? new Write(write.item(), 0, NO_CHANGE) : write)
+                .toList();
+        boolean sendsAny = writes.stream().anyMatch(write -> !write.follows() && !refused.containsKey(write.item()));
+        List<WriteOutcome> outcomes =
+                sendsAny ? store.apply(batch, sent) : Collections.nCopies(writes.size(), WriteOutcome.notTried());
+        return IntStream.range(0, writes.size())
+                .mapToObj(i -> Optional.ofNullable(refused.get(writes.get(i).item()))
+                        .<WriteOutcome>map(WriteOutcome.Refused::new)
+                        .orElse(outcomes.get(i)))
+                .toList();
     }
 
     @Override

@@ -75,7 +75,7 @@ public final class PrefetchHomes {
 
     /** Reads an item at its home, past all caches. */
     CompletableFuture<ItemCopy> read(Key key) {
-        return homes.read(List.of(key)).get(0);
+        return homes.readForCache(key);
     }
 
     /** Returns the names of a customer's first items in one partition, as far as they may be prefetched. Blocks for a round trip. */

@@ -250,7 +250,7 @@ public final class RedisRegionalCache implements RegionalCache {
 
     @Override
     public void fill(ItemCopy copy, Bytes token) {
-        if (token.length() != CacheEntryCodec.TOKEN) {
+        if (token.length() != CacheEntryCodec.TOKEN || copy.isUntracked()) {
             return;
         }
         if (waitingBytes.addAndGet(copy.weight()) > MAX_WAITING_BYTES) {

@@ -192,7 +192,7 @@ public final class StandingIndex {
         List<Object> arguments = new ArrayList<>(List.of(clock.millis() + StandingRule.MERGE_MILLIS));
         for (Settled one : all) {
             ItemCopy copy = one.fetched().copy();
-            if (copy != null && wants(one.key())) {
+            if (copy != null && !copy.isUntracked() && wants(one.key())) {
                 byte[] value =
                         CacheEntryCodec.encode(copy.keptUntil(0), one.fetched().token());
                 var _ = redis.call(RegionalScript.FILL.command(

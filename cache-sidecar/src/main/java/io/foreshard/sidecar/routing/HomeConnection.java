@@ -5,28 +5,18 @@ import io.foreshard.core.store.ItemValue;
 import io.foreshard.core.store.PartitionStore;
 import io.foreshard.core.store.ReadOutcome;
 import io.foreshard.core.store.StoreException;
-import io.foreshard.core.store.WriteOutcome;
 import io.foreshard.partitions.Reachability;
 import io.foreshard.runtime.Callbacks;
 import io.foreshard.runtime.LimitedLog;
-import io.foreshard.sidecar.items.Key;
 import io.foreshard.sidecar.memory.ByteBudget;
 import io.foreshard.sidecar.memory.HeapShare;
-import io.foreshard.sidecar.routing.HomeRequest.Write.Attempt;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
-import java.util.HashMap;
-import java.util.HashSet;
-import java.util.Iterator;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalLong;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -39,7 +29,6 @@ import org.slf4j.LoggerFactory;
 final class HomeConnection implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(HomeConnection.class);
-    private static final int READS_PER_CALL = 1000;
     private static final int GROUPS_PER_BATCH = 256;
     private static final String SEE_LOG = "see the sidecar's log";
 
@@ -51,6 +40,7 @@ final class HomeConnection implements AutoCloseable {
     private final PartitionStore store;
     private final HomeRouter homes;
     private final RouterSettings settings;
+    private final HomeWriter writer;
     private final BatchWorkerPool<List<HomeRequest.Read>> reads;
     private final BatchWorkerPool<HomeRequest.Write> interactive;
     private final BatchWorkerPool<HomeRequest.Write> pipelined;
@@ -68,6 +58,7 @@ final class HomeConnection implements AutoCloseable {
         this.settings = settings;
         String name = store.id().name();
         this.reachability = settings.reachability().apply(store.id());
+        this.writer = new HomeWriter(store, settings, homes, reachability, warnings);
         this.reads = new BatchWorkerPool<>(
                 "read-" + name, settings.readers(), settings.maxQueued(), GROUPS_PER_BATCH, this::readGroups);
         int forPipelines = Math.max(1, settings.writers() / 3);
@@ -151,7 +142,7 @@ final class HomeConnection implements AutoCloseable {
     /** Answers as many reads as one call brings, and returns the bytes that their values have taken from the budget. */
     private long readNext(Deque<HomeRequest.Read> unread) {
         List<HomeRequest.Read> batch = Stream.generate(unread::remove)
-                .limit(Math.min(unread.size(), READS_PER_CALL))
+                .limit(Math.min(unread.size(), PartitionStore.MAX_READS))
                 .filter(homes::isInTime)
                 .toList();
         if (batch.isEmpty()) {
@@ -163,7 +154,7 @@ final class HomeConnection implements AutoCloseable {
         try {
             List<PartitionStore.Located> located = batch.stream()
                     .map(read -> new PartitionStore.Located(
-                            read.key().item(), read.home().epoch()))
+                            read.key().item(), read.home().epoch(), read.isForCache))
                     .toList();
             List<ReadOutcome> outcomes =
                     reachability.request(() -> store.readUpTo(located, HeapShare.ONE_READ.bytes()));
@@ -207,7 +198,7 @@ final class HomeConnection implements AutoCloseable {
     private void writeBatch(List<HomeRequest.Write> batch) {
         inFlight.put(Thread.currentThread(), List.copyOf(batch));
         try {
-            write(batch);
+            writer.write(batch);
         } catch (Error e) {
             batch.forEach(write -> homes.giveUp(write, Routing.Reason.UNKNOWN, SEE_LOG));
             throw e;
@@ -216,131 +207,8 @@ final class HomeConnection implements AutoCloseable {
         }
     }
 
-    /**
-     * Sends one call for each epoch of an item, because a store would perform a call with mixed epochs one write at a time. Large {@link ReturnedStrings} take
-     * further calls too.
-     */
-    private void write(List<HomeRequest.Write> candidates) {
-        List<HomeRequest.Write> others = candidates;
-        while (!others.isEmpty()) {
-            others = writeSome(others);
-        }
-    }
-
-    /** Returns the writes that need another call. */
-    private List<HomeRequest.Write> writeSome(List<HomeRequest.Write> candidates) {
-        long decidedAtNanos = System.nanoTime();
-        Map<Key, Long> epochs = new HashMap<>();
-        List<HomeRequest.Write> together = new ArrayList<>();
-        List<HomeRequest.Write> others = new ArrayList<>();
-        for (HomeRequest.Write write : candidates) {
-            if (homes.isInTime(write)) {
-                (hasSameEpochs(write, epochs) ? together : others).add(write);
-            }
-        }
-        ReturnedStrings strings = ReturnedStrings.of(together, this::countFitting);
-        Map<HomeRequest.Write, List<Attempt>> batch = new LinkedHashMap<>();
-        for (HomeRequest.Write write : together) {
-            List<WriteStep> admitted = strings.admit(write.sendable());
-            List<Attempt> attempts = write.begin(admitted);
-            if (admitted.isEmpty()) {
-                others.add(write);
-            } else if (attempts.isEmpty()) {
-                homes.giveUp(write, Routing.Reason.OVERLOADED, "");
-            } else {
-                batch.put(write, attempts);
-            }
-        }
-        if (!batch.isEmpty()) {
-            writeTogether(batch, decidedAtNanos);
-        }
-        return others;
-    }
-
-    /** If the store fails, the first write goes alone and meets that failure itself. */
-    private int countFitting(List<PartitionStore.Located> items) {
-        List<PartitionStore.Located> first = items.subList(0, Math.min(items.size(), READS_PER_CALL));
-        try {
-            return Math.max(
-                    1,
-                    reachability
-                            .request(() -> store.readUpTo(first, HeapShare.ONE_READ.bytes()))
-                            .size());
-        } catch (StoreException e) {
-            warnings.warn("partition '{}' failed: {}", store.id(), e.getMessage());
-            return 1;
-        }
-    }
-
-    private static boolean hasSameEpochs(HomeRequest.Write write, Map<Key, Long> epochs) {
-        for (WriteStep step : write.sendable()) {
-            long epoch = write.homeOf(step).epoch();
-            if (epochs.computeIfAbsent(step.key(), key -> epoch) != epoch) {
-                return false;
-            }
-        }
-        return true;
-    }
-
-    private void writeTogether(Map<HomeRequest.Write, List<Attempt>> batch, long decidedAtNanos) {
-        try {
-            Iterator<WriteOutcome> outcomes = apply(batch, decidedAtNanos).iterator();
-            batch.forEach((write, attempts) -> homes.onWrite(write, end(attempts, outcomes::next)));
-        } catch (StoreException e) {
-            warnings.warn("partition '{}' failed: {}", store.id(), e.getMessage());
-            batch.forEach((write, attempts) -> {
-                write.failedCalls++;
-                var _ = end(attempts, () -> new WriteOutcome.Failed(e));
-                homes.onFailure(write, e);
-            });
-        } catch (RuntimeException e) {
-            batch.keySet().forEach(write -> homes.onDefect(write, e));
-        }
-    }
-
-    private static List<WriteOutcome> end(List<Attempt> attempts, Supplier<WriteOutcome> next) {
-        List<WriteOutcome> outcomes = new ArrayList<>(attempts.size());
-        for (Attempt attempt : attempts) {
-            WriteOutcome outcome = next.get();
-            attempt.step().delivery().end(attempt.step().mutation(), outcome);
-            outcomes.add(outcome);
-        }
-        return outcomes;
-    }
-
-    private List<WriteOutcome> apply(Map<HomeRequest.Write, List<Attempt>> batch, long decidedAtNanos) {
-        Set<String> perhapsNew = perhapsNewCustomers(batch);
-        List<PartitionStore.Write> writes = batch.values().stream()
-                .flatMap(List::stream)
-                .map(attempt -> new PartitionStore.Write(
-                        attempt.step().key().item(),
-                        attempt.home().epoch(),
-                        attempt.step().delivery().operation(),
-                        attempt.step().mutation(),
-                        perhapsNew.contains(attempt.step().key().item().customerId()),
-                        attempt.mustBeRemembered(),
-                        OptionalLong.of(decidedAtNanos),
-                        attempt.follows()))
-                .toList();
-        return reachability.request(() -> settings.writes().apply(store, writes));
-    }
-
-    /** Returns the customers that this batch might create although they belong elsewhere. A write whose customer was placed is never refused for that again. */
-    private Set<String> perhapsNewCustomers(Map<HomeRequest.Write, List<Attempt>> batch) {
-        Set<String> customers = new HashSet<>();
-        batch.forEach((write, attempts) -> {
-            if (settings.newCustomers().mayBelongElsewhere(write.home())
-                    && attempts.stream()
-                            .map(Attempt::step)
-                            .anyMatch(step ->
-                                    step.key().isLocal() && step.mutation().creates())) {
-                customers.add(write.key().item().customerId());
-            }
-        });
-        batch.keySet().stream()
-                .filter(write -> write.customerIsPlaced)
-                .forEach(write -> customers.remove(write.key().item().customerId()));
-        return customers;
+    HomeWriter writer() {
+        return writer;
     }
 
     @Override

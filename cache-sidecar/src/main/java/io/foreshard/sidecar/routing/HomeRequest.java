@@ -2,7 +2,7 @@ package io.foreshard.sidecar.routing;
 
 import io.foreshard.core.Home;
 import io.foreshard.core.access.Routing;
-import io.foreshard.core.access.WriteAttempts;
+import io.foreshard.core.store.BatchId;
 import io.foreshard.core.store.RememberedReplies;
 import io.foreshard.core.store.StoreException;
 import io.foreshard.core.store.WriteOutcome;
@@ -13,7 +13,6 @@ import io.foreshard.runtime.Callbacks;
 import io.foreshard.sidecar.items.ItemCopy;
 import io.foreshard.sidecar.items.Key;
 import io.foreshard.sidecar.items.WriteResult;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -53,8 +52,12 @@ abstract class HomeRequest<R> {
         @Nullable
         CompletableFuture<Void> othersEnded;
 
-        Read(Key key) {
+        /** Whether a cache is to keep the answer, for which the home has to track the item. */
+        final boolean isForCache;
+
+        Read(Key key, boolean isForCache) {
             super(key);
+            this.isForCache = isForCache;
         }
 
         @Override
@@ -64,12 +67,12 @@ abstract class HomeRequest<R> {
 
         @Override
         Optional<HomeRequest<ItemCopy>> repetition() {
-            return Optional.of(new Read(key()));
+            return Optional.of(new Read(key(), isForCache));
         }
     }
 
     /**
-     * Writes of one customer that travel together, in their order; every attempt carries the same operation ids. It follows only the key of its first write to
+     * Writes of one customer that travel together, in their order. It follows only the key of its first write to
      * other homes, and succeeds as soon as it has done what it can. The caller sends those again that have no result by then.
      */
     static final class Write extends HomeRequest<List<WriteStep>> {
@@ -85,9 +88,6 @@ abstract class HomeRequest<R> {
         /** Calls that failed with it among their writes. */
         int failedCalls;
 
-        /** One attempt of one of its writes. */
-        record Attempt(WriteStep step, Home home, boolean mustBeRemembered, boolean follows) {}
-
         /**
          * @param located the homes of its keys; needed only if it has several
          * @param interactive whether its client waits for nothing else: it is not held up by pipelines of others
@@ -97,8 +97,6 @@ abstract class HomeRequest<R> {
             this.steps = List.copyOf(steps);
             this.located = located;
             this.interactive = interactive;
-            // The retry window of a write began with its first attempt, which an earlier batch may have made.
-            steps.get(0).delivery().unansweredSinceNanos().ifPresent(this::startClockAt);
             Callbacks.whenDone(result(), (all, failure) -> {
                 if (failure instanceof HomeException cause) {
                     failRemaining(cause);
@@ -118,28 +116,25 @@ abstract class HomeRequest<R> {
             }
         }
 
-        /** The operation ids move with the item, so a write that the former home has done is not done again. */
+        /** Only the store that has got a write knows whether it has done it, so such a write goes nowhere else. */
         @Override
         Optional<HomeRequest<List<WriteStep>>> repetition() {
             List<WriteStep> own = remaining().stream()
                     .takeWhile(step -> step.key().equals(key()))
                     .toList();
-            own.forEach(step -> step.delivery().markUnanswered());
-            return own.isEmpty() ? Optional.empty() : Optional.of(new Write(own, Map.of(), interactive));
+            return own.isEmpty() || isInDoubt() || next().delivery().isJudged()
+                    ? Optional.empty()
+                    : Optional.of(new Write(own, Map.of(), interactive));
         }
 
         @Override
         Routing.Reason reported(Routing.Reason reason) {
-            return attemptsOfNext().reported(reason);
+            return next().delivery().reported(reason);
         }
 
         @Override
         boolean isInDoubt() {
-            return attemptsOfNext() == WriteAttempts.SOME_UNANSWERED;
-        }
-
-        private WriteAttempts attemptsOfNext() {
-            return next().delivery().attempts();
+            return next().delivery().isInDoubt();
         }
 
         @Override
@@ -154,6 +149,10 @@ abstract class HomeRequest<R> {
 
         private WriteStep next() {
             return steps.get(Math.min(done, steps.size() - 1));
+        }
+
+        boolean hasSeveralKeys() {
+            return !located.isEmpty();
         }
 
         boolean isInteractive() {
@@ -198,36 +197,30 @@ abstract class HomeRequest<R> {
             return step.key().equals(key()) ? home() : Objects.requireNonNull(located.get(step.key()));
         }
 
-        /** Begins an attempt of the first {@link #sendable} writes, as far as each may still be sent. */
-        List<Attempt> begin(List<WriteStep> sendable) {
-            boolean[] needsMemory = BatchRetryRule.needMemory(sendable);
-            List<Attempt> attempts = new ArrayList<>(sendable.size());
-            for (WriteStep step : sendable) {
-                int i = attempts.size();
-                boolean remembered =
-                        needsMemory[i] || step.delivery().attempts().mustBeRemembered();
-                if (!step.delivery().begin(homeOf(step), needsMemory[i])) {
-                    break;
-                }
-                attempts.add(new Attempt(step, homeOf(step), remembered, i > 0 && !located.isEmpty()));
+        /** Begins an attempt of the first {@link #sendable} writes, and returns those that may still be sent. */
+        synchronized List<WriteStep> begin(List<WriteStep> sendable, BatchId batch) {
+            int begun = 0;
+            while (begun < sendable.size()
+                    && !isHandedOver()
+                    && sendable.get(begun).delivery().begin(homeOf(sendable.get(begun)), batch)) {
+                begun++;
             }
-            return attempts;
+            return sendable.subList(0, begun);
         }
 
-        /**
-         * The first of those that remain was accepted. After a handover only the successor may answer: a home does not remember a first attempt that had no effect,
-         * so the successor could still do it after the client's next write.
-         */
+        /** Ends the attempts that {@link #begin} has begun. */
+        void end(List<WriteStep> begun, List<WriteOutcome> outcomes) {
+            for (int i = 0; i < begun.size(); i++) {
+                begun.get(i).delivery().end(begun.get(i).mutation(), outcomes.get(i));
+            }
+        }
+
+        /** The first of those that remain was accepted. */
         void accepted(WriteOutcome.Accepted accepted) {
             int index = done;
             WriteStep step = steps.get(index);
             WriteResult written = WriteResult.of(step.key(), step.mutation(), homeOf(step), accepted);
-            synchronized (this) {
-                if (isHandedOver()) {
-                    return;
-                }
-                done = index + 1;
-            }
+            done = index + 1;
             if (RememberedReplies.isLost(step.mutation(), accepted.reply())) {
                 String why = "its reply was lost, and was too long to be remembered";
                 step.written().completeExceptionally(HomeException.of(step.key(), Routing.Reason.UNKNOWN, why));

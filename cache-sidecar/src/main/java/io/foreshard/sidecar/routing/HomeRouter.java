@@ -41,13 +41,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * All homes: sends an operation to the one that owns its item under the map's epoch, and to the next one if the item has moved, is
- * frozen, or the home does not answer, within {@link Routing}'s bounds. No other layer repeats a write that got no answer, and
- * {@link WriteAttempts} decides what follows from one. Thread-safe; nothing blocks the caller. Results fail with {@link HomeException}.
+ * frozen, or the home does not answer, within {@link Routing}'s bounds. No other layer repeats a write, and
+ * {@link WriteAttempts} decides whether this one may. Thread-safe; nothing blocks the caller. Results fail with {@link HomeException}.
  */
 public final class HomeRouter implements AutoCloseable {
 
@@ -96,17 +97,26 @@ public final class HomeRouter implements AutoCloseable {
 
     /** Reads from the homes in parallel, with one round trip to each. The results are in the order of the keys. */
     public List<CompletableFuture<ItemCopy>> read(List<Key> keys) {
-        return read(keys, key -> key, key -> locate(key.item()));
+        return read(keys, key -> key, _ -> false, key -> locate(key.item()));
+    }
+
+    /** Reads a copy that a cache is to keep. */
+    public CompletableFuture<ItemCopy> readForCache(Key key) {
+        return read(List.of(key), same -> same, _ -> true, _ -> locate(key.item()))
+                .getFirst();
     }
 
     /** Reads as {@link #read(List)} does, for a caller that has work to do between finding a home and asking it. */
     public <T> List<CompletableFuture<ItemCopy>> read(
-            List<T> wanted, Function<T, Key> keyOf, Function<T, CompletableFuture<Home>> locate) {
+            List<T> wanted,
+            Function<T, Key> keyOf,
+            Predicate<T> isForCache,
+            Function<T, CompletableFuture<Home>> locate) {
         List<CompletableFuture<ItemCopy>> results = new ArrayList<>(wanted.size());
         Map<PartitionId, List<HomeRequest.Read>> groups = new HashMap<>();
         CompletableFuture<Void> allEnded = wanted.size() > 1 ? new CompletableFuture<>() : null;
         for (T one : wanted) {
-            HomeRequest.Read read = new HomeRequest.Read(keyOf.apply(one));
+            HomeRequest.Read read = new HomeRequest.Read(keyOf.apply(one), isForCache.test(one));
             read.othersEnded = allEnded;
             results.add(read.result());
             CompletableFuture<Home> located = locate.apply(one);
@@ -141,6 +151,39 @@ public final class HomeRouter implements AutoCloseable {
                 .ifPresentOrElse(
                         home -> dispatch(write, home),
                         () -> follow(write, locate(write.key().item())));
+    }
+
+    /** Ends the doubt about writes that may still arrive. It succeeds once none of them can take effect any more, whether or not they have. */
+    public CompletableFuture<?> cancel(List<Delivery> doubts, Deadline deadline) {
+        return CompletableFuture.allOf(
+                doubts.stream()
+                        .collect(Collectors.groupingBy(doubt -> doubt.latest().batch()))
+                        .values()
+                        .stream()
+                        .map(ofBatch -> CompletableFuture.runAsync(
+                                () -> cancelBatch(ofBatch, deadline), Thread::startVirtualThread))
+                        .toArray(CompletableFuture<?>[]::new));
+    }
+
+    private void cancelBatch(List<Delivery> doubts, Deadline deadline) {
+        if (!doubts.stream().allMatch(this::hasLeftItsHome)) {
+            Delivery.Attempt sent = doubts.getFirst().latest();
+            connection(sent.home().partition()).orElseThrow().writer().cancel(sent.batch(), deadline);
+        }
+        doubts.forEach(Delivery::markJudged);
+    }
+
+    /** A former home refuses a late write, so it need not be asked, and may be cut off. */
+    private boolean hasLeftItsHome(Delivery doubt) {
+        ItemId item = doubt.key().item();
+        Home sent = doubt.latest().home();
+        Predicate<Home> isLater = home -> home.epoch() > sent.epoch();
+        return map.known(item).filter(isLater).isPresent()
+                || (isFar(sent)
+                        && map.ownedHere(item, MissedMoves.TIMEOUT)
+                                .join()
+                                .filter(isLater)
+                                .isPresent());
     }
 
     /** @param listener gets each read that is sent again, with its new home; must not block */
@@ -375,6 +418,9 @@ public final class HomeRouter implements AutoCloseable {
             } else if (outcome instanceof WriteOutcome.Failed failed) {
                 onFailure(write, failed.failure());
                 return;
+            } else {
+                onFailure(write, new StoreException(StoreException.Code.OVERLOADED, "its store has restarted", null));
+                return;
             }
         }
         write.finish();
@@ -387,10 +433,7 @@ public final class HomeRouter implements AutoCloseable {
     private void place(HomeRequest.Write write) {
         Callbacks.onSuccess(settings.newCustomers().place(write.key().item(), write.home()), home -> {
             write.placeAt(home);
-            // An earlier attempt is remembered only for the retry window, however long this process was paused.
-            if (!write.isInDoubt()) {
-                write.startClockAt(System.nanoTime());
-            }
+            write.startClockAt(System.nanoTime());
             dispatch(write, home);
         });
     }
@@ -431,12 +474,7 @@ public final class HomeRouter implements AutoCloseable {
     void onFailure(HomeRequest<?> request, StoreException failure) {
         int attempt = request.nextAttemptAfter(failure);
         unlessElsewhere(request, attempt, () -> {
-            // The address follows a switchover within moments, so the request waits as it does for a busy store.
-            StoreException.Code code =
-                    failure.code() == StoreException.Code.UNREACHABLE && RedisFailures.isReplica(failure)
-                            ? StoreException.Code.OVERLOADED
-                            : failure.code();
-            Routing.Step step = routing.afterFailure(code, attempt, request.elapsedMillis());
+            Routing.Step step = routing.afterFailure(codeOf(failure), attempt, request.elapsedMillis());
             if (failure.getCause() instanceof StoreGate.Closed closed && closed.needsOperator()) {
                 refuse(request, String.valueOf(closed.getMessage()));
             } else if (failure.getCause() instanceof Durability.Lacking lacking) {
@@ -445,6 +483,13 @@ public final class HomeRouter implements AutoCloseable {
                 take(request, step);
             }
         });
+    }
+
+    /** The address of a Redis follows a switchover within moments, so a request waits for that as it does for a busy store. */
+    static StoreException.Code codeOf(StoreException failure) {
+        return failure.code() == StoreException.Code.UNREACHABLE && RedisFailures.isReplica(failure)
+                ? StoreException.Code.OVERLOADED
+                : failure.code();
     }
 
     /** Fails a request that was not sent because its home is down, unless the item is elsewhere. */

@@ -14,7 +14,7 @@ import java.util.function.BiConsumer;
 /**
  * Brings back requests that were sent to another region for an item that is in this one. The map misses a move if its watch is cut off, and the former home
  * cannot name the next one if it is cut off too. After a second without an answer, a store of this region that claims the item therefore gets the request.
- * A write keeps its operation id, so it is done once. Thread-safe; nothing blocks.
+ * A write that the former home may have got stays with that one. Thread-safe; nothing blocks.
  */
 final class MissedMoves {
 

@@ -28,8 +28,6 @@ public final class WriteSequence {
     /** A rest up to this size goes with the batch before it, because it is not worth a round trip of its own. */
     private static final long MAX_REST_BYTES = MAX_BATCH_BYTES / 2;
 
-    private static final Mutation NO_CHANGE = new Mutation.Expire(new Mutation.Expiry.Keep(), false);
-
     private final HomeRouter homes;
     private final Map<String, Lane> lanes = new LinkedHashMap<>();
     private boolean isStarted;
@@ -53,26 +51,7 @@ public final class WriteSequence {
 
     /** @param deadlines of the commands for which it is written */
     public CompletableFuture<WriteResult> write(Key key, Mutation mutation, List<Deadline> deadlines) {
-        return add(WriteStep.of(mutation, Delivery.of(key, deadlines)));
-    }
-
-    /**
-     * Ends the doubt about writes that may still arrive. Each is repeated under its operation id without its change. The home then either remembers having done
-     * it, or remembers this repetition and ignores the late attempt. The last goes first, so that none can take effect without those before it.
-     */
-    public static CompletableFuture<?> cancel(HomeRouter homes, List<Delivery> doubts, Deadline deadline) {
-        WriteSequence sequence = new WriteSequence(homes);
-        CompletableFuture<?>[] results = new CompletableFuture<?>[doubts.size()];
-        for (int i = doubts.size() - 1; i >= 0; i--) {
-            Delivery doubt = doubts.get(i);
-            results[i] = sequence.add(WriteStep.of(NO_CHANGE, doubt.cancellation(deadline)))
-                    .thenRun(doubt::markJudged);
-        }
-        sequence.start(/* alone= */ true);
-        return CompletableFuture.allOf(results);
-    }
-
-    private CompletableFuture<WriteResult> add(WriteStep step) {
+        WriteStep step = WriteStep.of(mutation, Delivery.of(key, deadlines));
         Lane lane;
         Failure failure;
         synchronized (this) {

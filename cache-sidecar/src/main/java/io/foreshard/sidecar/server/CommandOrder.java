@@ -72,7 +72,7 @@ final class CommandOrder {
 
     private void queueForCustomer(PendingCommand pending, Key key) {
         CustomerTurns turns = customers.computeIfAbsent(key.item().customerId(), CustomerTurns::new);
-        if (turns.add(pending, key)) {
+        if (turns.add(pending)) {
             pending.blockers++;
             pending.turns = with(pending.turns, turns);
         }

@@ -83,7 +83,7 @@ public final class CommandRunner {
     }
 
     private void runAfterCancelling(PendingCommand pending, Receiver receiver) {
-        Callbacks.whenDone(WriteSequence.cancel(writes.homes(), pending.doubts, pending.deadline), (done, failure) -> {
+        Callbacks.whenDone(writes.homes().cancel(pending.doubts, pending.deadline), (done, failure) -> {
             if (failure == null) {
                 WriteSequence own = newSequence();
                 carryOut(pending, own, receiver);

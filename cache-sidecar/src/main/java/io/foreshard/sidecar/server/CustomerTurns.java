@@ -2,7 +2,6 @@ package io.foreshard.sidecar.server;
 
 import io.foreshard.sidecar.command.GetAmongWrites;
 import io.foreshard.sidecar.command.Plan;
-import io.foreshard.sidecar.items.Key;
 import io.foreshard.sidecar.resp.Reply;
 import io.foreshard.sidecar.routing.Delivery;
 import java.util.ArrayDeque;
@@ -41,8 +40,6 @@ final class CustomerTurns {
     /** The round of starts in which a further plain write may join those that are running. */
     private long openRound = CLOSED;
 
-    private @Nullable Key writtenKey;
-    private boolean writesSeveralKeys;
     private @Nullable PendingCommand failed;
     private long lastBehindFailure;
     private List<Delivery> doubts = List.of();
@@ -52,11 +49,7 @@ final class CustomerTurns {
     }
 
     /** Appends a command for one of its keys, and returns false if it has been appended for another one. */
-    boolean add(PendingCommand pending, Key key) {
-        if (pending.isWrite()) {
-            writesSeveralKeys |= writtenKey != null && !writtenKey.equals(key);
-            writtenKey = key;
-        }
+    boolean add(PendingCommand pending) {
         PendingCommand last = waiting.peekLast();
         if (last == pending) {
             return false;
@@ -75,10 +68,6 @@ final class CustomerTurns {
         return changes >= MAX_CHEAP_CHANGES
                 && joinedReads < MAX_JOINED_READS
                 && waiting.getLast().plan instanceof Plan.Write;
-    }
-
-    boolean writesSeveralKeys() {
-        return writesSeveralKeys;
     }
 
     /** Returns the commands that wait for their turn, in their order. */
@@ -101,9 +90,7 @@ final class CustomerTurns {
 
     /** Returns whether this plain write is the next command, and can travel with the writes that have started in this round. */
     boolean mayJoin(PendingCommand write, long round) {
-        return openRound == round
-                && next() == write
-                && (writesSeveralKeys || KeyRun.travelTogether(Objects.requireNonNull(admitted), write));
+        return openRound == round && next() == write && KeyRun.travelTogether(Objects.requireNonNull(admitted), write);
     }
 
     void open(long round) {

@@ -1,7 +1,6 @@
 package io.foreshard.sidecar.server;
 
 import io.foreshard.sidecar.command.Plan;
-import io.foreshard.sidecar.routing.BatchRetryRule;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -23,13 +22,7 @@ final class KeyRun {
 
     /** Returns whether both are writes, of which the later can follow the earlier one to the home without waiting for its answer. */
     static boolean travelTogether(PendingCommand earlier, PendingCommand later) {
-        return earlier.plan instanceof Plan.Write first
-                && later.plan instanceof Plan.Write second
-                && (!admits(earlier)
-                        || !admits(later)
-                        || BatchRetryRule.isSafe(
-                                first.changes().get(0).mutation(),
-                                second.changes().get(0).mutation()));
+        return earlier.plan instanceof Plan.Write && later.plan instanceof Plan.Write;
     }
 
     /** Returns the commands that start together with one whose turn has come, itself first. */
@@ -62,15 +55,10 @@ final class KeyRun {
     }
 
     /**
-     * A run with writes reads the item and writes it back. That gains nothing for writes that travel together and are followed only by reads. Two different
-     * writes gain no round trip either, but the key cannot expire between them, which would leave {@code SET NX EX} and {@code INCR} without an expiry. If the
-     * customer's writes have several keys, one batch for all is cheaper than a run for each.
+     * A run with writes reads the item and writes it back. That gains nothing for writes that travel together and are followed only by reads. A batch reads
+     * the clock once, so the key cannot expire between {@code SET NX EX} and {@code INCR} there either.
      */
     private static boolean pays(List<PendingCommand> chain) {
-        if (chain.get(0).turns.get(0).writesSeveralKeys()
-                && chain.stream().allMatch(pending -> pending.plan instanceof Plan.Write)) {
-            return false;
-        }
         int together = 1;
         while (together < chain.size() && travelTogether(chain.get(together - 1), chain.get(together))) {
             together++;

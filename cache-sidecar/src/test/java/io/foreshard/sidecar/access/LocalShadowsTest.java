@@ -16,6 +16,7 @@ import io.foreshard.core.store.Bytes;
 import io.foreshard.core.store.Fence;
 import io.foreshard.core.store.ItemSnapshot;
 import io.foreshard.core.store.ItemValue;
+import io.foreshard.core.store.PartitionStore;
 import io.foreshard.core.store.StoreCommand;
 import io.foreshard.schemas.MigrationEvent;
 import io.foreshard.schemas.MigrationState;
@@ -29,7 +30,6 @@ import io.foreshard.sidecar.items.Tier;
 import io.foreshard.sidecar.routing.HomeMap;
 import io.foreshard.sidecar.routing.HomeRouter;
 import io.foreshard.sidecar.routing.RouterSettings;
-import io.foreshard.sidecar.routing.StoreWrites;
 import io.foreshard.simulation.ModelPartitionStore;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Duration;
@@ -82,8 +82,8 @@ class LocalShadowsTest {
     @BeforeEach
     void install() {
         store.initialize(new DefaultRule(List.of(HOME), 1));
-        ItemSnapshot snapshot = new ItemSnapshot(
-                Optional.of(new ItemValue.StringValue(Bytes.utf8("v"))), 7, OptionalLong.empty(), List.of());
+        ItemSnapshot snapshot =
+                new ItemSnapshot(Optional.of(new ItemValue.StringValue(Bytes.utf8("v"))), 7, OptionalLong.empty());
         var _ = store.execute(ITEM, new StoreCommand.InstallShadow(new Fence(ATTEMPT, 1), snapshot, 5000));
     }
 
@@ -122,7 +122,7 @@ class LocalShadowsTest {
         watermarks.compareClocks(HOME, clocksAgree ? 0 : 8000, clocksAgree);
         Duration patience = Duration.ofMinutes(1);
         var routing = new Routing(Duration.ZERO, patience, Duration.ofMillis(1), Duration.ofMillis(10));
-        var settings = new RouterSettings(Set.of(), routing, 1, 1, 100, StoreWrites::direct);
+        var settings = new RouterSettings(Set.of(), routing, 1, 1, 100, PartitionStore::apply);
         ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
         try (var home = new ModelPartitionStore(HOME, clock, patience);
                 var homes = new HomeRouter(Map.of(HOME, home), map, settings, watermarks, timer, clock)) {
@@ -158,7 +158,7 @@ class LocalShadowsTest {
         try (HomeRouter homes = new HomeRouter(
                 Map.of(),
                 map,
-                new RouterSettings(Set.of(), routing, 1, 1, 1, StoreWrites::direct),
+                new RouterSettings(Set.of(), routing, 1, 1, 1, PartitionStore::apply),
                 ChangeLogWatermarks.none(),
                 timer,
                 clock)) {

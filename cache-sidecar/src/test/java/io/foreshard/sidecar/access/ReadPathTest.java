@@ -28,6 +28,7 @@ import io.foreshard.core.store.Mutation.Expiry;
 import io.foreshard.core.store.PartitionStore;
 import io.foreshard.core.store.StoreClock;
 import io.foreshard.core.store.StoreException;
+import io.foreshard.core.store.WriteOutcome;
 import io.foreshard.sidecar.items.ChangeLogWatermarks;
 import io.foreshard.sidecar.items.ChangePartitioner;
 import io.foreshard.sidecar.items.ItemCopy;
@@ -111,7 +112,7 @@ class ReadPathTest {
     }
 
     private HomeRouter homes(PartitionStore of) {
-        RouterSettings settings = new RouterSettings(Set.of(), routing, 2, 1, 100, StoreWrites::direct);
+        RouterSettings settings = new RouterSettings(Set.of(), routing, 2, 1, 100, PartitionStore::apply);
         return new HomeRouter(Map.of(HOME, of), map, settings, watermarks, timer, clock);
     }
 
@@ -202,9 +203,10 @@ class ReadPathTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void a_copy_from_when_the_clock_was_ahead_does_not_look_young_later(boolean isLeftBySet) {
-        var settings = new RouterSettings(Set.of(HOME), routing, 1, 1, 100, StoreWrites::direct);
+        var settings = new RouterSettings(Set.of(HOME), routing, 1, 1, 100, PartitionStore::apply);
         try (var here = new HomeRouter(Map.of(HOME, withClockAtStart()), map, settings, watermarks, timer, clock)) {
             ReadPath reads = reads(here, Duration.ofSeconds(5));
+            set(here, "old", Mutation.Condition.ALWAYS);
             ahead = Duration.ofSeconds(8);
             var _ = reads.read(List.of(KEY), false).get(0).join();
             if (isLeftBySet) {
@@ -317,9 +319,8 @@ class ReadPathTest {
     void a_write_with_an_unknown_outcome_drops_the_copy_from_both_caches() throws Exception {
         assertEquals(Tier.REMOTE_HOME, read());
         Routing noRetry = new Routing(Duration.ZERO, Duration.ofMinutes(5), Duration.ofHours(1), Duration.ofHours(1));
-        var unanswered = new RouterSettings(Set.of(), noRetry, 1, 1, 100, (to, writes) -> {
-            throw new StoreException(StoreException.Code.OUTCOME_UNKNOWN, "no answer", null);
-        });
+        var unanswered = new RouterSettings(
+                Set.of(), noRetry, 1, 1, 100, (to, batch, writes) -> List.of(WriteOutcome.unknown("no answer")));
         try (HomeRouter silent = new HomeRouter(Map.of(HOME, store), map, unanswered, watermarks, timer, clock)) {
             WritePath writes = new WritePath(new ReadPath.Caches(local, regional), silent, clock);
             var change = new WritePath.Change(KEY, new Mutation.Append(Bytes.utf8("x")));
@@ -360,7 +361,7 @@ class ReadPathTest {
 
     @Test
     void a_set_at_a_local_home_replaces_the_copy_in_memory_and_leaves_none_in_the_region() {
-        try (HomeRouter here = localHomes(StoreWrites::direct)) {
+        try (HomeRouter here = localHomes(PartitionStore::apply)) {
             ReadPath reads = reads(here, Duration.ofSeconds(5));
             set(here, "unread", Mutation.Condition.ALWAYS);
             assertEquals(
@@ -378,7 +379,7 @@ class ReadPathTest {
 
     @Test
     void the_first_read_after_a_set_is_logged_for_the_home_because_it_would_wait_for_a_distant_one() {
-        try (HomeRouter here = localHomes(StoreWrites::direct)) {
+        try (HomeRouter here = localHomes(PartitionStore::apply)) {
             ReadPath reads = reads(here, Duration.ofSeconds(5));
             set(here, "old", Mutation.Condition.ALWAYS);
             var _ = reads.read(List.of(KEY), false).get(0).join();
@@ -400,11 +401,11 @@ class ReadPathTest {
     }
 
     @Test
-    void a_repeated_set_leaves_no_copy() throws Exception {
+    void a_set_that_an_inquiry_has_confirmed_leaves_no_copy() throws Exception {
         assertEquals(Tier.REMOTE_HOME, read());
-        try (HomeRouter twice = localHomes((to, writes) -> {
-            var _ = to.apply(writes);
-            return to.apply(writes);
+        try (HomeRouter twice = localHomes((to, batch, writes) -> {
+            var _ = to.apply(batch, writes);
+            throw new StoreException(StoreException.Code.OUTCOME_UNKNOWN, "no answer", null);
         })) {
             set(twice, "new", Mutation.Condition.ALWAYS);
         }

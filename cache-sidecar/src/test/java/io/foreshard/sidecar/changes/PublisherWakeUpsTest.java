@@ -1,9 +1,13 @@
 package io.foreshard.sidecar.changes;
 
 import static java.util.concurrent.TimeUnit.SECONDS;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
+import io.foreshard.core.store.BatchId;
+import io.foreshard.core.store.Mutation;
 import io.foreshard.core.store.PartitionStore;
 import io.foreshard.runtime.CurrentTask;
 import io.foreshard.runtime.Resources;
@@ -15,7 +19,9 @@ import io.foreshard.sidecar.routing.StoreWrites;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.List;
+import java.util.UUID;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 class PublisherWakeUpsTest {
@@ -25,7 +31,7 @@ class PublisherWakeUpsTest {
     private final Semaphore rounds = new Semaphore(0);
 
     @Test
-    void aWriteEndsThePauseOfItsPartitionsPublisher() throws InterruptedException {
+    void aWriteOfACacheableKeyEndsThePauseOfItsPartitionsPublisher() throws InterruptedException {
         PartitionStore store = (PartitionStore) Proxy.newProxyInstance(
                 getClass().getClassLoader(),
                 new Class<?>[] {PartitionStore.class},
@@ -34,7 +40,17 @@ class PublisherWakeUpsTest {
         try (Resources resources = new Resources()) {
             wakeUps.add(PARTITION, backedOff(new Supervisor(resources, Ticker.SYSTEM, List.of())));
 
-            wakeUps.after(StoreWrites::direct).apply(store, List.of());
+            StoreWrites writes = wakeUps.after(PartitionStore::apply);
+            BatchId batch = new BatchId(UUID.randomUUID(), 1, "", 0, 0);
+            ItemId item = new ItemId("c", "i");
+
+            writes.apply(store, batch, List.of(new PartitionStore.Write(item, 1, new Mutation.Add(1))));
+            assertFalse(rounds.tryAcquire(100, TimeUnit.MILLISECONDS));
+            writes.apply(
+                    store,
+                    batch,
+                    List.of(new PartitionStore.Write(
+                            item, 1, new Mutation.Add(1), false, false, /* isCacheable= */ true)));
 
             assertTrue(rounds.tryAcquire(30, SECONDS));
         }

@@ -16,7 +16,6 @@ import io.foreshard.core.PartitionId;
 import io.foreshard.core.store.Bytes;
 import io.foreshard.core.store.Fence;
 import io.foreshard.core.store.Mutation;
-import io.foreshard.core.store.OperationId;
 import io.foreshard.core.store.PartitionStore;
 import io.foreshard.core.store.ReadOutcome;
 import io.foreshard.core.store.StoreCommand;
@@ -108,8 +107,7 @@ class CustomerAssignmentsIT {
         ItemId item = new ItemId(customerId, "item-" + UUID.randomUUID());
         Mutation write = new Mutation.Append(Bytes.utf8("x"));
         PartitionStore store = requireNonNull(STORES.get(home.partition()));
-        return store.apply(item, home.epoch(), OperationId.of(UUID.randomUUID()), write)
-                instanceof WriteOutcome.Accepted;
+        return store.apply(item, home.epoch(), write) instanceof WriteOutcome.Accepted;
     }
 
     private static void assertIsHome(Home home, String customerId) {
@@ -298,7 +296,7 @@ class CustomerAssignmentsIT {
             ItemId old = new ItemId(customer, "old");
             Mutation count = new Mutation.Add(1);
             PartitionStore first = requireNonNull(STORES.get(US));
-            var _ = first.apply(old, byRule.epoch(), OperationId.of(UUID.randomUUID()), count);
+            var _ = first.apply(old, byRule.epoch(), count);
             Map<PartitionId, PartitionStore> failing = new HashMap<>();
             AtomicInteger calls = new AtomicInteger();
             int last = step;
@@ -339,7 +337,7 @@ class CustomerAssignmentsIT {
         ItemId moved = new ItemId("moved", "x");
         PartitionStore source = requireNonNull(STORES.get(US));
         Mutation write = new Mutation.Append(Bytes.utf8("data"));
-        WriteOutcome written = source.apply(moved, byRule.epoch(), OperationId.of(UUID.randomUUID()), write);
+        WriteOutcome written = source.apply(moved, byRule.epoch(), write);
         assertInstanceOf(WriteOutcome.Accepted.class, written);
         // The map has lost the entry of the item that this migration wrote.
         Fence fence = new Fence(byRule.epoch() + 1_000, 1);

@@ -11,14 +11,12 @@ import io.foreshard.core.store.Bytes;
 import io.foreshard.core.store.ItemSnapshot;
 import io.foreshard.core.store.ItemValue;
 import io.foreshard.core.store.Mutation;
-import io.foreshard.core.store.OperationId;
 import io.foreshard.core.store.WriteOutcome;
 import io.foreshard.simulation.ModelPartitionStore;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
-import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
 /** What {@link FirstHomes} leaves of an item that has to be migrated before it exists. */
@@ -49,9 +47,7 @@ class ItemTraceTest {
 
     @Test
     void an_item_that_has_come_meanwhile_keeps_its_value() {
-        assertTrue(
-                store.apply(ITEM, 1, OperationId.of(UUID.randomUUID()), new Mutation.Append(Bytes.utf8("x")))
-                        instanceof WriteOutcome.Accepted);
+        assertTrue(store.apply(ITEM, 1, new Mutation.Append(Bytes.utf8("x"))) instanceof WriteOutcome.Accepted);
         assertTrue(FirstHomes.leaveTrace(store, ITEM, 1));
         assertEquals(Optional.of(new ItemValue.StringValue(Bytes.utf8("x"))), value());
     }

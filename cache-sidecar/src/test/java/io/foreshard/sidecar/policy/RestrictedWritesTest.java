@@ -13,7 +13,6 @@ import io.foreshard.core.Topology;
 import io.foreshard.core.policy.AllowedHomes;
 import io.foreshard.core.store.Bytes;
 import io.foreshard.core.store.Mutation;
-import io.foreshard.core.store.OperationId;
 import io.foreshard.core.store.PartitionStore;
 import io.foreshard.core.store.PartitionStore.Write;
 import io.foreshard.core.store.Refusal;
@@ -27,7 +26,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.UUID;
 import org.junit.jupiter.api.BeforeEach;
@@ -62,11 +60,11 @@ class RestrictedWritesTest {
     }
 
     private static Write append(ItemId item) {
-        return new Write(item, 1, OperationId.of(UUID.randomUUID()), new Mutation.Append(Bytes.utf8("x")));
+        return new Write(item, 1, new Mutation.Append(Bytes.utf8("x")));
     }
 
     private static Write delete(ItemId item) {
-        return new Write(item, 1, OperationId.of(UUID.randomUUID()), new Mutation.Delete(false));
+        return new Write(item, 1, new Mutation.Delete(false));
     }
 
     private void read(String id, List<String> regions) {
@@ -79,7 +77,7 @@ class RestrictedWritesTest {
 
     /** The version that each write made, or why it was refused. */
     private List<Object> write(Write... writes) {
-        return restricted.apply(store, List.of(writes)).stream()
+        return restricted.apply(store, store.beginBatch(UUID.randomUUID(), 1), List.of(writes)).stream()
                 .map(outcome -> outcome instanceof WriteOutcome.Accepted accepted
                         ? (Object) accepted.version()
                         : ((WriteOutcome.Refused) outcome).refusal())
@@ -103,17 +101,13 @@ class RestrictedWritesTest {
     @Test
     void a_write_does_not_overtake_a_forbidden_one_that_it_follows() {
         read("german", List.of("eu"));
-        Write release = new Write(
-                OLD,
-                1,
-                OperationId.of(UUID.randomUUID()),
-                new Mutation.Delete(false),
-                false,
-                false,
-                OptionalLong.empty(),
-                true);
+        Write release = new Write(OLD, 1, new Mutation.Delete(false), false, /* follows= */ true, false);
 
-        assertTrue(restricted.apply(store, List.of(append(NEW), release)).get(1) instanceof WriteOutcome.Failed);
+        assertTrue(
+                restricted
+                                .apply(store, store.beginBatch(UUID.randomUUID(), 1), List.of(append(NEW), release))
+                                .get(1)
+                        instanceof WriteOutcome.Failed);
         assertEquals(1, store.inspect(OLD).snapshot().orElseThrow().version());
     }
 

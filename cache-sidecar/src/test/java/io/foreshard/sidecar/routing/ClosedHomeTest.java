@@ -3,13 +3,17 @@ package io.foreshard.sidecar.routing;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.access.Routing;
+import io.foreshard.core.store.BatchId;
 import io.foreshard.core.store.Mutation;
+import io.foreshard.core.store.PartitionStore;
 import io.foreshard.core.store.StoreException;
+import io.foreshard.core.store.WriteOutcome;
 import io.foreshard.partitions.PartitionOptions;
 import io.foreshard.partitions.StoreGate;
 import io.foreshard.sidecar.items.ChangeLogWatermarks;
@@ -20,6 +24,7 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -46,7 +51,7 @@ class ClosedHomeTest {
     private final HomeRouter homes = new HomeRouter(
             Map.of(),
             new OneHomeMap(),
-            new RouterSettings(Set.of(), NO_TIME, 1, 1, 1, StoreWrites::direct),
+            new RouterSettings(Set.of(), NO_TIME, 1, 1, 1, PartitionStore::apply),
             ChangeLogWatermarks.none(),
             timer,
             InstantSource.system());
@@ -116,7 +121,8 @@ class ClosedHomeTest {
 
     @Test
     void aWriteThatMayHaveHappenedStaysUnknown() {
-        delivery.markUnanswered();
+        assertTrue(delivery.begin(HOME, new BatchId(UUID.randomUUID(), 1, "", 0, 0)));
+        delivery.end(new Mutation.Add(1), WriteOutcome.unknown("no answer"));
         homes.onFailure(write, failureAtGate());
         assertEquals("UNKNOWN whether the operation on 'anna:cart' was done; " + IN_AUDIT, answer());
     }

@@ -13,6 +13,7 @@ import io.foreshard.core.access.Routing;
 import io.foreshard.core.access.Staleness;
 import io.foreshard.core.store.Fence;
 import io.foreshard.core.store.Mutation;
+import io.foreshard.core.store.PartitionStore;
 import io.foreshard.core.store.StoreCommand;
 import io.foreshard.sidecar.access.LocalCache;
 import io.foreshard.sidecar.access.LocalShadows;
@@ -76,7 +77,7 @@ class FrozenKeyTest {
 
     private HomeRouter homes() {
         Routing routing = new Routing(Duration.ofMillis(200), TIMEOUT, Duration.ofMillis(1), Duration.ofMillis(10));
-        var settings = new RouterSettings(Set.of(PARTITION), routing, 1, 1, 10, StoreWrites::direct);
+        var settings = new RouterSettings(Set.of(PARTITION), routing, 1, 1, 10, PartitionStore::apply);
         return new HomeRouter(Map.of(PARTITION, store), map, settings, ChangeLogWatermarks.none(), timer, CLOCK);
     }
 

@@ -60,13 +60,12 @@ class HomeRouterTest {
     private final DefaultRule rule = new DefaultRule(List.of(PARTITION), 2);
     private final ModelPartitionStore model =
             new ModelPartitionStore(PARTITION, InstantSource.system(), Duration.ofMinutes(1));
-    /** What comes instead of the next answers of writes, which are done first. */
+    /** What comes instead of the next answers to batches and inquiries. The store does a call first, unless its answer says that it has not. */
     private final Deque<Supplier<WriteOutcome>> answers = new ArrayDeque<>();
 
     /** What the map names first, before it names the home by the rule. */
     private final Deque<Home> outdated = new ConcurrentLinkedDeque<>();
 
-    private final List<List<PartitionStore.Write>> batches = Collections.synchronizedList(new ArrayList<>());
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
     private final AtomicInteger looks = new AtomicInteger();
     private final Reachability reachability = new Reachability(PARTITION);
@@ -102,7 +101,7 @@ class HomeRouterTest {
         return new HomeRouter(
                 stores,
                 map,
-                new RouterSettings(Set.of(), routing, 1, 1, queued, StoreWrites::direct)
+                new RouterSettings(Set.of(), routing, 1, 1, queued, PartitionStore::apply)
                         .withReachability(id -> id.equals(PARTITION) ? reachability : new Reachability(id)),
                 ChangeLogWatermarks.none(),
                 timer,
@@ -116,17 +115,17 @@ class HomeRouterTest {
         model.close();
     }
 
-    @SuppressWarnings("unchecked")
     private Object call(Object proxy, Method method, Object[] arguments) throws Throwable {
-        if (method.getName().equals("apply") && arguments.length == 1) {
-            batches.add((List<PartitionStore.Write>) arguments[0]);
-        }
+        Supplier<WriteOutcome> instead = Set.of("apply", "inquire").contains(method.getName()) ? answers.poll() : null;
         try {
-            Object answer = method.invoke(model, arguments);
-            Supplier<WriteOutcome> instead = method.getName().startsWith("apply") ? answers.poll() : null;
-            return instead == null ? answer : instead.get();
+            return instead == null ? method.invoke(model, arguments) : List.of(instead.get());
         } catch (InvocationTargetException e) {
             throw e.getCause();
+        } catch (StoreException e) {
+            if (e.code().mayHaveHappened()) {
+                var _ = method.invoke(model, arguments);
+            }
+            throw e;
         }
     }
 
@@ -161,7 +160,7 @@ class HomeRouterTest {
     }
 
     @Test
-    void a_repetition_whose_reply_was_too_long_to_keep_is_unknown_and_not_applied_again() throws Exception {
+    void an_inquiry_whose_reply_was_too_long_to_keep_is_unknown_and_not_applied_again() throws Exception {
         Bytes suffix = Bytes.wrap(new byte[(int) RememberedReplies.MAX_TEXT_BYTES + 1]);
         var _ = homes.write(KEY, new Mutation.Append(suffix)).get(60, TimeUnit.SECONDS);
         answers.add(failing(Code.OUTCOME_UNKNOWN));
@@ -182,9 +181,11 @@ class HomeRouterTest {
         PartitionStore dead = (PartitionStore) Proxy.newProxyInstance(
                 HomeRouterTest.class.getClassLoader(),
                 new Class<?>[] {PartitionStore.class},
-                (proxy, method, arguments) -> method.getName().equals("id")
-                        ? guessed
-                        : failing(Code.UNREACHABLE).get());
+                (proxy, method, arguments) -> switch (method.getName()) {
+                    case "id" -> guessed;
+                    case "beginBatch" -> method.invoke(store, arguments);
+                    default -> failing(Code.UNREACHABLE).get();
+                });
         homes.close();
         homes = homes(Map.of(PARTITION, store, guessed, dead), ROUTING, 100);
         outdated.add(new Home(guessed, 1));
@@ -238,7 +239,7 @@ class HomeRouterTest {
         reachability.markUp();
         goOn.countDown();
         assertEquals(
-                2,
+                1,
                 homes.write(KEY, new Mutation.Add(1)).get(60, TimeUnit.SECONDS).version());
     }
 
@@ -248,10 +249,52 @@ class HomeRouterTest {
     }
 
     @Test
-    void a_write_whose_answer_was_lost_is_not_called_undone_because_the_item_is_frozen_then() {
+    void a_write_that_a_restarted_store_lacks_is_not_called_undone_because_the_item_is_frozen_then() {
         answers.add(failing(Code.OUTCOME_UNKNOWN));
+        answers.add(WriteOutcome.Missing::new);
         answers.add(() -> new WriteOutcome.Refused(new Refusal.Frozen()));
         assertEquals(Routing.Reason.UNKNOWN, failureOfWrite().reason());
+    }
+
+    @Test
+    void a_write_that_a_restarted_store_lacks_is_sent_to_no_other_home() {
+        outdated.add(new Home(PARTITION, 1));
+        answers.add(failing(Code.OUTCOME_UNKNOWN));
+        answers.add(WriteOutcome.Missing::new);
+
+        assertEquals(Routing.Reason.UNKNOWN, failureOfWrite().reason());
+        assertTrue(model.inspect(KEY.item()).snapshot().isEmpty());
+    }
+
+    @Test
+    void a_write_that_breaks_its_batch_fails_alone() throws Exception {
+        Key poison = new Key("c:poison".getBytes(UTF_8));
+        homes.close();
+        StoreWrites choking = (to, batch, writes) -> {
+            if (writes.stream().anyMatch(write -> write.item().equals(poison.item()))) {
+                throw new StoreException(Code.BROKEN, "caused by the test", null);
+            }
+            return to.apply(batch, writes);
+        };
+        homes = new HomeRouter(
+                Map.of(PARTITION, store),
+                map,
+                new RouterSettings(Set.of(), ROUTING, 1, 1, 100, choking),
+                ChangeLogWatermarks.none(),
+                timer,
+                InstantSource.system());
+        CountDownLatch inWork = new CountDownLatch(1);
+        CountDownLatch goOn = new CountDownLatch(1);
+        answers.add(overloadedAfter(inWork, goOn));
+        var _ = homes.write(new Key("c:first".getBytes(UTF_8)), new Mutation.Add(1));
+        assertTrue(inWork.await(60, TimeUnit.SECONDS));
+        CompletableFuture<WriteResult> broken = homes.write(poison, new Mutation.Add(1));
+        CompletableFuture<WriteResult> innocent = homes.write(KEY, new Mutation.Add(1));
+        goOn.countDown();
+
+        assertEquals(1, innocent.get(60, TimeUnit.SECONDS).version());
+        assertThrows(ExecutionException.class, () -> broken.get(60, TimeUnit.SECONDS));
+        assertEquals(Routing.Reason.BROKEN, immediateFailure(broken));
     }
 
     @Test
@@ -262,7 +305,7 @@ class HomeRouterTest {
     }
 
     @Test
-    void a_write_whose_answer_was_lost_is_repeated_as_the_same_operation() throws Exception {
+    void a_write_whose_answer_was_lost_is_confirmed_by_its_receipt() throws Exception {
         answers.add(failing(Code.OUTCOME_UNKNOWN));
         WriteResult written = homes.write(KEY, new Mutation.Add(1)).get(60, TimeUnit.SECONDS);
         assertEquals(1, written.version());
@@ -379,29 +422,6 @@ class HomeRouterTest {
         assertEquals(
                 5,
                 homes.write(KEY, new Mutation.Add(1)).get(60, TimeUnit.SECONDS).version());
-    }
-
-    /** Stores do such a call write by write, which makes all others in it wait. */
-    @Test
-    void writes_of_one_item_with_different_epochs_do_not_share_a_call() throws Exception {
-        CountDownLatch inWork = new CountDownLatch(1);
-        CountDownLatch goOn = new CountDownLatch(1);
-        answers.add(overloadedAfter(inWork, goOn));
-        List<CompletableFuture<WriteResult>> writes = new ArrayList<>();
-        writes.add(homes.write(KEY, new Mutation.Add(1)));
-        assertTrue(inWork.await(60, TimeUnit.SECONDS));
-        outdated.add(new Home(PARTITION, 1));
-        for (int i = 0; i < 6; i++) {
-            Key key = i < 3 ? KEY : new Key(("c:" + i).getBytes(UTF_8));
-            writes.add(homes.write(key, new Mutation.Add(1)));
-        }
-        goOn.countDown();
-        for (CompletableFuture<WriteResult> write : writes) {
-            var _ = write.get(60, TimeUnit.SECONDS);
-        }
-        assertEquals(4, model.inspect(KEY.item()).snapshot().orElseThrow().version());
-        assertTrue(batches.stream().anyMatch(batch -> batch.size() > 1), batches::toString);
-        assertTrue(batches.stream().noneMatch(PartitionStore.Write::haveSeveralEpochs), batches::toString);
     }
 
     private static Supplier<WriteOutcome> overloadedAfter(CountDownLatch inWork, CountDownLatch goOn) {

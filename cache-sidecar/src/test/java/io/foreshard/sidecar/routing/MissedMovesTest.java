@@ -1,26 +1,22 @@
 package io.foreshard.sidecar.routing;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.foreshard.core.DefaultRule;
 import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
+import io.foreshard.core.store.BatchId;
 import io.foreshard.core.store.Mutation;
-import io.foreshard.core.store.PartitionStore;
 import io.foreshard.core.store.WriteOutcome;
 import io.foreshard.sidecar.items.Key;
-import io.foreshard.simulation.ModelPartitionStore;
-import java.time.Duration;
-import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
+import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
-/** A write that is handed over to this region while the former home's answer is still on its way. */
+/** A write whose key turns out to be in this region while the former home is silent. */
 class MissedMovesTest {
 
     private static final Key KEY = Key.of(new ItemId("anna", "cart"));
@@ -29,30 +25,30 @@ class MissedMovesTest {
 
     private final WriteStep delete = WriteStep.of(new Mutation.Delete(false), Delivery.of(KEY, List.of()));
 
-    private void answerAt(Home home, HomeRequest.Write request) {
-        try (var store = new ModelPartitionStore(home.partition(), InstantSource.system(), Duration.ofMinutes(1))) {
-            store.initialize(new DefaultRule(List.of(home.partition()), home.epoch()));
-            var write = new PartitionStore.Write(
-                    KEY.item(), home.epoch(), delete.delivery().operation(), delete.mutation(), false);
-            request.goTo(home);
-            request.accepted(assertInstanceOf(
-                    WriteOutcome.Accepted.class, store.apply(List.of(write)).get(0)));
-            request.finish();
-        }
+    private final HomeRequest.Write original = new HomeRequest.Write(List.of(delete), Map.of(), true);
+    private final BatchId batch = new BatchId(UUID.randomUUID(), 1, "", 0, 0);
+
+    MissedMovesTest() {
+        original.goTo(ABROAD);
+        assertTrue(original.leaveRegion());
     }
 
     @Test
-    void a_late_answer_does_not_let_the_next_write_overtake_the_repetition() {
-        var original = new HomeRequest.Write(List.of(delete), Map.of(), true);
-        assertTrue(original.leaveRegion());
+    void a_write_that_still_waits_is_handed_over_and_never_goes_to_the_former_home() {
         var successor = (HomeRequest.Write) original.handOver().orElseThrow();
+        successor.goTo(HERE);
 
-        answerAt(ABROAD, original);
-        assertFalse(delete.written().isDone());
-        assertFalse(original.result().isDone());
+        assertEquals(List.of(), original.begin(original.sendable(), batch));
+        assertEquals(List.of(delete), successor.begin(successor.sendable(), batch));
+    }
 
-        answerAt(HERE, successor);
-        assertEquals(HERE, delete.written().join().home());
-        assertTrue(original.result().isDone());
+    @Test
+    void a_write_that_the_former_home_may_have_done_stays_there() {
+        List<WriteStep> begun = original.begin(original.sendable(), batch);
+        assertTrue(original.handOver().isEmpty());
+
+        original.end(
+                begun, List.of(new WriteOutcome.Accepted(new Mutation.Reply.Done(), 2, OptionalLong.empty(), false)));
+        assertTrue(original.handOver().isEmpty());
     }
 }

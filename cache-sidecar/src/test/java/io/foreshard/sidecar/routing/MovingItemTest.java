@@ -85,7 +85,7 @@ class MovingItemTest {
         return new HomeRouter(
                 Map.of(OLD, forgetful(source), NEW, target),
                 map,
-                new RouterSettings(Set.of(), routing, 2, 2, 100, StoreWrites::direct),
+                new RouterSettings(Set.of(), routing, 2, 2, 100, PartitionStore::apply),
                 ChangeLogWatermarks.none(),
                 timer,
                 CLOCK);
@@ -192,7 +192,7 @@ class MovingItemTest {
     @Test
     void a_write_whose_answer_was_lost_before_the_item_moved_is_not_done_again_at_the_new_home() throws Exception {
         instead.set(() -> finish(freeze()));
-        assertEquals(NEW, homeOf(increment()).partition());
+        assertEquals(OLD, homeOf(increment()).partition(), "only the old home has the receipt");
         assertEquals("1", value());
     }
 }

@@ -54,7 +54,6 @@ final class AnswerChecks {
         strict(item, itemVersion, floor, false);
     }
 
-    /** A write that took effect counts at the epoch at which it did, whichever home has answered its repetition. */
     void write(Client.Write write, ItemVersion itemVersion, WriteOutcome.Accepted accepted) {
         Truth truth = cluster.truth(write.item());
         Optional<Truth.Version> made = truth.madeBy(write.id());
@@ -62,11 +61,10 @@ final class AnswerChecks {
             throw appliedUnnoticed(write, accepted);
         }
         if (made.isPresent() && !made.get().reply().equals(accepted.reply())) {
-            throw new Violation("a repeated write gets its first answer", connection + " was kept " + accepted);
+            throw new Violation("an inquiry gets the answer of its write", connection + " was kept " + accepted);
         }
         truth.answered.add(write.id());
-        ItemVersion first = accepted.repeated() ? truth.judgedAt(write.id()).orElse(itemVersion) : itemVersion;
-        strict(write.item(), made.map(Truth.Version::itemVersion).orElse(first), write.floor(), made.isPresent());
+        strict(write.item(), itemVersion, write.floor(), made.isPresent());
     }
 
     /** Every reason but UNKNOWN promises that the write has not happened, and never will. */

@@ -28,16 +28,28 @@ enum Bug {
     CLEANUP_REMOVES_OWNER_RECORD,
     /** The clean-up deletes whatever is there. */
     DELETE_SKIPS_FENCE,
-    /** A repeated write that has no effect is not remembered, so its first attempt can still take effect. */
-    IDLE_REPETITION_FORGOTTEN,
+    /** A batch has an effect, and leaves no receipt. */
+    BATCH_LEAVES_NO_RECEIPT,
+    /** A store applies a batch although it holds this or a later number of its sender. */
+    OLD_BATCH_APPLIED,
+    /** A store applies a batch however long it has been on its way. */
+    LATE_BATCH_APPLIED,
+    /** An inquiry that finds no receipt leaves none, so the batch can still arrive. */
+    INQUIRY_CANCELS_NOTHING,
+    /** A sender asks the key's present home about a batch that another store has got. */
+    INQUIRY_FOLLOWS_KEY,
+    /** A sender continues after a batch without an answer, and so replaces its receipt. */
+    UNANSWERED_SENDER_REUSED,
+    /** A missing receipt counts although it may have been forgotten by then. */
+    FORGOTTEN_RECEIPT_TAKEN_FOR_NONE,
+    /** A missing receipt counts although the store has been restored, or has failed over. */
+    RESTORED_STORE_CLEARS_WRITE,
     /** A write is reported by its last refusal, although an earlier attempt got no answer. */
     REFUSAL_HIDES_UNANSWERED_ATTEMPT,
     /** A pool sends a write twice, and the sidecar does not learn of it. */
     POOL_REPEATS_WRITE,
-    /** The copy travels without the operations that it remembers. */
-    OPERATION_IDS_LEFT_BEHIND,
-    /** Operations that the source has reported are taken for known at the target, whether they have arrived there or not. */
-    OPERATION_IDS_TAKEN_FOR_KNOWN,
+    /** A cache trusts the change log for a copy that its store does not track. */
+    UNTRACKED_COPY_TRUSTED,
     /** A fill goes into the cache whatever happened since it was asked for. */
     CACHE_FILL_WITHOUT_TOKEN,
     /** The same for a copy that is fetched again after a change. */
@@ -152,8 +164,6 @@ enum Bug {
     FORGETTING_LOGS_NOTHING,
     /** A key is forgotten although it has a value. */
     LIVE_KEY_FORGOTTEN,
-    /** A key is forgotten while a write of it may still be repeated. */
-    FORGOTTEN_DESPITE_OPERATION_IDS,
     /** A record is forgotten although a command has reached it. */
     FENCED_RECORD_FORGOTTEN,
     /** A former home forgets where the key has gone. */

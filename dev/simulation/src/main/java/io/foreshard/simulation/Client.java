@@ -3,29 +3,22 @@ package io.foreshard.simulation;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.access.ItemVersion;
-import io.foreshard.core.access.Routing;
-import io.foreshard.core.access.WriteAttempts;
 import io.foreshard.core.store.Bytes;
 import io.foreshard.core.store.ItemValue.StringValue;
 import io.foreshard.core.store.Mutation;
 import io.foreshard.core.store.Mutation.Condition;
 import io.foreshard.core.store.Mutation.Expiry;
-import io.foreshard.core.store.OperationId;
 import io.foreshard.core.store.ReadOutcome;
-import io.foreshard.core.store.WriteOutcome;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * One connection to a sidecar, with one operation at a time: writes, which it repeats under the same operation id when it
- * does not get the reply, and reads, strict, from the cache, and from shadows. Mutable; belongs to one thread.
+ * One connection to a sidecar, with one operation at a time: writes, and reads, strict, from the cache, and from shadows. Mutable; belongs to one thread.
  */
 final class Client extends Actor {
 
-    private static final int MAX_TRIES = 4;
-    private static final long MAX_RETRY_MICROS = 1_500_000;
     private static final long FINAL_RETRY_MICROS = 300_000;
     private static final long SHADOW_TIMEOUT_MICROS = 400_000;
     private static final long MAX_LIFE_MILLIS = 3_000;
@@ -41,7 +34,7 @@ final class Client extends Actor {
     private boolean onlyUsesCache;
 
     /** One write, however often it is sent; the floor is what had been answered before it was first. */
-    record Write(ItemId item, OperationId id, Mutation mutation, ItemVersion floor) {}
+    record Write(ItemId item, WriteId id, Mutation mutation, ItemVersion floor) {}
 
     Client(Sidecar sidecar, String name) {
         super(sidecar.cluster, sidecar.node, SHADOW_TIMEOUT_MICROS);
@@ -96,39 +89,19 @@ final class Client extends Actor {
 
     private void write(ItemId item) {
         operations++;
-        OperationId id = new OperationId(name.hashCode(), operations);
+        WriteId id = new WriteId(name, operations);
         ItemVersion floor = checks.floor(item);
-        attempt(new Write(item, id, mutation(floor), floor), 1);
-    }
-
-    /** @param tries 1 for the first */
-    private void attempt(Write write, int tries) {
-        WriteAttempts earlier = tries == 1 ? WriteAttempts.ALL_ANSWERED : WriteAttempts.SOME_UNANSWERED;
+        Write write = new Write(item, id, mutation(floor), floor);
         sidecar.write(
-                write, earlier, (itemVersion, accepted) -> hasWritten(write, tries, itemVersion, accepted), reason -> {
+                write,
+                (itemVersion, accepted) -> {
+                    checks.write(write, itemVersion, accepted);
+                    thenNext();
+                },
+                reason -> {
                     checks.givenUp(write, reason);
-                    if (reason == Routing.Reason.UNKNOWN && tries < MAX_TRIES && dice.chance(0.7)) {
-                        again(write, tries);
-                    } else {
-                        thenNext();
-                    }
+                    thenNext();
                 });
-    }
-
-    private void hasWritten(Write write, int tries, ItemVersion itemVersion, WriteOutcome.Accepted accepted) {
-        if (tries < MAX_TRIES && dice.chance(world.profile().lostReply())) {
-            cluster.met(write.item(), Fault.REPLY_LOST);
-            world.log(() ->
-                    name + " does not get the reply to operation " + write.id().low());
-            again(write, tries);
-        } else {
-            checks.write(write, itemVersion, accepted);
-            thenNext();
-        }
-    }
-
-    private void again(Write write, int tries) {
-        afterBetween(1_000, MAX_RETRY_MICROS, () -> attempt(write, tries + 1));
     }
 
     /** @param seen the latest state that any client was answered, which a script would have read */

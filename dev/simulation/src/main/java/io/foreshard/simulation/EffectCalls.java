@@ -11,8 +11,6 @@ import io.foreshard.core.migration.Phase;
 import io.foreshard.core.migration.Signal;
 import io.foreshard.core.store.CommandOutcome;
 import io.foreshard.core.store.Holding;
-import io.foreshard.core.store.ItemSnapshot;
-import io.foreshard.core.store.PartitionStore;
 import io.foreshard.core.store.PartitionStore.Held;
 import io.foreshard.core.store.Role;
 import io.foreshard.core.store.StoreCommand;
@@ -23,7 +21,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BinaryOperator;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import java.util.function.UnaryOperator;
 
 /** Performs one effect over the model network and signals its answers, late and repeated ones too. Mutable; belongs to one thread. */
 final class EffectCalls extends Actor {
@@ -122,7 +119,7 @@ final class EffectCalls extends Actor {
      */
     private void holding(PartitionId partition, Consumer<Holding> then) {
         StoreServer to = cluster.store(partition);
-        Supplier<Holding> answer = () -> Holding.of(to.store.inspect(attempt.item, PartitionStore.NO_OPERATIONS));
+        Supplier<Holding> answer = () -> Holding.of(to.store.inspect(attempt.item));
         if (world.endsWithItemRollback) {
             ask(to.node, "holding", answer, then);
         } else {
@@ -136,13 +133,13 @@ final class EffectCalls extends Actor {
             inspectAndPin(inspect, asOf);
             return;
         }
-        inspect(inspect.source(), inspect.operationsAfter(), source -> {
+        inspect(inspect.source(), source -> {
             Consumer<Optional<Held>> then =
                     target -> attempt.signal(new Signal.Read(at.ticket(), source, target, asOf));
             if (inspect.target().isEmpty()) {
                 then.accept(Optional.empty());
             } else {
-                inspect(inspect.target().get(), PartitionStore.NO_OPERATIONS, held -> then.accept(Optional.of(held)));
+                inspect(inspect.target().get(), held -> then.accept(Optional.of(held)));
             }
         });
     }
@@ -157,7 +154,7 @@ final class EffectCalls extends Actor {
                         new Signal.Read(at.ticket(), source.join().ifPinned(pinned.join()), Optional.empty(), asOf));
             }
         };
-        inspect(inspect.source(), inspect.operationsAfter(), held -> {
+        inspect(inspect.source(), held -> {
             source.complete(held);
             signalIfBoth.run();
         });
@@ -168,44 +165,19 @@ final class EffectCalls extends Actor {
         });
     }
 
-    private void inspect(PartitionId partition, long operationsAfter, Consumer<Held> then) {
+    private void inspect(PartitionId partition, Consumer<Held> then) {
         StoreServer to = cluster.store(partition);
-        ask(to.node, "inspect", () -> to.store.inspect(attempt.item, operationsAfter), then)
-                .acceptLate();
+        ask(to.node, "inspect", () -> to.store.inspect(attempt.item), then).acceptLate();
     }
 
     private Network.Call<Signal> command(Effect.Send send, Consumer<Signal> then) {
         StoreServer to = cluster.store(send.partition());
-        StoreCommand command = asSent(send.command(), at.copy());
+        StoreCommand command = send.command();
         Network.Service<Signal> service = answer -> to.execute(send.item(), command, outcome -> {
             judge(outcome, to);
             answer.accept(Signals.ofCommand(at.ticket(), outcome));
         });
         return call(to.node, command.kind().toString(), service, then).acceptLate();
-    }
-
-    private StoreCommand asSent(StoreCommand command, Migration.Copy known) {
-        if (world.has(Bug.OPERATION_IDS_LEFT_BEHIND)) {
-            return withCopy(
-                    command, copy -> new ItemSnapshot(copy.value(), copy.version(), copy.expiresAtMillis(), List.of()));
-        }
-        if (world.has(Bug.OPERATION_IDS_TAKEN_FOR_KNOWN)) {
-            return command instanceof StoreCommand.Freeze freeze
-                    ? new StoreCommand.Freeze(
-                            freeze.fence(),
-                            known.snapshot().map(ItemSnapshot::version).orElse(0L))
-                    : withCopy(command, copy -> copy.without(known.arrived()));
-        }
-        return command;
-    }
-
-    private static StoreCommand withCopy(StoreCommand command, UnaryOperator<ItemSnapshot> change) {
-        return command instanceof StoreCommand.Prepare prepare
-                ? new StoreCommand.Prepare(
-                        prepare.fence(),
-                        prepare.finalVersion(),
-                        prepare.finalSnapshot().map(change))
-                : command;
     }
 
     /** A command that its sender is still waiting for, of the claim that etcd holds, must be obeyed. */

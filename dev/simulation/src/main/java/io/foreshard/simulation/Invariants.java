@@ -13,7 +13,6 @@ import io.foreshard.core.store.ForgettingRules;
 import io.foreshard.core.store.Mutation;
 import io.foreshard.core.store.MutationResult;
 import io.foreshard.core.store.MutationRules;
-import io.foreshard.core.store.OperationId;
 import io.foreshard.core.store.OwnerRecord;
 import io.foreshard.core.store.PartitionStore;
 import io.foreshard.core.store.ReadOutcome;
@@ -200,33 +199,29 @@ final class Invariants {
         }
     }
 
-    void wrote(StoreServer at, PartitionStore.Write write, long versionBefore, WriteOutcome.Accepted accepted) {
+    void wrote(
+            StoreServer at,
+            WriteId id,
+            PartitionStore.Write write,
+            long versionBefore,
+            WriteOutcome.Accepted accepted) {
         Truth truth = cluster.truth(write.item());
         world.log(() -> at.id() + " applies " + write.mutation() + " to " + write.item() + " at epoch " + write.epoch()
                 + ": " + accepted);
-        if (accepted.repeated()) {
-            long made =
-                    truth.madeBy(write.operation()).map(Truth.Version::number).orElse(0L);
-            if (made > 0 && made != accepted.version()) {
-                throw new Violation(
-                        "a repeated write gets its first answer",
-                        at.id() + " answers " + accepted + ", but it made version " + made);
-            }
-        } else if (accepted.version() > versionBefore) {
-            append(truth, at, write, versionBefore, accepted);
+        if (accepted.version() > versionBefore) {
+            append(truth, at, id, write, versionBefore, accepted);
         }
-        if (!accepted.repeated()) {
-            truth.noteWrite(new ItemVersion(write.epoch(), accepted.version()), write.operation());
-        }
+        truth.noteRead(new ItemVersion(write.epoch(), accepted.version()));
     }
 
     private void append(
             Truth truth,
             StoreServer at,
+            WriteId id,
             PartitionStore.Write write,
             long versionBefore,
             WriteOutcome.Accepted accepted) {
-        Optional<Truth.Version> earlier = truth.madeBy(write.operation());
+        Optional<Truth.Version> earlier = truth.madeBy(id);
         if (earlier.isPresent()) {
             throw new Violation(
                     "no write is applied twice",
@@ -234,7 +229,7 @@ final class Invariants {
                             + " by an operation that had made version "
                             + earlier.get().number());
         }
-        if (truth.answered.contains(write.operation())) {
+        if (truth.answered.contains(id)) {
             throw new Violation(
                     "no attempt of a write takes effect after its definite answer",
                     at.id() + " made version " + accepted.version() + " of " + write.item() + " by "
@@ -247,7 +242,7 @@ final class Invariants {
                     at.id() + " replaced version " + truth.version() + " of " + write.item()
                             + " for a client that knew " + conditional.version());
         }
-        ItemVersion read = truth.computedFrom.get(write.operation());
+        ItemVersion read = truth.computedFrom.get(id);
         if (read != null && !truth.isLatest(read)) {
             throw new Violation(
                     "a conditional write never hits another life of its key",
@@ -259,7 +254,7 @@ final class Invariants {
         boolean same = expected.change().filter(now.content()::equals).isPresent()
                 && expected.reply().equals(accepted.reply());
         Truth.Version made = new Truth.Version(
-                accepted.version(), write.operation(), now.content(), accepted.reply(), write.epoch(), at.nowMicros());
+                accepted.version(), id, now.content(), accepted.reply(), write.epoch(), at.nowMicros());
         boolean grows = truth.latestWrite()
                 .filter(last -> !last.itemVersion().mayPrecede(made.itemVersion()))
                 .isEmpty();
@@ -281,21 +276,18 @@ final class Invariants {
         world.tally.forgotten++;
     }
 
-    /** Entries are retired only when they are so old that all earlier attempts of writes have missed their deadlines. */
     void retired(ItemId item) {
         Truth truth = cluster.truth(item);
         if (truth.content().value().isPresent() && !world.hasRolledBack) {
             throw new Violation("only keys that have ended are forgotten", item + " was retired");
         }
         truth.forget();
-        truth.pastDeadline.addAll(truth.answered);
         world.tally.retiredKeys++;
     }
 
     /** A write has reached a store that its sidecar knew to be forbidden. It may change an item that is there, but not be its first one. */
-    void wroteWhereForbidden(StoreServer at, ItemId item, OperationId operation, WriteOutcome outcome) {
+    void wroteWhereForbidden(StoreServer at, ItemId item, WriteId operation, WriteOutcome outcome) {
         if (outcome instanceof WriteOutcome.Accepted accepted
-                && !accepted.repeated()
                 && cluster.truth(item).madeBy(operation).isPresent()
                 && ForgettingRules.isFirst(accepted.version())) {
             throw new Violation("nothing is created where a policy forbids it", item + " at " + at.id());

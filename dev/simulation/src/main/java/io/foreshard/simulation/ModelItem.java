@@ -1,28 +1,22 @@
 package io.foreshard.simulation;
 
 import io.foreshard.core.ItemId;
-import io.foreshard.core.store.Bytes;
 import io.foreshard.core.store.CommandRules;
 import io.foreshard.core.store.ItemContent;
 import io.foreshard.core.store.ItemSnapshot;
-import io.foreshard.core.store.ItemSnapshot.AppliedOperation;
 import io.foreshard.core.store.ItemValue.RowsValue;
 import io.foreshard.core.store.Mutation;
 import io.foreshard.core.store.MutationResult;
 import io.foreshard.core.store.MutationRules;
-import io.foreshard.core.store.OperationId;
 import io.foreshard.core.store.OwnerRecord;
 import io.foreshard.core.store.ReadOutcome;
 import io.foreshard.core.store.Refusal;
-import io.foreshard.core.store.RememberedReplies;
 import io.foreshard.core.store.Role;
 import io.foreshard.core.store.StoreCommand;
 import io.foreshard.core.store.StoreCommand.InstallShadow;
+import io.foreshard.core.store.Tracking;
 import io.foreshard.core.store.WriteOutcome.Accepted;
 import java.time.Duration;
-import java.util.LinkedHashMap;
-import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -37,7 +31,7 @@ final class ModelItem {
     private OwnerRecord own = OwnerRecord.NONE;
     private ItemContent content = ItemContent.ABSENT;
     private long version;
-    private final Map<OperationId, AppliedOperation> operations = new LinkedHashMap<>();
+    private int tracked;
     private long shadowAsOfMillis;
     private long shadowReads;
     private OptionalLong endedAtMillis = OptionalLong.empty();
@@ -55,7 +49,7 @@ final class ModelItem {
         copy.own = own;
         copy.content = content;
         copy.version = version;
-        copy.operations.putAll(operations);
+        copy.tracked = tracked;
         copy.rows = rows;
         return copy;
     }
@@ -110,9 +104,14 @@ final class ModelItem {
         return Duration.ofMillis(nowMillis - endedAtMillis.getAsLong());
     }
 
-    /** Changes of the set change what the item remembers. */
-    Set<OperationId> operationIds() {
-        return operations.keySet();
+    int tracked() {
+        return tracked;
+    }
+
+    /** Returns whether there is a record to track. */
+    boolean track() {
+        tracked = version > 0 ? Tracking.afterRead(tracked) : tracked;
+        return version > 0;
     }
 
     long shadowReads() {
@@ -124,36 +123,32 @@ final class ModelItem {
             return new ReadOutcome.Refused(new Refusal.AskMap());
         }
         shadowReads++;
-        return read(nowMillis, OptionalLong.of(shadowAsOfMillis), 0);
+        return read(nowMillis, OptionalLong.of(shadowAsOfMillis), 0, false);
     }
 
-    ReadOutcome read(long nowMillis, OptionalLong asOfMillis, long floor) {
+    ReadOutcome read(long nowMillis, OptionalLong asOfMillis, long floor, boolean isTracked) {
         ItemContent current = content.at(nowMillis);
-        return new ReadOutcome.Answered(current.value(), versionOr(floor), current.expiresAtMillis(), asOfMillis);
+        return new ReadOutcome.Answered(
+                current.value(), versionOr(floor), current.expiresAtMillis(), asOfMillis, isTracked);
     }
 
     void becomeOwnedBy(OwnerRecord record) {
         own = record;
     }
 
-    Accepted write(OperationId operation, Mutation mutation, boolean mustBeRemembered, long now, long floor) {
-        AppliedOperation known = operations.get(operation);
-        if (known != null) {
-            Mutation.Reply reply =
-                    RememberedReplies.toRepeat(mutation, known.reply(), content.at(now), Bytes::hashCode);
-            return new Accepted(reply, known.version(), content.at(now).expiresAtMillis(), true);
-        }
+    Accepted write(Mutation mutation, long now, long floor) {
         MutationResult result = MutationRules.apply(mutation, content, versionOr(floor), now);
         if (result.change().isPresent()) {
             content = result.change().get();
             version = versionOr(floor) + 1;
+            tracked = Tracking.afterWrite(tracked);
             endedAtMillis = OptionalLong.empty();
         }
-        if (result.change().isPresent() || mustBeRemembered) {
-            Mutation.Reply kept = RememberedReplies.toKeep(mutation, result.reply(), Bytes::hashCode);
-            operations.put(operation, new AppliedOperation(operation, now, versionOr(floor), kept));
-        }
-        return new Accepted(result.reply(), versionOr(floor), content.at(now).expiresAtMillis(), false);
+        return new Accepted(
+                result.reply(),
+                versionOr(floor),
+                content.at(now).expiresAtMillis(),
+                result.change().isPresent() && tracked > 0);
     }
 
     void obey(CommandRules.Decision decision, StoreCommand command) {
@@ -173,18 +168,15 @@ final class ModelItem {
         }
     }
 
-    Optional<ItemSnapshot> snapshot(long operationsSinceMillis) {
+    Optional<ItemSnapshot> snapshot() {
         if (version == 0) {
             return Optional.empty();
         }
-        List<AppliedOperation> remembered = operations.values().stream()
-                .filter(operation -> operation.appliedAtMillis() >= operationsSinceMillis)
-                .toList();
         if (rows.isPresent()) {
             RowsValue value = new RowsValue(rows.get(), rows.get().orders().size());
-            return Optional.of(new ItemSnapshot(Optional.of(value), version, OptionalLong.empty(), List.of()));
+            return Optional.of(new ItemSnapshot(Optional.of(value), version, OptionalLong.empty()));
         }
-        return Optional.of(new ItemSnapshot(content.value(), version, content.expiresAtMillis(), remembered));
+        return Optional.of(new ItemSnapshot(content.value(), version, content.expiresAtMillis()));
     }
 
     /** Returns whether there was an expired value that this store may erase. */
@@ -200,10 +192,6 @@ final class ModelItem {
         return true;
     }
 
-    void forgetOperationsBefore(long millis) {
-        operations.values().removeIf(operation -> operation.appliedAtMillis() < millis);
-    }
-
     private void take(ItemSnapshot snapshot, StoreCommand command) {
         if (snapshot.value().orElse(null) instanceof RowsValue taken) {
             version = snapshot.version();
@@ -213,15 +201,12 @@ final class ModelItem {
         }
         content = new ItemContent(snapshot.value(), snapshot.expiresAtMillis());
         version = snapshot.version();
-        operations.values().removeIf(operation -> operation.version() > snapshot.operationsAfter());
-        snapshot.operations().forEach(operation -> operations.put(operation.id(), operation));
     }
 
     void delete() {
         content = ItemContent.ABSENT;
         rows = rows.map(deleted -> ModelRows.NONE);
         version = 0;
-        operations.clear();
         endedAtMillis = OptionalLong.empty();
         shadowAsOfMillis = 0;
     }

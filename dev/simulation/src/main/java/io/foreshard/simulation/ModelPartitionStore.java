@@ -4,6 +4,7 @@ import io.foreshard.core.DefaultRule;
 import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
+import io.foreshard.core.store.BatchId;
 import io.foreshard.core.store.Bytes;
 import io.foreshard.core.store.ChangeLogPage;
 import io.foreshard.core.store.CommandOutcome;
@@ -17,23 +18,30 @@ import io.foreshard.core.store.OwnerRules;
 import io.foreshard.core.store.PartitionStore;
 import io.foreshard.core.store.PartitionStore.Held;
 import io.foreshard.core.store.ReadOutcome;
+import io.foreshard.core.store.Receipt;
+import io.foreshard.core.store.ReceiptRules;
 import io.foreshard.core.store.RecordRemoval;
 import io.foreshard.core.store.Refusal;
+import io.foreshard.core.store.RememberedReplies;
 import io.foreshard.core.store.Role;
 import io.foreshard.core.store.StoreCommand;
 import io.foreshard.core.store.StoreException;
+import io.foreshard.core.store.Tracking;
 import io.foreshard.core.store.WriteOutcome;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.Set;
-import java.util.stream.Collectors;
+import java.util.UUID;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -50,26 +58,28 @@ public final class ModelPartitionStore implements PartitionStore {
 
     private final PartitionId id;
     private final InstantSource clock;
-    private final Duration retryWindow;
+    private final ModelReceipts receipts;
     private final StoreRules rules;
     private final Map<ItemId, ModelItem> items = new HashMap<>();
     private final Map<String, Home> customers = new HashMap<>();
     private final ModelChangeLog log = new ModelChangeLog();
     private @Nullable DefaultRule rule;
     private Horizon horizon = Horizon.NONE;
+    private long starts;
+    private long effects;
 
     /**
      * @param clock what expiry and the retry window are measured by
-     * @param retryWindow how long an operation is remembered at least
+     * @param retryWindow how long a receipt is kept
      */
     public ModelPartitionStore(PartitionId id, InstantSource clock, Duration retryWindow) {
-        this(id, clock, retryWindow, StoreRules.CORE);
+        this(id, clock, new ReceiptRules(retryWindow), StoreRules.CORE);
     }
 
-    ModelPartitionStore(PartitionId id, InstantSource clock, Duration retryWindow, StoreRules rules) {
+    ModelPartitionStore(PartitionId id, InstantSource clock, ReceiptRules receipts, StoreRules rules) {
         this.id = id;
         this.clock = clock;
-        this.retryWindow = retryWindow;
+        this.receipts = new ModelReceipts(receipts, rules);
         this.rules = rules;
     }
 
@@ -92,25 +102,87 @@ public final class ModelPartitionStore implements PartitionStore {
         }
     }
 
-    @Override
-    public synchronized WriteOutcome applyOne(Write write) {
-        return admit(write.item(), write.epoch())
-                .<WriteOutcome>map(WriteOutcome.Refused::new)
-                .orElseGet(() -> applyAdmitted(write));
+    /** Returns a name that changes with each start and each restore. */
+    synchronized String server() {
+        return id + "/" + starts;
     }
 
     @Override
-    public synchronized List<WriteOutcome> apply(List<Write> writes) {
+    public BatchId beginBatch(UUID sender, long number) {
+        return new BatchId(sender, number, server(), System.nanoTime(), clock.millis());
+    }
+
+    @Override
+    public synchronized List<WriteOutcome> apply(BatchId batch, List<Write> writes) {
         PartitionStore.requireBatch(writes);
-        Set<Write> unknown = writes.stream().filter(this::isOfUnknownCustomer).collect(Collectors.toSet());
-        Iterator<WriteOutcome> others = PartitionStore.super
-                .apply(writes.stream().filter(write -> !unknown.contains(write)).toList())
-                .iterator();
-        return writes.stream()
-                .map(write -> unknown.contains(write)
-                        ? new WriteOutcome.Refused(new Refusal.UnknownCustomer())
-                        : others.next())
+        return asBatch(batch, writes, () -> judgeInOrder(writes));
+    }
+
+    /** Does the work of a batch if that may still be applied, and keeps its receipt. */
+    synchronized List<WriteOutcome> asBatch(BatchId batch, List<Write> writes, Supplier<List<WriteOutcome>> work) {
+        if (receipts.isLate(batch, clock.millis())) {
+            return Collections.nCopies(writes.size(), WriteOutcome.notTried());
+        }
+        if (!receipts.admits(batch)) {
+            throw new StoreException(StoreException.Code.OUTCOME_UNKNOWN, "it has a receipt of this batch", null);
+        }
+        long effectsBefore = effects;
+        List<WriteOutcome> outcomes = work.get();
+        if (effects > effectsBefore) {
+            receipts.note(
+                    batch,
+                    IntStream.range(0, writes.size())
+                            .mapToObj(i -> kept(writes.get(i), outcomes.get(i)))
+                            .toList());
+        }
+        return outcomes;
+    }
+
+    private static WriteOutcome kept(Write write, WriteOutcome outcome) {
+        return outcome instanceof WriteOutcome.Accepted accepted
+                ? new WriteOutcome.Accepted(
+                        RememberedReplies.toKeep(write.mutation(), accepted.reply(), Bytes::hashCode),
+                        accepted.version(),
+                        accepted.expiresAtMillis(),
+                        false)
+                : WriteOutcome.notTried();
+    }
+
+    private List<WriteOutcome> judgeInOrder(List<Write> writes) {
+        Map<ItemId, WriteOutcome> stopped = new HashMap<>();
+        List<WriteOutcome> outcomes = new ArrayList<>(writes.size());
+        for (Write write : writes) {
+            WriteOutcome outcome =
+                    write.follows() && !outcomes.isEmpty() && !(outcomes.getLast() instanceof WriteOutcome.Accepted)
+                            ? WriteOutcome.notTried()
+                            : Objects.requireNonNullElseGet(stopped.get(write.item()), () -> judge(write));
+            if (!(outcome instanceof WriteOutcome.Accepted)) {
+                stopped.putIfAbsent(write.item(), outcome);
+            }
+            outcomes.add(outcome);
+        }
+        return outcomes;
+    }
+
+    private WriteOutcome judge(Write write) {
+        return isOfUnknownCustomer(write)
+                ? new WriteOutcome.Refused(new Refusal.UnknownCustomer())
+                : admit(write.item(), write.epoch())
+                        .<WriteOutcome>map(WriteOutcome.Refused::new)
+                        .orElseGet(() -> applyAdmitted(write));
+    }
+
+    @Override
+    public synchronized List<WriteOutcome> inquire(BatchId batch, List<Write> writes) {
+        List<WriteOutcome> kept = receipts.rules.resolve(batch, writes.size(), find(batch));
+        return IntStream.range(0, writes.size())
+                .mapToObj(i -> RememberedReplies.restore(writes.get(i), kept.get(i), this, Bytes::hashCode))
                 .toList();
+    }
+
+    /** The store's part of an inquiry. */
+    synchronized Receipt.Found find(BatchId batch) {
+        return new Receipt.Found(receipts.inquire(batch), clock.millis(), server());
     }
 
     /** Whether the write is refused only because it would create its customer. */
@@ -140,14 +212,14 @@ public final class ModelPartitionStore implements PartitionStore {
     synchronized WriteOutcome.Accepted applyAdmitted(Write write) {
         ModelItem held = item(write.item());
         long before = held.version();
-        WriteOutcome.Accepted accepted = held.write(
-                write.operation(),
-                rules.toApply(write.mutation()),
-                write.mustBeRemembered(),
-                clock.millis(),
-                horizon.versionFloor());
+        boolean isLogged = Tracking.isLogged(held.tracked(), before == 0, write);
+        WriteOutcome.Accepted accepted =
+                held.write(rules.toApply(write.mutation()), clock.millis(), horizon.versionFloor());
         if (held.version() > before) {
-            log.append(ChangeLogPage.Kind.WRITE, write.item(), write.epoch(), held.version());
+            effects++;
+            if (isLogged) {
+                log.append(ChangeLogPage.Kind.WRITE, write.item(), write.epoch(), held.version());
+            }
         }
         return accepted;
     }
@@ -164,6 +236,7 @@ public final class ModelPartitionStore implements PartitionStore {
 
     /** The process starts again over what it kept durably. */
     synchronized void restart() {
+        starts++;
         items.values().forEach(held -> held.becomeOwnedBy(rules.afterRestart(held.own())));
     }
 
@@ -180,7 +253,10 @@ public final class ModelPartitionStore implements PartitionStore {
         List<ModelItem> keptItems = items.values().stream().map(ModelItem::copy).toList();
         Map<String, Home> keptCustomers = Map.copyOf(customers);
         Horizon keptHorizon = horizon;
+        Runnable keptReceipts = receipts.backUp();
         return () -> {
+            starts++;
+            keptReceipts.run();
             horizon = keptHorizon;
             items.clear();
             keptItems.stream().map(ModelItem::copy).forEach(this::restore);
@@ -208,13 +284,9 @@ public final class ModelPartitionStore implements PartitionStore {
     }
 
     @Override
-    public synchronized Held inspect(ItemId item, long operationsAfter) {
+    public synchronized Held inspect(ItemId item) {
         ModelItem held = item(item);
-        return new Held(held.own(), held.effective(), snapshot(held, operationsAfter), held.shadowReads());
-    }
-
-    private Optional<ItemSnapshot> snapshot(ModelItem held, long operationsAfter) {
-        return held.snapshot(clock.millis() - retryWindow.toMillis()).map(copy -> copy.without(operationsAfter));
+        return new Held(held.own(), held.effective(), held.snapshot(), held.shadowReads());
     }
 
     @Override
@@ -234,7 +306,7 @@ public final class ModelPartitionStore implements PartitionStore {
         Optional<ItemSnapshot> finalCopy = decision.done()
                         && command instanceof StoreCommand.Freeze freeze
                         && freeze.knownVersion() != held.version()
-                ? snapshot(held, freeze.knownVersion())
+                ? held.snapshot()
                 : Optional.empty();
         return new CommandOutcome(decision.done(), held.own(), held.version(), finalCopy);
     }
@@ -348,8 +420,7 @@ public final class ModelPartitionStore implements PartitionStore {
     @Override
     public synchronized void trim(long belowSequence) {
         log.trim(belowSequence);
-        long before = clock.millis() - retryWindow.toMillis();
-        items.values().forEach(held -> held.forgetOperationsBefore(before));
+        receipts.trim(clock.millis());
     }
 
     /** Looks at all records in one call. */
@@ -369,7 +440,7 @@ public final class ModelPartitionStore implements PartitionStore {
         ModelItem held = item(item);
         OwnerRecord inherited = effective(item, OwnerRecord.NONE);
         if (!rules.hasEnded(held, inherited.role() == Role.OWNER)
-                || !rules.isDue(held.sinceEnd(clock.millis()), after, held.operationIds())) {
+                || held.sinceEnd(clock.millis()).compareTo(after) < 0) {
             return false;
         }
         items.remove(item);
@@ -411,7 +482,11 @@ public final class ModelPartitionStore implements PartitionStore {
         ModelItem held = item(located.item());
         return rules.refusalOfRead(id, held.effective(), located.epoch())
                 .<ReadOutcome>map(ReadOutcome.Refused::new)
-                .orElseGet(() -> held.read(clock.millis(), OptionalLong.empty(), horizon.versionFloor()));
+                .orElseGet(() -> held.read(
+                        clock.millis(),
+                        OptionalLong.empty(),
+                        horizon.versionFloor(),
+                        located.tracks() && held.track()));
     }
 
     private static Listed listed(ModelItem held) {

@@ -46,7 +46,7 @@ record ModelRemoval(
                     held.becomeOwnedBy(OwnerRecord.NONE);
                     removed++;
                 } else if (ForgettingRules.needsRetirement(held.own(), held.version(), held.content())
-                        && rules.isDue(held.sinceEnd(clock.millis()), forgetAfter, held.operationIds())) {
+                        && held.sinceEnd(clock.millis()).compareTo(forgetAfter) >= 0) {
                     keys.add(held.id);
                 }
             }

@@ -106,8 +106,7 @@ final class RetirementRun extends Actor {
 
     private static CommandOutcome withoutValue(CommandOutcome outcome) {
         Optional<ItemSnapshot> emptied = outcome.finalCopy()
-                .map(copy ->
-                        new ItemSnapshot(Optional.empty(), copy.version(), OptionalLong.empty(), copy.operations()));
+                .map(copy -> new ItemSnapshot(Optional.empty(), copy.version(), OptionalLong.empty()));
         return new CommandOutcome(outcome.done(), outcome.record(), outcome.version(), emptied);
     }
 

@@ -75,7 +75,6 @@ final class Retirer extends Actor {
 
     private void search(StoreServer server) {
         Network.Service<RecordRemoval.Page> service = answer -> server.whenDrained(() -> {
-            cluster.values().forEach(item -> Sweeper.endRetryWindows(cluster, server, item));
             answer.accept(server.store.removal().search("", 1, Duration.ZERO));
         });
         call(server.node, "search", service, this::retire);

@@ -39,6 +39,9 @@ final class Seed {
 
     private static void run(World world, Cluster cluster) {
         world.log(() -> "faults: " + world.profile());
+        if (world.losesAnswers) {
+            new LostAnswers(world, world.separateDice()).run();
+        }
         if (world.hasPolicies) {
             ModelSnapshots.run(world, world.separateDice());
         }

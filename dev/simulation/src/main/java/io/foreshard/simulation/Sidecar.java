@@ -5,18 +5,20 @@ import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.access.ItemVersion;
 import io.foreshard.core.access.Routing;
+import io.foreshard.core.access.Watermark;
 import io.foreshard.core.access.WriteAttempts;
 import io.foreshard.core.homes.HomeGoal;
+import io.foreshard.core.store.BatchId;
 import io.foreshard.core.store.Bytes;
 import io.foreshard.core.store.ForgettingRules;
 import io.foreshard.core.store.ItemValue.StringValue;
 import io.foreshard.core.store.Mutation;
 import io.foreshard.core.store.Mutation.Condition;
 import io.foreshard.core.store.Mutation.Expiry;
-import io.foreshard.core.store.OperationId;
 import io.foreshard.core.store.PartitionStore;
 import io.foreshard.core.store.ReadOutcome;
 import io.foreshard.core.store.Refusal;
+import io.foreshard.core.store.Senders;
 import io.foreshard.core.store.StoreException;
 import io.foreshard.core.store.WriteOutcome;
 import io.foreshard.simulation.SidecarCache.Copy;
@@ -24,6 +26,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.function.BiConsumer;
 import java.util.function.BinaryOperator;
 import java.util.function.Consumer;
@@ -50,7 +53,10 @@ final class Sidecar extends Actor {
     private final ChangeFollower changes = new ChangeFollower(cluster, node, cache, refresher);
     private final Map<ItemId, Home> believed = new HashMap<>();
     private final ModelLookUps lookUps = new ModelLookUps(cluster, node);
+    private final Map<PartitionId, Senders> senders = new HashMap<>();
+    private final Map<PartitionId, String> servers = new HashMap<>();
     private long traces;
+    private long senderIds;
 
     /** Where it creates new customers. One without local first homes leaves that to the rule. */
     private final Optional<PartitionId> local =
@@ -75,10 +81,11 @@ final class Sidecar extends Actor {
     private void fetch(
             ItemId item, BiConsumer<ItemVersion, ReadOutcome.Answered> then, Runnable givenUp, Bug uncheckedWith) {
         long token = cache.token(item);
-        run(new Operation<ReadOutcome>(item) {
+        run(new Operation(item) {
             @Override
-            Network.Service<ReadOutcome> request(StoreServer store, long epoch) {
-                return answer -> answer.accept(store.read(item, epoch));
+            void askHome(Home home) {
+                long askedAtMillis = nowMillis();
+                read(home, /* tracks= */ true, outcome -> answered(outcome, home, askedAtMillis));
             }
 
             @Override
@@ -86,12 +93,16 @@ final class Sidecar extends Actor {
                 givenUp.run();
             }
 
-            @Override
-            void answered(ReadOutcome outcome, Home home, long askedAtMillis) {
+            private void answered(ReadOutcome outcome, Home home, long askedAtMillis) {
                 if (outcome instanceof ReadOutcome.Answered read) {
                     ItemVersion itemVersion = new ItemVersion(home.epoch(), read.version());
                     then.accept(itemVersion, read);
-                    Copy copy = new Copy(read.value(), itemVersion, askedAtMillis, changes.watermark(home.partition()));
+                    boolean isVouchedFor = read.isTracked() || world.has(Bug.UNTRACKED_COPY_TRUSTED);
+                    Copy copy = new Copy(
+                            read.value(),
+                            itemVersion,
+                            askedAtMillis,
+                            isVouchedFor ? changes.watermark(home.partition()) : Watermark.NONE);
                     cache.fill(item, copy, token, nowMillis(), uncheckedWith);
                 } else {
                     refused(((ReadOutcome.Refused) outcome).refusal(), home);
@@ -100,16 +111,11 @@ final class Sidecar extends Actor {
         });
     }
 
-    /** @param earlier the attempts that were made under the same operation id */
     void write(
-            Client.Write write,
-            WriteAttempts earlier,
-            BiConsumer<ItemVersion, WriteOutcome.Accepted> then,
-            Consumer<Routing.Reason> givenUp) {
+            Client.Write write, BiConsumer<ItemVersion, WriteOutcome.Accepted> then, Consumer<Routing.Reason> givenUp) {
         long token = cache.token(write.item());
         run(new Writing(
                 write,
-                earlier,
                 (itemVersion, accepted) -> {
                     cache.wrote(write.item(), itemVersion, token, nowMillis());
                     then.accept(itemVersion, accepted);
@@ -118,24 +124,22 @@ final class Sidecar extends Actor {
     }
 
     /** A write on its way, which may have to find a home for a new customer or a new item first. */
-    private final class Writing extends Operation<WriteOutcome> {
+    private final class Writing extends Operation {
 
         private final Client.Write write;
         private final BiConsumer<ItemVersion, WriteOutcome.Accepted> then;
         private final Optional<PartitionId> forbidden;
         private final Consumer<Routing.Reason> givenUp;
-        private WriteAttempts earlier;
+        private WriteAttempts earlier = WriteAttempts.WITHOUT_EFFECT;
         private boolean isPlaced;
         private boolean isLate;
         private boolean hasTriedAssignment;
 
         Writing(
                 Client.Write write,
-                WriteAttempts earlier,
                 BiConsumer<ItemVersion, WriteOutcome.Accepted> then,
                 Consumer<Routing.Reason> givenUp) {
             super(write.item());
-            this.earlier = earlier;
             this.givenUp = givenUp;
             this.write = write;
             this.then = then;
@@ -149,18 +153,17 @@ final class Sidecar extends Actor {
             boolean unchecked = (isLate && world.has(Bug.LATE_FIRST_HOME_IGNORES_POLICY))
                     || (!mayBeFirst(home.epoch()) && !isLate && world.has(Bug.LATER_ITEMS_IGNORE_POLICY));
             if (!isForbidden(home.partition()) || !write.mutation().creates() || unchecked) {
-                super.askHome(home);
+                send(home);
                 return;
             }
-            StoreServer store = cluster.store(home.partition());
-            send(
+            read(
                     home,
-                    (Consumer<ReadOutcome> answer) -> answer.accept(store.read(write.item(), home.epoch())),
+                    /* tracks= */ false,
                     read -> {
                         if (!(read instanceof ReadOutcome.Answered answered)) {
                             refused(((ReadOutcome.Refused) read).refusal(), home);
                         } else if (answered.value().isPresent()) {
-                            super.askHome(home);
+                            send(home);
                         } else if (!ForgettingRules.hasRecord(answered.version()) && mayBeFirst(home.epoch())) {
                             place(home);
                         } else {
@@ -190,26 +193,56 @@ final class Sidecar extends Actor {
                 new HomeChanger(cluster, node, write.item(), goal).start();
             } else {
                 StoreServer store = cluster.store(home.partition());
-                PartitionStore.Write trace = new PartitionStore.Write(
-                        write.item(), home.epoch(), new OperationId(node.name.hashCode(), ++traces), TRACE);
+                PartitionStore.Write trace = new PartitionStore.Write(write.item(), home.epoch(), TRACE);
+                WriteId id = new WriteId(node.name, ++traces);
+                BatchId batch = nextBatch(store);
                 call(
                         store.node,
                         "leave a trace",
-                        (Consumer<WriteOutcome> answer) -> store.write(trace, answer),
+                        (Consumer<WriteOutcome> answer) -> store.write(id, batch, trace, answer),
                         left -> migrate.run());
             }
         }
 
-        @Override
-        Network.Service<WriteOutcome> request(StoreServer store, long epoch) {
-            boolean mustBeRemembered = earlier.mustBeRemembered() && !world.has(Bug.IDLE_REPETITION_FORGOTTEN);
+        private void send(Home home) {
+            if (!earlier.mayGoTo(home)) {
+                giveUp(Routing.Reason.OVERLOADED);
+                return;
+            }
+            attempts++;
+            StoreServer store = cluster.store(home.partition());
+            BatchId batch = nextBatch(store);
+            Network.Service<WriteOutcome> service = request(store, batch, home.epoch());
+            Consumer<WriteOutcome> onAnswer = outcome -> {
+                if (dice.chance(world.profile().lostReply())) {
+                    cluster.met(write.item(), Fault.REPLY_LOST);
+                    inquire(batch, home, 1);
+                } else if (earlier.after(outcome, home).isUnknown()) {
+                    inquire(batch, home, 1);
+                } else {
+                    sendersOf(store).release(batch);
+                    answered(outcome, home);
+                }
+            };
+            Network.Call<WriteOutcome> sent = world.has(Bug.POOL_REPEATS_WRITE)
+                    ? call(store.node, "write", service, onAnswer)
+                    : callOnce(store.node, "write", service, onAnswer);
+            sent.onFailure(code -> {
+                if (code.mayHaveHappened()) {
+                    inquire(batch, home, 1);
+                } else {
+                    failed(code, home);
+                }
+            });
+        }
+
+        private Network.Service<WriteOutcome> request(StoreServer store, BatchId batch, long epoch) {
             Mutation mutation = world.has(Bug.PAUSED_TRANSACTION_COMMITS)
                             && write.mutation() instanceof Mutation.IfVersion conditional
                     ? new Mutation.IfVersion(new ItemVersion(epoch, conditional.version()), conditional.change())
                     : write.mutation();
-            PartitionStore.Write attempt = new PartitionStore.Write(
-                    write.item(), epoch, write.id(), mutation, mayBeFirst(epoch), mustBeRemembered);
-            return answer -> store.write(attempt, outcome -> {
+            var attempt = new PartitionStore.Write(write.item(), epoch, mutation, mayBeFirst(epoch), false, false);
+            return answer -> store.write(write.id(), batch, attempt, outcome -> {
                 if (isForbidden(store.id())) {
                     cluster.invariants.wroteWhereForbidden(store, write.item(), write.id(), outcome);
                 }
@@ -217,9 +250,20 @@ final class Sidecar extends Actor {
             });
         }
 
-        @Override
-        void failed(StoreException.Code code) {
-            earlier = earlier.after(code);
+        private void inquire(BatchId batch, Home home, int failures) {
+            StoreServer store = cluster.store(home.partition());
+            ask(store.node, "inquiry", () -> store.store.find(batch), found -> {
+                        servers.put(store.id(), found.server());
+                        answered(StoreServer.RECEIPTS.resolve(batch, 1, found).getFirst(), home);
+                    })
+                    .onFailure(code -> {
+                        if (ROUTING.afterFailure(code, failures + 1, elapsedMillis())
+                                instanceof Routing.Step.Repeat next) {
+                            after(next.pauseMillis() * 1_000, () -> inquire(batch, home, failures + 1));
+                        } else {
+                            answered(WriteOutcome.unknown("no answer"), home);
+                        }
+                    });
         }
 
         @Override
@@ -244,19 +288,30 @@ final class Sidecar extends Actor {
             });
         }
 
-        @Override
-        void answered(WriteOutcome outcome, Home home, long askedAtMillis) {
-            if (outcome instanceof WriteOutcome.Accepted accepted) {
-                then.accept(new ItemVersion(home.epoch(), accepted.version()), accepted);
-            } else if (outcome.equals(new WriteOutcome.Refused(new Refusal.UnknownCustomer()))) {
-                place(home);
-            } else {
-                refused(((WriteOutcome.Refused) outcome).refusal(), home);
+        private void answered(WriteOutcome outcome, Home home) {
+            earlier = earlier.after(outcome, home);
+            switch (outcome) {
+                case WriteOutcome.Accepted accepted ->
+                    then.accept(new ItemVersion(home.epoch(), accepted.version()), accepted);
+                case WriteOutcome.Refused(Refusal.UnknownCustomer _) -> place(home);
+                case WriteOutcome.Refused(Refusal refusal) -> refused(refusal, home);
+                case WriteOutcome.Failed(StoreException failure) -> failed(failure.code(), home);
+                case WriteOutcome.Missing _ -> failed(StoreException.Code.OVERLOADED, home);
             }
         }
     }
 
-    private void run(Operation<?> operation) {
+    /** The sidecar knows the store's clock, but learns of a restart only by an inquiry. */
+    private BatchId nextBatch(StoreServer store) {
+        String server = servers.computeIfAbsent(store.id(), _ -> store.store.server());
+        return sendersOf(store).next((sender, number) -> new BatchId(sender, number, server, 0, store.nowMillis()));
+    }
+
+    private Senders sendersOf(StoreServer store) {
+        return senders.computeIfAbsent(store.id(), _ -> new Senders(() -> new UUID(node.name.hashCode(), ++senderIds)));
+    }
+
+    private void run(Operation operation) {
         cluster.chaos.onOperation(this, operation.item);
         if (world.looksUp && dice.chance(EVICTION_CHANCE)) {
             believed.remove(operation.item);
@@ -272,24 +327,19 @@ final class Sidecar extends Actor {
                 "read map", () -> cluster.map.home(item), home -> then.accept(believed.merge(item, home, later)));
     }
 
-    /** One operation on its way to the home, which answers an {@code R}. */
-    private abstract class Operation<R> {
+    /** One operation on its way to the home. */
+    private abstract class Operation {
         private final ItemId item;
         private final long startedMicros = nowMicros();
-        private int attempts;
+        int attempts;
 
         Operation(ItemId item) {
             this.item = item;
         }
 
-        /** Returns what an attempt that is sent now does at the store. */
-        abstract Network.Service<R> request(StoreServer store, long epoch);
-
-        void failed(StoreException.Code code) {}
+        abstract void askHome(Home home);
 
         abstract void giveUp(Routing.Reason reason);
-
-        abstract void answered(R outcome, Home home, long askedAtMillis);
 
         void askMap() {
             Consumer<Optional<Home>> first = ModelLookUps.firstOf(
@@ -298,25 +348,17 @@ final class Sidecar extends Actor {
             lookUps.find(item, first);
         }
 
-        void askHome(Home home) {
-            long askedAtMillis = nowMillis();
-            StoreServer store = cluster.store(home.partition());
-            send(home, request(store, home.epoch()), outcome -> answered(outcome, home, askedAtMillis));
-        }
-
-        <T> void send(Home home, Network.Service<T> service, Consumer<T> then) {
+        void read(Home home, boolean tracks, Consumer<ReadOutcome> then) {
             attempts++;
-            Node store = cluster.store(home.partition()).node;
-            Network.Call<T> sent = world.has(Bug.POOL_REPEATS_WRITE)
-                    ? call(store, "operation", service, then)
-                    : callOnce(store, "operation", service, then);
-            sent.onFailure(code -> {
-                failed(code);
-                unlessArrived(home, () -> take(ROUTING.afterFailure(code, attempts, elapsedMillis()), home));
-            });
+            StoreServer store = cluster.store(home.partition());
+            Network.Service<ReadOutcome> service = answer -> answer.accept(store.read(item, home.epoch(), tracks));
+            callOnce(store.node, "read", service, then).onFailure(code -> failed(code, home));
         }
 
-        /** The call to the silent home may still arrive there. */
+        void failed(StoreException.Code code, Home home) {
+            unlessArrived(home, () -> take(ROUTING.afterFailure(code, attempts, elapsedMillis()), home));
+        }
+
         private void unlessArrived(Home silent, Runnable otherwise) {
             lookUps.find(
                     item,
@@ -328,7 +370,7 @@ final class Sidecar extends Actor {
             take(ROUTING.afterRefusal(refusal, asked, attempts, elapsedMillis()), asked);
         }
 
-        private long elapsedMillis() {
+        long elapsedMillis() {
             return (nowMicros() - startedMicros) / 1_000;
         }
 

@@ -3,17 +3,13 @@ package io.foreshard.simulation;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.store.Bytes;
 import io.foreshard.core.store.ItemSnapshot;
-import io.foreshard.core.store.ItemSnapshot.AppliedOperation;
 import io.foreshard.core.store.ItemValue.StringValue;
-import io.foreshard.core.store.Mutation;
-import io.foreshard.core.store.OperationId;
 import io.foreshard.core.store.OwnerRecord;
 import io.foreshard.core.store.OwnerRules;
 import io.foreshard.core.store.Refusal;
 import io.foreshard.simulation.SmallCluster.Next;
 import io.foreshard.simulation.SmallState.Clients;
 import io.foreshard.simulation.SmallState.Store;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -24,9 +20,6 @@ import java.util.stream.LongStream;
  * Stateless.
  */
 record SmallClients(StoreRules rules) {
-
-    /** The item exists before anything else happens. */
-    static final int FIRST_WRITE = 1 << 30;
 
     private static final int EPOCHS = 62;
 
@@ -66,45 +59,28 @@ record SmallClients(StoreRules rules) {
         Store at = state.store(store);
         Store after = new Store(OwnerRules.afterWrite(at.own()), at.copy(), at.admitted() | operation);
         Clients old = state.clients();
-        return state.withStore(store, after).with(old.asking(old.wanted() & ~operation, old.retries()));
+        return state.withStore(store, after).with(old.asking(old.wanted() & ~operation));
     }
 
-    /** Applied and answered, applied and the answer lost, or lost before it was applied. */
+    /** It is applied, or lost before that. A lost answer changes nothing here, since no write is sent again that was applied. */
     private void land(SmallState state, PartitionId store, int operation, List<Next> all) {
         Store at = state.store(store);
         SmallState landed = state.withStore(store, new Store(at.own(), at.copy(), at.admitted() & ~operation));
         all.add(new Next(operation + " is lost at " + store, landed));
-        SmallState done = applied(landed, store, operation);
-        all.add(new Next(operation + " is applied at " + store, done));
-        Clients old = done.clients();
-        if (old.retries() > 0) {
-            all.add(new Next(
-                    operation + " is applied at " + store + ", its answer is lost",
-                    done.with(old.asking(old.wanted() | operation, old.retries() - 1))));
-        }
+        all.add(new Next(operation + " is applied at " + store, applied(landed, store)));
     }
 
-    SmallState applied(SmallState state, PartitionId store, int operation) {
+    SmallState applied(SmallState state, PartitionId store) {
         Store at = state.store(store);
-        OperationId id = new OperationId(0, operation);
-        List<AppliedOperation> known = at.copy().map(ItemSnapshot::operations).orElse(List.of());
-        if (known.stream().anyMatch(before -> before.id().equals(id))) {
-            return state;
-        }
         Clients old = state.clients();
         long version = at.version() + 1;
-        if ((old.applied() & operation) != 0) {
-            throw new Violation("no write is applied twice", operation + " at " + store);
-        }
         if (version != old.version() + 1) {
             throw new Violation("every write follows the one before", "version " + version + " after " + old.version());
         }
-        List<AppliedOperation> operations = new ArrayList<>(known);
-        operations.add(new AppliedOperation(id, 0, version, new Mutation.Reply.Done()));
         StringValue value = new StringValue(Bytes.utf8(Long.toString(version)));
-        ItemSnapshot copy = new ItemSnapshot(Optional.of(value), version, OptionalLong.empty(), operations);
+        ItemSnapshot copy = new ItemSnapshot(Optional.of(value), version, OptionalLong.empty());
         return state.withStore(store, new Store(at.own(), Optional.of(copy), at.admitted()))
-                .with(old.afterWrite(operation, version));
+                .with(old.afterWrite(version));
     }
 
     /** A store that answers with an epoch teaches it. */

@@ -46,10 +46,10 @@ final class SmallCluster {
      *
      * @param waits whether the copy counts as a large one: compared before the freeze, and waited for before the commit
      */
-    record Scope(int attempts, int claims, int writes, int retries, int crashes, int delays, boolean waits) {
+    record Scope(int attempts, int claims, int writes, int crashes, int delays, boolean waits) {
 
         static Scope usual(boolean waits) {
-            return new Scope(1, 2, 1, 1, 1, 1, waits);
+            return new Scope(1, 2, 1, 1, 1, waits);
         }
     }
 
@@ -70,10 +70,9 @@ final class SmallCluster {
         Etcd etcd = new Etcd(home, Optional.empty(), 0, 0);
         List<Store> stores = Collections.nCopies(2, new Store(OwnerRecord.NONE, Optional.empty(), 0));
         int wanted = (1 << scope.writes()) - 1;
-        Clients fresh =
-                new Clients(wanted, scope.retries(), 0, 0, 1L << home.epoch(), 0, scope.crashes(), scope.delays());
+        Clients fresh = new Clients(wanted, 0, 1L << home.epoch(), 0, scope.crashes(), scope.delays());
         SmallState empty = new SmallState(etcd, stores, Collections.nCopies(2, Optional.empty()), List.of(), fresh);
-        return clients.applied(empty, home.partition(), SmallClients.FIRST_WRITE);
+        return clients.applied(empty, home.partition());
     }
 
     List<Next> successors(SmallState state) {

@@ -14,12 +14,10 @@ import io.foreshard.core.store.CommandRules;
 import io.foreshard.core.store.Fence;
 import io.foreshard.core.store.Holding;
 import io.foreshard.core.store.ItemSnapshot;
-import io.foreshard.core.store.PartitionStore;
 import io.foreshard.core.store.PartitionStore.Held;
 import io.foreshard.core.store.StoreCommand;
 import io.foreshard.simulation.SmallState.Etcd;
 import io.foreshard.simulation.SmallState.Store;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -96,18 +94,18 @@ record SmallEffects(StoreRules rules) {
     }
 
     private Holding holding(SmallState state, PartitionId id) {
-        return Holding.of(held(state, id, PartitionStore.NO_OPERATIONS));
+        return Holding.of(held(state, id));
     }
 
     private Done inspect(SmallState state, Effect.Inspect inspect, long ticket) {
-        Held source = held(state, inspect.source(), inspect.operationsAfter());
-        Optional<Held> target = inspect.target().map(id -> held(state, id, PartitionStore.NO_OPERATIONS));
+        Held source = held(state, inspect.source());
+        Optional<Held> target = inspect.target().map(id -> held(state, id));
         return new Done(state, new Signal.Read(ticket, source, target, SmallCluster.NOW.toEpochMilli()));
     }
 
-    private Held held(SmallState state, PartitionId id, long operationsAfter) {
+    private Held held(SmallState state, PartitionId id) {
         Store store = state.store(id);
-        Optional<ItemSnapshot> copy = store.copy().map(held -> held.without(operationsAfter));
+        Optional<ItemSnapshot> copy = store.copy();
         return new Held(store.own(), state.effective(id), copy, 0);
     }
 
@@ -121,27 +119,13 @@ record SmallEffects(StoreRules rules) {
         Optional<ItemSnapshot> copy = switch (decision.copy()) {
             case KEEP -> store.copy();
             case DELETE -> Optional.empty();
-            case TAKE ->
-                command.carried()
-                        .map(given ->
-                                store.copy().map(held -> replace(held, given)).orElse(given));
+            case TAKE -> command.carried();
         };
         Store after = new Store(decision.record(), copy, store.admitted());
         Optional<ItemSnapshot> finalCopy = decision.done() && command instanceof StoreCommand.Freeze freeze
                 ? copy.filter(held -> held.version() != freeze.knownVersion())
-                        .map(held -> held.without(freeze.knownVersion()))
                 : Optional.empty();
         CommandOutcome outcome = new CommandOutcome(decision.done(), decision.record(), after.version(), finalCopy);
         return new Done(state.withStore(id, after), Signals.ofCommand(ticket, outcome));
-    }
-
-    /** Returns what a store holds after a copy has replaced its own. It remembers the operations of both. */
-    private static ItemSnapshot replace(ItemSnapshot held, ItemSnapshot given) {
-        List<ItemSnapshot.AppliedOperation> all = new ArrayList<>();
-        held.operations().stream()
-                .filter(operation -> operation.version() <= given.operationsAfter())
-                .forEach(all::add);
-        all.addAll(given.operations());
-        return new ItemSnapshot(given.value(), given.version(), given.expiresAtMillis(), all);
     }
 }

@@ -61,50 +61,38 @@ record SmallState(
      * What clients and fate have done and may still do.
      *
      * @param wanted operations still to be asked for, one bit each
-     * @param retries how many answers may still be lost, so that a client asks again
-     * @param applied operations that took effect
      * @param version how many writes took effect
      * @param known epochs that were committed, one bit each
      * @param decidedAgainst attempts that were aborted, one bit each
      * @param crashes how many executors may still crash
      * @param delays how many messages may still be late
      */
-    record Clients(
-            int wanted,
-            int retries,
-            int applied,
-            long version,
-            long known,
-            long decidedAgainst,
-            int crashes,
-            int delays) {
+    record Clients(int wanted, long version, long known, long decidedAgainst, int crashes, int delays) {
 
         boolean knows(long epoch) {
             return (known & (1L << epoch)) != 0;
         }
 
-        Clients asking(int nowWanted, int retriesLeft) {
-            return new Clients(nowWanted, retriesLeft, applied, version, known, decidedAgainst, crashes, delays);
+        Clients asking(int nowWanted) {
+            return new Clients(nowWanted, version, known, decidedAgainst, crashes, delays);
         }
 
-        Clients afterWrite(int operation, long newVersion) {
-            int all = applied | operation;
-            return new Clients(wanted, retries, all, newVersion, known, decidedAgainst, crashes, delays);
+        Clients afterWrite(long newVersion) {
+            return new Clients(wanted, newVersion, known, decidedAgainst, crashes, delays);
         }
 
         Clients knowing(long epoch) {
             long more = known | (1L << epoch);
-            return new Clients(wanted, retries, applied, version, more, decidedAgainst, crashes, delays);
+            return new Clients(wanted, version, more, decidedAgainst, crashes, delays);
         }
 
         Clients afterAbort(long epoch) {
             long more = decidedAgainst | (1L << epoch);
-            return new Clients(wanted, retries, applied, version, known, more, crashes, delays);
+            return new Clients(wanted, version, known, more, crashes, delays);
         }
 
         Clients spending(int crashed, int late) {
-            return new Clients(
-                    wanted, retries, applied, version, known, decidedAgainst, crashes - crashed, delays - late);
+            return new Clients(wanted, version, known, decidedAgainst, crashes - crashed, delays - late);
         }
     }
 

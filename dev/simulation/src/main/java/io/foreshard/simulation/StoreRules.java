@@ -8,16 +8,13 @@ import io.foreshard.core.store.Fence;
 import io.foreshard.core.store.ForgettingRules;
 import io.foreshard.core.store.ItemContent;
 import io.foreshard.core.store.Mutation;
-import io.foreshard.core.store.OperationId;
 import io.foreshard.core.store.OwnerRecord;
 import io.foreshard.core.store.OwnerRules;
 import io.foreshard.core.store.Refusal;
 import io.foreshard.core.store.Role;
 import io.foreshard.core.store.StoreCommand;
 import io.foreshard.core.store.StoreCommand.Kind;
-import java.time.Duration;
 import java.util.Optional;
-import java.util.Set;
 
 /** The rules by which a model store judges: those of core, without the one that a bug takes away. Immutable. */
 record StoreRules(Optional<Bug> bug) {
@@ -72,11 +69,6 @@ record StoreRules(Optional<Bug> bug) {
                 isCustomersHome || has(Bug.CLOSED_HOME_FORGETS),
                 held.version(),
                 has(Bug.LIVE_KEY_FORGOTTEN) ? ItemContent.ABSENT : held.content());
-    }
-
-    boolean isDue(Duration sinceEnd, Duration forgetAfter, Set<OperationId> operations) {
-        return ForgettingRules.isDue(
-                sinceEnd, forgetAfter, !operations.isEmpty() && !has(Bug.FORGOTTEN_DESPITE_OPERATION_IDS));
     }
 
     Mutation toApply(Mutation sent) {

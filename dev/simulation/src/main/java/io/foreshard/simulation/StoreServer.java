@@ -2,11 +2,14 @@ package io.foreshard.simulation;
 
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
+import io.foreshard.core.store.BatchId;
 import io.foreshard.core.store.CommandOutcome;
 import io.foreshard.core.store.PartitionStore;
 import io.foreshard.core.store.ReadOutcome;
+import io.foreshard.core.store.ReceiptRules;
 import io.foreshard.core.store.Refusal;
 import io.foreshard.core.store.StoreCommand;
+import io.foreshard.core.store.StoreException;
 import io.foreshard.core.store.WriteOutcome;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -24,7 +27,8 @@ import java.util.function.Function;
  */
 final class StoreServer extends Actor {
 
-    private static final Duration RETRY_WINDOW = Duration.ofSeconds(60);
+    static final ReceiptRules RECEIPTS = new ReceiptRules(Duration.ofSeconds(60));
+
     private static final long MAX_FLIGHT_MICROS = 60_000;
 
     final ModelPartitionStore store;
@@ -57,7 +61,7 @@ final class StoreServer extends Actor {
 
     StoreServer(Cluster cluster, Node node) {
         super(cluster, node);
-        this.store = new ModelPartitionStore(new PartitionId(node.name), this::now, RETRY_WINDOW, world.rules);
+        this.store = new ModelPartitionStore(new PartitionId(node.name), this::now, RECEIPTS, world.rules);
         store.initialize(cluster.map.rule());
     }
 
@@ -69,11 +73,8 @@ final class StoreServer extends Actor {
         return gates.computeIfAbsent(item.customerId(), key -> new Gate());
     }
 
-    void write(PartitionStore.Write write, Consumer<WriteOutcome> answer) {
+    void write(WriteId id, BatchId batch, PartitionStore.Write write, Consumer<WriteOutcome> answer) {
         gate(write.item()).pass(false, () -> {
-            if (cluster.truth(write.item()).pastDeadline.contains(write.operation())) {
-                return;
-            }
             invariants.storeChanged();
             Optional<Refusal> refusal = store.isOfUnknownCustomer(write)
                     ? Optional.of(new Refusal.UnknownCustomer())
@@ -81,17 +82,27 @@ final class StoreServer extends Actor {
             if (refusal.isPresent()) {
                 answer.accept(new WriteOutcome.Refused(refusal.get()));
             } else if (dice.chance(world.profile().inFlight())) {
-                inFlight(write.item(), () -> answer.accept(apply(write)));
+                inFlight(write.item(), () -> answer.accept(apply(id, batch, write)));
             } else {
-                answer.accept(apply(write));
+                answer.accept(apply(id, batch, write));
             }
         });
     }
 
-    private WriteOutcome apply(PartitionStore.Write write) {
+    /** As in PostgreSQL, an inquiry can overtake a write that is in flight. */
+    private WriteOutcome apply(WriteId id, BatchId batch, PartitionStore.Write write) {
+        try {
+            return store.asBatch(batch, List.of(write), () -> List.of(applyAdmitted(id, write)))
+                    .getFirst();
+        } catch (StoreException e) {
+            return new WriteOutcome.Failed(e);
+        }
+    }
+
+    private WriteOutcome applyAdmitted(WriteId id, PartitionStore.Write write) {
         long versionBefore = store.versionOf(write.item());
         WriteOutcome.Accepted accepted = store.applyAdmitted(write);
-        invariants.wrote(this, write, versionBefore, accepted);
+        invariants.wrote(this, id, write, versionBefore, accepted);
         return accepted;
     }
 
@@ -118,8 +129,10 @@ final class StoreServer extends Actor {
         });
     }
 
-    ReadOutcome read(ItemId item, long epoch) {
-        ReadOutcome outcome = store.read(item, epoch);
+    /** @param tracks whether the reader asks for that, which it does not get while a write is in flight */
+    ReadOutcome read(ItemId item, long epoch, boolean tracks) {
+        var located = new PartitionStore.Located(item, epoch, tracks && gate(item).inFlight == 0);
+        ReadOutcome outcome = store.read(List.of(located)).getFirst();
         invariants.read(this, item, epoch, outcome);
         return outcome;
     }

@@ -1,9 +1,7 @@
 package io.foreshard.simulation;
 
 import io.foreshard.core.ItemId;
-import io.foreshard.core.store.OperationId;
 import java.time.Duration;
-import java.util.List;
 import java.util.Set;
 
 /**
@@ -16,7 +14,6 @@ final class Sweeper extends Actor {
             Bug.NO_VERSION_FLOOR,
             Bug.FORGETTING_LOGS_NOTHING,
             Bug.LIVE_KEY_FORGOTTEN,
-            Bug.FORGOTTEN_DESPITE_OPERATION_IDS,
             Bug.FENCED_RECORD_FORGOTTEN,
             Bug.REDIRECT_FORGOTTEN,
             Bug.CLOSED_HOME_FORGETS,
@@ -50,22 +47,11 @@ final class Sweeper extends Actor {
     }
 
     private boolean forget(ItemId item) {
-        endRetryWindows(cluster, server, item);
         boolean wasRecord = server.store.item(item).version() > 0;
         boolean isGone = !world.hasRolledBack && server.store.forgetIfDue(item, Duration.ZERO);
         if (isGone && wasRecord) {
             cluster.invariants.forgot(server, item);
         }
         return isGone;
-    }
-
-    /** No client repeats a write after its definite answer. An attempt that is still on its way misses its deadline. */
-    static void endRetryWindows(Cluster cluster, StoreServer server, ItemId item) {
-        Truth truth = cluster.truth(item);
-        Set<OperationId> remembered = server.store.item(item).operationIds();
-        List<OperationId> over =
-                remembered.stream().filter(truth.answered::contains).toList();
-        truth.pastDeadline.addAll(over);
-        over.forEach(remembered::remove);
     }
 }

@@ -3,13 +3,11 @@ package io.foreshard.simulation;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.access.ItemVersion;
 import io.foreshard.core.access.KeyWatch;
-import io.foreshard.core.access.WriteAttempts;
 import io.foreshard.core.store.Bytes;
 import io.foreshard.core.store.ForgettingRules;
 import io.foreshard.core.store.ItemValue.StringValue;
 import io.foreshard.core.store.Mutation;
 import io.foreshard.core.store.Mutation.Condition;
-import io.foreshard.core.store.OperationId;
 import io.foreshard.core.store.ReadOutcome;
 import java.util.Optional;
 import java.util.Set;
@@ -105,7 +103,7 @@ final class Transactions extends Actor {
     }
 
     private void commit(ItemId item, ItemVersion read, boolean isPresent, Runnable afterConflict) {
-        OperationId id = new OperationId(NAME.hashCode(), ++operations);
+        WriteId id = new WriteId(NAME, ++operations);
         Mutation change = isPresent && dice.chance(0.5)
                 ? new Mutation.Delete(false)
                 : new Mutation.Put(
@@ -117,7 +115,6 @@ final class Transactions extends Actor {
         cluster.truth(item).computedFrom.put(id, read);
         sidecar.write(
                 write,
-                WriteAttempts.ALL_ANSWERED,
                 (itemVersion, accepted) -> {
                     checks.write(write, itemVersion, accepted);
                     if (accepted.reply() instanceof Mutation.Reply.NotPerformed) {

@@ -6,7 +6,6 @@ import io.foreshard.core.access.ItemVersion;
 import io.foreshard.core.store.ForgettingRules;
 import io.foreshard.core.store.ItemContent;
 import io.foreshard.core.store.Mutation;
-import io.foreshard.core.store.OperationId;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -38,21 +37,17 @@ final class Truth {
     final Set<Long> orders = new TreeSet<>();
 
     /** The writes whose clients have got a definite answer. */
-    final Set<OperationId> answered = new HashSet<>();
-
-    /** The writes whose retry window is over. Stores ignore their late attempts. */
-    final Set<OperationId> pastDeadline = new HashSet<>();
+    final Set<WriteId> answered = new HashSet<>();
 
     /** The states from which transactions have computed their writes. */
-    final Map<OperationId, ItemVersion> computedFrom = new HashMap<>();
+    final Map<WriteId, ItemVersion> computedFrom = new HashMap<>();
 
     private final List<Version> versions = new ArrayList<>();
-    private final Map<OperationId, Version> byOperation = new HashMap<>();
+    private final Map<WriteId, Version> byOperation = new HashMap<>();
     private final TreeMap<Long, Home> homes = new TreeMap<>();
     /** How many writes had been made when a store first answered a state. */
     private final Map<ItemVersion, Integer> positions = new HashMap<>();
 
-    private final Map<OperationId, ItemVersion> judged = new HashMap<>();
     /** The epochs that a retirement has taken away. States are not ordered by their epochs after that. */
     private final List<Home> retiredHomes = new ArrayList<>();
 
@@ -63,7 +58,7 @@ final class Truth {
 
     /** One write that took effect. */
     record Version(
-            long number, OperationId operation, ItemContent content, Mutation.Reply reply, long epoch, long atMicros) {
+            long number, WriteId operation, ItemContent content, Mutation.Reply reply, long epoch, long atMicros) {
 
         ItemVersion itemVersion() {
             return new ItemVersion(epoch, number);
@@ -137,18 +132,8 @@ final class Truth {
         return writesBefore(answered) == versions.size();
     }
 
-    void noteWrite(ItemVersion itemVersion, OperationId operation) {
-        judged.put(operation, itemVersion);
-        noteRead(itemVersion);
-    }
-
-    /** Returns the state that a store has answered when it last judged the operation, with or without an effect. */
-    Optional<ItemVersion> judgedAt(OperationId operation) {
-        return Optional.ofNullable(judged.get(operation));
-    }
-
     /** Returns the write of this operation, if it has taken effect. */
-    Optional<Version> madeBy(OperationId operation) {
+    Optional<Version> madeBy(WriteId operation) {
         return Optional.ofNullable(byOperation.get(operation));
     }
 

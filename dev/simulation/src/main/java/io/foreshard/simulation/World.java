@@ -13,6 +13,8 @@ final class World {
     final Scheduler scheduler = new Scheduler();
     final Dice dice;
 
+    /** Every second seed begins with {@link LostAnswers}. */
+    final boolean losesAnswers;
     /** Every fourth seed has a residency policy that keeps changing. */
     final boolean hasPolicies;
 
@@ -58,6 +60,7 @@ final class World {
 
     World(long seed, Optional<Bug> bug, boolean keepsStory) {
         this.seed = seed;
+        this.losesAnswers = bug.map(LostAnswers.BUGS::contains).orElse(seed % 2 == 1);
         this.hasPolicies = seed % 4 == 0;
         this.parks = seed % 3 != 1;
 

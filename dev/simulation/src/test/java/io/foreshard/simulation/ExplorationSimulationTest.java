@@ -21,7 +21,7 @@ class ExplorationSimulationTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void every_state_of_the_smallest_cluster_holds_the_invariants(boolean waits) {
-        Exploration.Outcome outcome = explore(new Scope(1, 2, 1, 0, 0, 0, waits), StoreRules.CORE);
+        Exploration.Outcome outcome = explore(new Scope(1, 2, 1, 0, 0, waits), StoreRules.CORE);
         assertEquals(Optional.empty(), outcome.violation());
         assertTrue(outcome.complete());
         assertTrue(outcome.states() > 1_000, () -> outcome.states() + " states");
@@ -41,7 +41,7 @@ class ExplorationSimulationTest {
                 "CLEANUP_REMOVES_OWNER_RECORD"
             })
     void exploration_finds_every_removed_rule(Bug bug) {
-        Exploration.Outcome outcome = explore(new Scope(2, 2, 1, 0, 0, 1, false), new StoreRules(Optional.of(bug)));
+        Exploration.Outcome outcome = explore(new Scope(2, 2, 1, 0, 1, false), new StoreRules(Optional.of(bug)));
         assertTrue(outcome.violation().isPresent(), () -> bug + ": " + outcome.states() + " states");
         assertFalse(outcome.story().isEmpty());
     }

@@ -3,6 +3,7 @@ package io.foreshard.simulation;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.store.PartitionStore;
 import io.foreshard.core.store.RemovalContractTest;
+import java.time.Duration;
 import java.time.InstantSource;
 
 /** The model forgets as the real stores do. */
@@ -12,7 +13,7 @@ class ModelForgettingTest extends RemovalContractTest {
     private final PartitionStore there = open(THERE);
 
     private static PartitionStore open(PartitionId id) {
-        PartitionStore store = new ModelPartitionStore(id, InstantSource.system(), RETRY_WINDOW);
+        PartitionStore store = new ModelPartitionStore(id, InstantSource.system(), Duration.ofMinutes(1));
         store.initialize(RULE);
         return store;
     }

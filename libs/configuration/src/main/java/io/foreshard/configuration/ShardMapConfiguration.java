@@ -15,7 +15,7 @@ public record ShardMapConfiguration(
         @Setting(
                 value = "1m",
                 range = "1s..1d",
-                text = "How long a store remembers the id of a write, so that a repeated write takes effect once")
+                text = "How long a store keeps the receipt of a batch of writes, for a sidecar that has got no answer")
         Duration operationRetryWindow,
 
         @Setting(

@@ -16,7 +16,6 @@ import io.foreshard.core.Region;
 import io.foreshard.core.store.Bytes;
 import io.foreshard.core.store.ItemValue;
 import io.foreshard.core.store.Mutation;
-import io.foreshard.core.store.OperationId;
 import io.foreshard.core.store.PartitionStore;
 import io.foreshard.core.store.StoreException;
 import io.foreshard.operations.actions.Author;
@@ -63,7 +62,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.UUID;
 import java.util.function.Function;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
@@ -327,7 +325,7 @@ class OperationsIT {
                 new Mutation.Expiry.Never(),
                 Mutation.Condition.ALWAYS,
                 false);
-        var _ = servers.store(Samples.EU).apply(stored, epoch, OperationId.of(UUID.randomUUID()), put);
+        var _ = servers.store(Samples.EU).apply(stored, epoch, put);
         publishAdvice("ida:cart", "eu", 1);
         publishAdvice("ida:*", "eu", 20);
         publishAdvice("ida:unwritten", "eu", 300);

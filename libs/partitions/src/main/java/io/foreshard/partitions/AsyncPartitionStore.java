@@ -46,8 +46,8 @@ public interface AsyncPartitionStore extends PartitionStore {
         return Optional.empty();
     }
 
-    /** As {@link #inspect(ItemId, long)}, without blocking. */
-    CompletableFuture<Held> inspectAsync(ItemId item, long operationsAfter);
+    /** As {@link #inspect}, without blocking. */
+    CompletableFuture<Held> inspectAsync(ItemId item);
 
     /** Returns what the store holds of an item, without reading its data. Does not block. */
     CompletableFuture<Holding> holdingAsync(ItemId item);
@@ -85,8 +85,8 @@ public interface AsyncPartitionStore extends PartitionStore {
     }
 
     @Override
-    default Held inspect(ItemId item, long operationsAfter) {
-        return join(inspectAsync(item, operationsAfter));
+    default Held inspect(ItemId item) {
+        return join(inspectAsync(item));
     }
 
     /**
@@ -118,6 +118,8 @@ public interface AsyncPartitionStore extends PartitionStore {
     Stamps stamps();
 
     StoreConversion conversion();
+
+    OperationIds operationIds();
 
     Trimming trimming();
 

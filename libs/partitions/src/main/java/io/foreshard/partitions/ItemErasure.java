@@ -11,7 +11,7 @@ public interface ItemErasure {
      * What a store has erased. The counts lack what an attempt without an answer has erased. Immutable.
      *
      * @param values the values that it held, as their home, former home or shadow
-     * @param replies the remembered replies of writes
+     * @param replies the receipts that held replies to its writes
      * @param records the records of items that are gone, with the items' names
      * @param fences the records that stay, with nothing but the item's name and its fence
      * @param lastChange the sequence of the last entry that the erasure has added to the change log

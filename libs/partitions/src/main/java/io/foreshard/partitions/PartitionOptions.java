@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param password empty for none
  * @param maximumConnections of this process to the store, at least 1
  * @param timeouts how long to wait for what
- * @param retryWindow how long an operation is remembered at least, so how long a client may retry one
+ * @param retryWindow how long the receipt of a batch is kept
  * @param gate every store and pool that is opened with these options passes it; if it is empty, nothing verifies the store
  * @param reachability is shared by all options that are derived from these
  * @param durability is shared in the same way

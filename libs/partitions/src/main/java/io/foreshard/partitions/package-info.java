@@ -3,7 +3,7 @@
  *
  * <p>When a connection breaks, its last call may have been applied, or may still arrive after later calls. The stores' pools send the calls below once
  * more on a new connection, and the executor repeats what has failed. So each of them has to be harmless when it comes twice or late. Core's
- * {@code WriteAttempts} covers the writes of clients.
+ * {@code ReceiptRules} cover the writes of clients.
  *
  * <ul>
  *   <li>A command of a move, for a key or a table group, is idempotent. The store refuses a lower fencing token, and an attempt that was closed.

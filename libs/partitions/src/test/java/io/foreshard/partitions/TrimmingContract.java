@@ -24,11 +24,11 @@ public interface TrimmingContract extends StoreFixture {
 
     @Test
     default void a_capped_log_cannot_be_read_to_its_end_until_its_latest_gap_is_closed() {
-        overwrite(itemAt(HERE), 1); // so that the entries of earlier tests can be trimmed
+        ItemId item = trackedItem();
+        overwrite(trackedItem(), 1); // so that the entries of earlier tests can be trimmed
         here().trim(Long.MAX_VALUE);
         assertFalse(trimming().backlog().hasEntries());
         long start = here().endOfChangeLog();
-        ItemId item = itemAt(HERE);
         overwrite(item, 3);
         assertTrue(trimming().backlog().hasEntries());
         assertEquals(0, trimming().capLog(3));
@@ -51,7 +51,7 @@ public interface TrimmingContract extends StoreFixture {
         assertEquals(OptionalLong.empty(), trimming().backlog().gap());
         ChangeLogPage page = here().changesSince(start, 100);
         assertEquals(
-                List.of(7L, 8L, 9L),
+                List.of(8L, 9L, 10L),
                 page.entries().stream().map(ChangeLogPage.Entry::version).toList());
         assertTrue(page.oldestSequence() > start);
     }

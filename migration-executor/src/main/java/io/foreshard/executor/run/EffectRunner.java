@@ -14,7 +14,6 @@ import io.foreshard.core.migration.Signal;
 import io.foreshard.core.migration.Signal.Answer;
 import io.foreshard.core.store.CommandOutcome;
 import io.foreshard.core.store.Holding;
-import io.foreshard.core.store.PartitionStore;
 import io.foreshard.core.store.PartitionStore.Held;
 import io.foreshard.core.store.StoreCommand;
 import io.foreshard.core.store.StoreException;
@@ -195,14 +194,16 @@ record EffectRunner(
 
     private CompletableFuture<Answer> inspect(Effect.Inspect effect, long ticket) {
         long asOfMillis = clock.millis();
-        CompletableFuture<Held> source = store(effect.source()).inspectAsync(effect.item(), effect.operationsAfter());
+        CompletableFuture<Held> source = store(effect.source())
+                .operationIds()
+                .requireNone(effect.item(), store(effect.source()).inspectAsync(effect.item()));
         if (effect.pins()) {
             return source.thenCombine(
                     store(effect.source()).pinAsync(effect.item()),
                     (held, isKnown) -> new Signal.Read(ticket, held.ifPinned(isKnown), Optional.empty(), asOfMillis));
         }
         return source.thenCombine(
-                store(effect.target().orElseThrow()).inspectAsync(effect.item(), PartitionStore.NO_OPERATIONS),
+                store(effect.target().orElseThrow()).inspectAsync(effect.item()),
                 (held, copy) -> new Signal.Read(ticket, held, Optional.of(copy), asOfMillis));
     }
 

@@ -15,7 +15,6 @@ import io.foreshard.core.store.ItemValue.RowsValue;
 import io.foreshard.core.store.StoreCommand;
 import io.foreshard.runtime.Ticker;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -196,7 +195,7 @@ public final class MigrationThrottle {
             return wait;
         });
         ItemSnapshot copy =
-                new ItemSnapshot(Optional.of(paced), install.snapshot().version(), OptionalLong.empty(), List.of());
+                new ItemSnapshot(Optional.of(paced), install.snapshot().version(), OptionalLong.empty());
         return Optional.of(new Effect.Send(
                 send.item(),
                 send.partition(),

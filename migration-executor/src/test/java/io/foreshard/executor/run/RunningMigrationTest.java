@@ -136,7 +136,7 @@ class RunningMigrationTest {
         Migration claiming = migration.migration().orElseThrow();
         migration.accept(new Signal.Persisted(claiming.ticket(), new StoredRecord(claiming.record(), 7, 10)));
         OwnerRecord owner = new OwnerRecord(Role.OWNER, 3, Fence.NONE, false, false, Optional.empty());
-        var copy = new ItemSnapshot(Optional.empty(), 1, OptionalLong.empty(), List.of());
+        var copy = new ItemSnapshot(Optional.empty(), 1, OptionalLong.empty());
         var held = new PartitionStore.Held(owner, owner, Optional.of(copy), 0);
         migration.accept(new Signal.Read(claiming.ticket() + 1, held, Optional.empty(), 0));
         migration.accept(new Signal.Executed(claiming.ticket() + 2, new CommandOutcome(true, owner, 1)));

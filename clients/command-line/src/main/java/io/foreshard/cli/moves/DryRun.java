@@ -77,8 +77,7 @@ record DryRun(Deployment deployment, EtcdClient etcd, ItemId item, Home home, Pa
         long bytes = copy.value().map(value -> value.size()).orElse(0L);
         return copy.isOfRows()
                 ? "copy: rows of about " + bytes + " bytes"
-                : "copy: version " + copy.version() + ", " + bytes + " bytes, "
-                        + copy.operations().size() + " operation ids for retries";
+                : "copy: version " + copy.version() + ", " + bytes + " bytes";
     }
 
     /** A migration in its cooldown gives way to its reverse, unless its clean-up is blocked. */

@@ -8,7 +8,6 @@ import io.foreshard.core.Region;
 import io.foreshard.core.store.Bytes;
 import io.foreshard.core.store.ItemValue;
 import io.foreshard.core.store.Mutation;
-import io.foreshard.core.store.OperationId;
 import io.foreshard.core.store.PartitionStore;
 import io.foreshard.core.store.WriteOutcome;
 import io.foreshard.schemas.Operation;
@@ -20,7 +19,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
-import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -101,6 +99,6 @@ final class BatchedWrites {
     private PartitionStore.Write toWrite(CustomerRequest request) {
         ItemValue value = new ItemValue.StringValue(Bytes.wrap(request.value()));
         Mutation put = new Mutation.Put(value, new Mutation.Expiry.Never(), Mutation.Condition.ALWAYS, false);
-        return new PartitionStore.Write(request.id(), epoch, OperationId.of(UUID.randomUUID()), put);
+        return new PartitionStore.Write(request.id(), epoch, put);
     }
 }

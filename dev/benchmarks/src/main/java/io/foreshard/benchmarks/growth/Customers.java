@@ -11,7 +11,6 @@ import io.foreshard.core.Region;
 import io.foreshard.core.store.Bytes;
 import io.foreshard.core.store.ItemValue;
 import io.foreshard.core.store.Mutation;
-import io.foreshard.core.store.OperationId;
 import io.foreshard.core.store.WriteOutcome;
 import io.foreshard.stack.DirectStores;
 import io.foreshard.stack.Tasks;
@@ -20,7 +19,6 @@ import io.foreshard.workflows.homes.CustomerAssignments;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 
 /** The customers in the stores and in the shard map. Thread-safe. */
@@ -65,8 +63,8 @@ final class Customers implements AutoCloseable {
     private void write(ItemId item, Home home) {
         ItemValue value = new ItemValue.StringValue(Bytes.wrap(new byte[VALUE_BYTES]));
         Mutation put = new Mutation.Put(value, new Mutation.Expiry.Never(), Mutation.Condition.ALWAYS, false);
-        WriteOutcome outcome = requireNonNull(stores.byPartition().get(home.partition()))
-                .apply(item, home.epoch(), OperationId.of(UUID.randomUUID()), put);
+        WriteOutcome outcome =
+                requireNonNull(stores.byPartition().get(home.partition())).apply(item, home.epoch(), put);
         if (outcome instanceof WriteOutcome.Refused) {
             throw new IllegalStateException("the home of " + item + " has refused its first write: " + outcome);
         }

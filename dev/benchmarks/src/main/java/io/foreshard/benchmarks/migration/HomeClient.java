@@ -13,7 +13,6 @@ import io.foreshard.core.ItemId;
 import io.foreshard.core.access.Routing;
 import io.foreshard.core.store.ItemValue;
 import io.foreshard.core.store.Mutation;
-import io.foreshard.core.store.OperationId;
 import io.foreshard.core.store.PartitionStore;
 import io.foreshard.core.store.PartitionStore.ItemPage;
 import io.foreshard.core.store.ReadOutcome;
@@ -24,7 +23,6 @@ import io.foreshard.stack.DirectStores;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -98,12 +96,11 @@ final class HomeClient implements AutoCloseable {
         return count;
     }
 
-    /** Writes until a home has taken it, as one operation. */
+    /** Writes until a home has taken it. */
     void write(ItemId item, ItemValue value) {
-        OperationId operation = OperationId.of(UUID.randomUUID());
         Mutation put = new Mutation.Put(value, new Mutation.Expiry.Never(), Mutation.Condition.ALWAYS, false);
         untilAnswered(item, home -> {
-            WriteOutcome outcome = store(home).apply(item, home.epoch(), operation, put);
+            WriteOutcome outcome = store(home).apply(item, home.epoch(), put);
             return outcome instanceof WriteOutcome.Refused refused ? Optional.of(refused.refusal()) : Optional.empty();
         });
     }

@@ -151,7 +151,7 @@ final class ForbiddenPlaces implements AutoCloseable {
 
     private static void findInStore(PartitionStore store, Collection<ItemId> items, Map<ItemId, String> found) {
         for (ItemId item : items) {
-            PartitionStore.Held held = store.inspect(item, PartitionStore.NO_OPERATIONS);
+            PartitionStore.Held held = store.inspect(item);
             // Without content it is no data: so a sidecar announces an item that is to be created elsewhere.
             long bytes = held.snapshot()
                     .flatMap(ItemSnapshot::value)

@@ -15,7 +15,6 @@ import io.foreshard.core.Region;
 import io.foreshard.core.store.Bytes;
 import io.foreshard.core.store.ItemValue;
 import io.foreshard.core.store.Mutation;
-import io.foreshard.core.store.OperationId;
 import io.foreshard.servers.Server;
 import io.foreshard.servers.TemporaryFolder;
 import io.foreshard.stack.DirectStores;
@@ -31,7 +30,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -364,8 +362,7 @@ class OperatorQuestionsIT {
                     new Mutation.Expiry.Never(),
                     Mutation.Condition.ALWAYS,
                     false);
-            var _ = requireNonNull(direct.byPartition().get(home.partition()))
-                    .apply(imported, home.epoch(), OperationId.of(UUID.randomUUID()), put);
+            var _ = requireNonNull(direct.byPartition().get(home.partition())).apply(imported, home.epoch(), put);
         }
         accesses.send("lena", ItemId.WHOLE_CUSTOMER, HOME);
 

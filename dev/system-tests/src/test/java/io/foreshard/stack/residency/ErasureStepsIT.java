@@ -22,7 +22,6 @@ import io.foreshard.core.Region;
 import io.foreshard.core.store.Bytes;
 import io.foreshard.core.store.ItemValue;
 import io.foreshard.core.store.Mutation;
-import io.foreshard.core.store.OperationId;
 import io.foreshard.core.store.PartitionStore;
 import io.foreshard.core.store.ReadOutcome;
 import io.foreshard.core.store.Refusal;
@@ -46,7 +45,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.UUID;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -195,7 +193,7 @@ final class ErasureStepsIT {
                 for (long epoch : oldEpochs) {
                     assertEquals(
                             new WriteOutcome.Refused(new Refusal.Stale(home)),
-                            store.apply(item, epoch, OperationId.of(UUID.randomUUID()), put("secret-stale")));
+                            store.apply(item, epoch, put("secret-stale")));
                 }
             }
         }
@@ -364,10 +362,9 @@ final class ErasureStepsIT {
                     "INSERT INTO public.accounts (id, note) VALUES ('%s', '%s') ON CONFLICT (id) DO UPDATE SET note = excluded.note"
                             .formatted(item.customerId(), value));
         } else {
-            OperationId operation = OperationId.of(UUID.randomUUID());
             assertInstanceOf(
                     WriteOutcome.Accepted.class,
-                    store(home.partition()).apply(item, home.epoch(), operation, put(value)),
+                    store(home.partition()).apply(item, home.epoch(), put(value)),
                     item::toString);
         }
     }

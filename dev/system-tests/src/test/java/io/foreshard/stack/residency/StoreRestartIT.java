@@ -17,7 +17,6 @@ import io.foreshard.core.PartitionId;
 import io.foreshard.core.recovery.StoreProof;
 import io.foreshard.core.recovery.StoreStamp;
 import io.foreshard.core.store.Mutation;
-import io.foreshard.core.store.OperationId;
 import io.foreshard.core.store.PartitionStore;
 import io.foreshard.core.store.StoreException;
 import io.foreshard.core.store.WriteOutcome;
@@ -42,7 +41,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import java.util.UUID;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -116,8 +114,7 @@ class StoreRestartIT {
 
     private boolean write(PartitionStore store, List<ItemId> items) {
         List<PartitionStore.Write> writes = items.stream()
-                .map(item -> new PartitionStore.Write(
-                        item, home.epoch(), OperationId.of(UUID.randomUUID()), new Mutation.Add(1)))
+                .map(item -> new PartitionStore.Write(item, home.epoch(), new Mutation.Add(1)))
                 .toList();
         return store.apply(writes).stream().allMatch(WriteOutcome.Accepted.class::isInstance);
     }

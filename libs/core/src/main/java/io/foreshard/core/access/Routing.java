@@ -40,7 +40,7 @@ public record Routing(Duration freezeWait, Duration deadline, Duration firstPaus
             }
         }
 
-        /** Repeat the same operation, with the same operation id, after the pause. */
+        /** Repeat the operation at the same home after the pause. */
         record Repeat(long pauseMillis) implements Step {}
 
         record GiveUp(Reason reason) implements Step {}
@@ -99,7 +99,7 @@ public record Routing(Duration freezeWait, Duration deadline, Duration firstPaus
         return !named.equals(refused) || sinceRefusalNanos >= Math.min(3 * answerTookNanos, freezeWait.toNanos() / 4);
     }
 
-    /** Returns the step after a failure. A write may be repeated as freely as a read, because it carries its operation id; see {@link WriteAttempts}. */
+    /** Returns the step after a failure. Whether a write may be repeated depends on its {@link WriteAttempts} too. */
     public Step afterFailure(StoreException.Code code, int attempt, long elapsedMillis) {
         boolean worthIt = code.isRetryable() && (code != StoreException.Code.UNREACHABLE || attempt == 1);
         long pause = pauseMillis(attempt);

@@ -1,35 +1,38 @@
 package io.foreshard.core.access;
 
-import io.foreshard.core.store.StoreException;
+import io.foreshard.core.Home;
+import io.foreshard.core.store.WriteOutcome;
+import java.util.Optional;
 
 /**
- * What the earlier attempts of one write mean for its next attempt and for its client's answer.
+ * What the earlier attempts of one write mean for its next attempt and for its client's answer. An attempt has ended when its store has answered it or an
+ * inquiry about it, or when its sender has stopped asking. This holds only if the caller sees every attempt, so no layer below it may repeat a write.
  *
- * <p>An attempt without an answer may have been applied, and may still be on its way. Only a home that judges the write ends that doubt: it answers from
- * its memory if the write was applied, and otherwise remembers it from now on, so that the late attempt has no effect. A refusal ends nothing. This holds only
- * if the caller sees every attempt, so no layer below it may repeat a write that has gone unanswered.
+ * @param isUnknown whether an attempt may have been applied, or may still be on its way. No further one is made then
+ * @param onlyAt the home that has answered {@link WriteOutcome.Missing}. While it has the item under the same epoch, the write cannot be anywhere else
  */
-public enum WriteAttempts {
-    /** A store has refused every attempt so far, or it was never sent. The write has not happened, and will not. */
-    ALL_ANSWERED,
-    /** At least one attempt got no answer. */
-    SOME_UNANSWERED;
+public record WriteAttempts(boolean isUnknown, Optional<Home> onlyAt) {
+    /** The write has not happened, and no attempt so far will make it happen. */
+    public static final WriteAttempts WITHOUT_EFFECT = new WriteAttempts(false, Optional.empty());
 
-    /** Returns the state after one more attempt has failed. */
-    public WriteAttempts after(StoreException.Code failure) {
-        return failure.mayHaveHappened() ? SOME_UNANSWERED : this;
+    /** Returns the state after an attempt at this home has ended. */
+    public WriteAttempts after(WriteOutcome outcome, Home home) {
+        boolean isUnanswered = outcome instanceof WriteOutcome.Failed failed
+                && failed.failure().code().mayHaveHappened();
+        return new WriteAttempts(
+                isUnknown || isUnanswered, outcome instanceof WriteOutcome.Missing ? Optional.of(home) : onlyAt);
     }
 
-    /**
-     * Returns whether the home has to remember the next attempt even if it has no effect. Otherwise a late {@code DEL} that was answered with 0 would delete
-     * what its client has written since.
-     */
-    public boolean mustBeRemembered() {
-        return this == SOME_UNANSWERED;
+    public boolean mayGoTo(Home home) {
+        return !isUnknown && onlyAt.map(home::equals).orElse(true);
+    }
+
+    public boolean isInDoubt() {
+        return isUnknown || onlyAt.isPresent();
     }
 
     /** Returns what the client learns when the write is given up for this reason. Every reason but UNKNOWN promises that nothing has happened. */
     public Routing.Reason reported(Routing.Reason reason) {
-        return this == SOME_UNANSWERED ? Routing.Reason.UNKNOWN : reason;
+        return isInDoubt() ? Routing.Reason.UNKNOWN : reason;
     }
 }

@@ -45,13 +45,8 @@ public sealed interface Effect {
     /** Linearizable read of the record. Answers SEEN. */
     record ReadRecord(ItemId item) implements Effect {}
 
-    /**
-     * What the source holds, and the target too if it is named. Answers READ.
-     *
-     * @param operationsAfter of the source, those of later versions; of the target none, since nothing is done with them
-     */
-    record Inspect(ItemId item, PartitionId source, Optional<PartitionId> target, long operationsAfter)
-            implements Effect {
+    /** What the source holds, and the target too if it is named. Answers READ. */
+    record Inspect(ItemId item, PartitionId source, Optional<PartitionId> target) implements Effect {
 
         /**
          * Whether the shell also pins the record at the source, at the same time. An aborted attempt leaves its target refusing the item, and only the source's

@@ -214,7 +214,7 @@ enum Guard {
         }
     }
 
-    /** Presence, version, content and expiry; operations travel with the final copy. */
+    /** Presence, version, content and expiry. */
     private static boolean same(Optional<ItemSnapshot> one, Optional<ItemSnapshot> other) {
         return one.isPresent()
                 && other.isPresent()

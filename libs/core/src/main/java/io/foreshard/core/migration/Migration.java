@@ -41,7 +41,7 @@ public record Migration(
     /**
      * The copy at the target.
      *
-     * @param snapshot the source's copy as last read, without the operations that the target has; absent after a freeze if the target has all of it
+     * @param snapshot the source's copy as last read; absent after a freeze if the target has all of it
      * @param asOfMillis clock time before it was read
      * @param arrived the latest version that this claim has seen the target take; 0 before the first
      * @param rounds how often it was sent

@@ -18,7 +18,7 @@ import java.util.Optional;
  *
  * <p>A confident migration of a small item does not compare the copies before the freeze, because the final copy is sent anyway and replaces the shadow. The
  * final copy of a small item travels while etcd commits, if the target has accepted a copy within the last two seconds. The final copy also leaves out the
- * operation ids and large values whose version the target has confirmed; the command names that version, and the target refuses it if it holds another. An
+ * large values whose version the target has confirmed; the command names that version, and the target refuses it if it holds another. An
  * executor that takes a migration over sends everything again.
  *
  * <p>The copy of a large item is repeated until it matches the source. The repetitions end early if writes come faster than copies, or at the predicted
@@ -94,8 +94,7 @@ final class PhaseEffects {
     }
 
     private static Effect inspect(Migration at, Optional<PartitionId> target) {
-        return new Effect.Inspect(
-                at.record().item(), at.source(), target, at.copy().arrived());
+        return new Effect.Inspect(at.record().item(), at.source(), target);
     }
 
     private static Effect.Send send(Migration at, PartitionId partition, StoreCommand command) {

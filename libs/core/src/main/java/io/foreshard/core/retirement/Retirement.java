@@ -186,14 +186,11 @@ public record Retirement(
         return with(new RetirementPlan(plan.homes(), ended, plan.customers())).in(Phase.DECIDING);
     }
 
-    /** The key may have been written since it was proposed. An operation id is all that keeps a repetition from being applied at the next home. */
+    /** The key may have been written since it was proposed. */
     private boolean hasEnded(CommandOutcome frozen) {
         return frozen.done()
                 && frozen.version() < head.versionFloor()
-                && frozen.finalCopy()
-                        .filter(copy ->
-                                copy.value().isEmpty() && copy.operations().isEmpty())
-                        .isPresent();
+                && frozen.finalCopy().filter(copy -> copy.value().isEmpty()).isPresent();
     }
 
     private Retirement afterDecision() {

@@ -53,8 +53,8 @@ public final class CommandRules {
      * @param heldVersion of the copy held, tombstones included; 0 if there is none
      */
     public static Decision decide(OwnerRecord own, OwnerRecord effective, long heldVersion, StoreCommand command) {
-        boolean obeys = isCurrent(own, command) && knowsOperationsBefore(command, heldVersion);
-        Optional<Change> change = obeys ? change(own, effective, heldVersion, command) : Optional.empty();
+        Optional<Change> change =
+                isCurrent(own, command) ? change(own, effective, heldVersion, command) : Optional.empty();
         return change.map(made -> new Decision(true, stamped(made, command), made.copy(), made.logsFreeze()))
                 .orElseGet(() -> new Decision(false, own, Copy.KEEP, false));
     }
@@ -71,13 +71,6 @@ public final class CommandRules {
         return fence.epoch() > 0
                 && fence.claim() >= own.fence().claim()
                 && (!own.closed() || command.kind().closes());
-    }
-
-    /** A store that holds a version knows the operations up to it; a copy that leaves out later ones is useless there. */
-    private static boolean knowsOperationsBefore(StoreCommand command, long heldVersion) {
-        return command.carried()
-                .filter(copy -> copy.operationsAfter() > heldVersion)
-                .isEmpty();
     }
 
     private static OwnerRecord stamped(Change made, StoreCommand command) {

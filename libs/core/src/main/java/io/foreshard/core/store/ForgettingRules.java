@@ -28,7 +28,7 @@ public final class ForgettingRules {
     private ForgettingRules() {}
 
     /**
-     * Returns whether nothing needs this record but the repetitions of its latest writes.
+     * Returns whether nothing needs this record any more.
      *
      * @param isCustomersHome false once the store has closed for the customer, whose handover then goes by the records that are there
      */
@@ -38,11 +38,6 @@ public final class ForgettingRules {
                 && isCustomersHome
                 && heldVersion > 0
                 && held.value().isEmpty();
-    }
-
-    /** Returns whether a record that {@link #hasEnded} goes now. With an operation id, it is all that keeps a repetition from being applied at another home. */
-    public static boolean isDue(Duration sinceEnd, Duration forgetAfter, boolean remembersOperations) {
-        return sinceEnd.compareTo(forgetAfter) >= 0 && !remembersOperations;
     }
 
     /** Returns whether a key has ended at this store, and cannot be forgotten by the store alone. */

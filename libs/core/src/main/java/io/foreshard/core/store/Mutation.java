@@ -9,7 +9,7 @@ import java.util.Set;
 /**
  * One atomic change of one item, done at its home. Every mutation reads what is there, checks, and writes at most one new
  * version; one that takes no effect (its condition is not met, it failed, there is nothing to change) makes no version and no
- * entry in the change log, and is remembered only {@link PartitionStore.Write#mustBeRemembered on request}. Points in time are in milliseconds
+ * entry in the change log. Points in time are in milliseconds
  * since the epoch, by the clock of the store. An item past its expiry counts as absent.
  */
 public sealed interface Mutation {
@@ -226,8 +226,7 @@ public sealed interface Mutation {
 
         /**
          * Returns what a home gets that is asked under this epoch. Under another one than that of the read, the same version may belong to another life of the
-         * key, so the write asks for a version that no item has. It is sent nevertheless, because only the home knows whether an earlier attempt was applied
-         * before the item moved.
+         * key, so the write asks for a version that no item has.
          */
         IfVersion under(long epoch) {
             return epoch == read.epoch() ? this : new IfVersion(new ItemVersion(epoch, NO_ITEMS_VERSION), change);
@@ -239,7 +238,7 @@ public sealed interface Mutation {
         }
     }
 
-    /** What a mutation answers. The answer of a remembered operation is given again, within the bounds of {@link RememberedReplies}. */
+    /** What a mutation answers. A receipt keeps it, within the bounds of {@link RememberedReplies}. */
     sealed interface Reply {
         /** It took effect and returns no value. */
         record Done() implements Reply {}

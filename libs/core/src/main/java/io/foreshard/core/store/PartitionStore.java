@@ -6,21 +6,19 @@ import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
+import java.util.UUID;
 import java.util.stream.Collectors;
 
 /**
  * One partition: the data of its items, its durable right to each of them, and the log of their changes. Role and data are
  * checked and changed in one atomic step. Thread-safe; calls block.
  *
- * <p>Expected answers are values. What did not work is a {@link StoreException}; one whose outcome is unknown is marked, and
- * the same call with the same operation id or fence may be repeated. A store never repeats an unanswered write itself, because its caller has to know of
- * every attempt that may still take effect.
+ * <p>Expected answers are values. What did not work is a {@link StoreException}; one whose outcome is unknown is marked. A command may then be repeated
+ * under the same fence. A write may not: its sender has to {@link #inquire}.
  */
 public interface PartitionStore extends AutoCloseable {
 
@@ -36,13 +34,7 @@ public interface PartitionStore extends AutoCloseable {
     /** The largest page of {@link #list} and {@link #changesSince}. */
     int MAX_PAGE = 10_000;
 
-    /** Later than every version. */
-    long NO_OPERATIONS = Long.MAX_VALUE;
-
-    /**
-     * A store ignores a write that has been on its way for longer than this. The retry window outlasts a client's request by more, so no attempt can arrive
-     * after its operation was forgotten.
-     */
+    /** A store ignores a batch of writes that has been on its way for longer than this. */
     Duration MAX_WRITE_DELAY = Duration.ofSeconds(20);
 
     PartitionId id();
@@ -65,45 +57,38 @@ public interface PartitionStore extends AutoCloseable {
         return Optional.empty();
     }
 
-    /** A write at the home, exactly once for each operation id within the retry window. */
-    WriteOutcome applyOne(Write write);
+    /** Dates a batch. The caller does this before it decides that its writes are still in time, since it may be paused before it sends them. Does not block. */
+    BatchId beginBatch(UUID sender, long number);
 
-    /** The first attempt of a write; see {@link #applyOne}. */
-    default WriteOutcome apply(ItemId item, long epoch, OperationId operation, Mutation mutation) {
-        return applyOne(new Write(item, epoch, operation, mutation));
+    /**
+     * Writes in one round trip and one atomic step, each judged and answered for itself, in the order given. Once a write of an item is refused or
+     * fails, the later ones of that item are not done and get the same outcome, so that none overtakes it. A write that
+     * {@link Write#follows} one which was not accepted gets {@link WriteOutcome#notTried}. At most {@link #MAX_WRITES}.
+     *
+     * @throws StoreException OUTCOME_UNKNOWN if no answer has come, or if the store holds this or a later number of the sender
+     */
+    List<WriteOutcome> apply(BatchId batch, List<Write> writes);
+
+    /** Writes for a caller that will not ask about a batch without an answer. */
+    default List<WriteOutcome> apply(List<Write> writes) {
+        return apply(beginBatch(UUID.randomUUID(), 1), writes);
+    }
+
+    /** As {@link #apply(List)} for a single write, whose failure is thrown. */
+    default WriteOutcome apply(ItemId item, long epoch, Mutation mutation) {
+        WriteOutcome outcome = apply(List.of(new Write(item, epoch, mutation))).get(0);
+        if (outcome instanceof WriteOutcome.Failed failed) {
+            throw failed.failure();
+        }
+        return outcome;
     }
 
     /**
-     * Writes in one round trip if the store can do that, each judged and answered for itself, in the order given. Once a write of an item is refused or
-     * fails, the later ones of that item are not done and get the same outcome, so that none overtakes it. A write that
-     * {@link Write#follows} one which was not accepted gets {@link WriteOutcome#notTried}. At most {@link #MAX_WRITES}.
+     * Returns what has become of a batch, by the {@link ReceiptRules}. The batch cannot take effect afterwards. The call may be repeated.
+     *
+     * @param writes those that were sent, or none if the caller only wants to cancel the batch
      */
-    default List<WriteOutcome> apply(List<Write> writes) {
-        requireBatch(writes);
-        Map<ItemId, WriteOutcome> stopped = new HashMap<>();
-        List<WriteOutcome> outcomes = new ArrayList<>(writes.size());
-        boolean answers = true;
-        for (Write write : writes) {
-            if (write.follows()
-                    && !outcomes.isEmpty()
-                    && !(outcomes.get(outcomes.size() - 1) instanceof WriteOutcome.Accepted)) {
-                outcomes.add(WriteOutcome.notTried());
-                continue;
-            }
-            WriteOutcome outcome = stopped.get(write.item());
-            if (outcome == null) {
-                outcome = answers ? outcomeOf(write) : WriteOutcome.notTried();
-            }
-            if (!(outcome instanceof WriteOutcome.Accepted)) {
-                stopped.put(write.item(), outcome);
-            }
-            // Each of the others might wait as long.
-            answers &= !(outcome instanceof WriteOutcome.Failed failed
-                    && failed.failure().code().isRetryable());
-            outcomes.add(outcome);
-        }
-        return outcomes;
-    }
+    List<WriteOutcome> inquire(BatchId batch, List<Write> writes);
 
     static void requireBatch(List<Write> writes) {
         if (writes.size() > MAX_WRITES) {
@@ -114,14 +99,6 @@ public interface PartitionStore extends AutoCloseable {
     static void requirePage(int limit) {
         if (limit < 1 || limit > MAX_PAGE) {
             throw new IllegalArgumentException("limit " + limit + ": expected 1 to " + MAX_PAGE);
-        }
-    }
-
-    private WriteOutcome outcomeOf(Write write) {
-        try {
-            return applyOne(write.evenIfUnknown());
-        } catch (StoreException e) {
-            return new WriteOutcome.Failed(e);
         }
     }
 
@@ -142,16 +119,7 @@ public interface PartitionStore extends AutoCloseable {
     ReadOutcome readShadow(ItemId item);
 
     /** What this store holds of an item whatever its role: for executors, never for clients. */
-    default Held inspect(ItemId item) {
-        return inspect(item, 0);
-    }
-
-    /**
-     * As {@link #inspect(ItemId)}, but without the operations up to a version.
-     *
-     * @param operationsAfter 0 for all, {@link #NO_OPERATIONS} for none
-     */
-    Held inspect(ItemId item, long operationsAfter);
+    Held inspect(ItemId item);
 
     /** Obeys an executor, or refuses. */
     CommandOutcome execute(ItemId item, StoreCommand command);
@@ -277,12 +245,12 @@ public interface PartitionStore extends AutoCloseable {
     /** The sequence from which entries are still to come: where a new follower starts. */
     long endOfChangeLog();
 
-    /** Forgets change log entries below this sequence, and operations whose retry window is over. */
+    /** Forgets the entries of the change log below this sequence, and the receipts that are due. */
     void trim(long belowSequence);
 
     /**
      * Looks at some records and erases the values that have expired. Each leaves a tombstone of the next version, as a delete does, so that one version never has
-     * two contents. The owner record and the remembered operations stay. Nothing is logged, since a cached copy expires by its own time. Copies and frozen items
+     * two contents. The owner record stays. Nothing is logged, since a cached copy expires by its own time. Copies and frozen items
      * are left alone: only an item's home makes versions.
      *
      * <p>It also removes the records of keys that have ended, by the {@link ForgettingRules}. The time of a deletion counts from the first sweep that sees it.
@@ -315,79 +283,32 @@ public interface PartitionStore extends AutoCloseable {
      * One attempt of a write.
      *
      * @param mutation if it is {@link Mutation.IfVersion conditional}, it can take effect only under the epoch of its read
-     * @param onlyIfKnown asks the store to answer {@link Refusal.UnknownCustomer} rather than create a new customer. That is a preference, which a store
-     *     ignores when it has to take the writes of a batch one at a time. It must be the same for all writes of a customer in one batch
-     * @param mustBeRemembered asks the store to remember the operation even if it has no effect, because an earlier attempt may still arrive. That makes no
-     *     version. The record need not move with the item either, since a former home refuses the late attempt anyway
-     * @param decidedAtNanos what the caller's monotonic clock showed before it decided that this attempt is still within the retry window. The
-     *     {@link #MAX_WRITE_DELAY} counts from then, since the process may be paused before it sends the attempt. If it is empty, the delay counts from the sending
-     * @param follows asks the store to do it only if it has accepted the write before it in the batch, and so that no reader sees it without that one. Both
-     *     must be of one customer
+     * @param onlyIfKnown asks the store to answer {@link Refusal.UnknownCustomer} rather than create a new customer. It must be the same for all writes of a
+     *     customer in one batch
+     * @param follows asks the store to do it only if it has accepted the write before it in the batch. Both must be of one customer
+     * @param isCacheable whether caches answer reads of the key by default, see {@link Tracking#isLogged}
      */
     record Write(
-            ItemId item,
-            long epoch,
-            OperationId operation,
-            Mutation mutation,
-            boolean onlyIfKnown,
-            boolean mustBeRemembered,
-            OptionalLong decidedAtNanos,
-            boolean follows) {
-
-        public Write(
-                ItemId item,
-                long epoch,
-                OperationId operation,
-                Mutation mutation,
-                boolean onlyIfKnown,
-                boolean mustBeRemembered,
-                OptionalLong decidedAtNanos) {
-            this(item, epoch, operation, mutation, onlyIfKnown, mustBeRemembered, decidedAtNanos, false);
-        }
-
+            ItemId item, long epoch, Mutation mutation, boolean onlyIfKnown, boolean follows, boolean isCacheable) {
         public Write {
             mutation = mutation instanceof Mutation.IfVersion conditional ? conditional.under(epoch) : mutation;
         }
 
-        public Write(
-                ItemId item,
-                long epoch,
-                OperationId operation,
-                Mutation mutation,
-                boolean onlyIfKnown,
-                boolean mustBeRemembered) {
-            this(item, epoch, operation, mutation, onlyIfKnown, mustBeRemembered, OptionalLong.empty());
-        }
-
-        public Write(ItemId item, long epoch, OperationId operation, Mutation mutation, boolean onlyIfKnown) {
-            this(item, epoch, operation, mutation, onlyIfKnown, false);
-        }
-
-        public Write(ItemId item, long epoch, OperationId operation, Mutation mutation) {
-            this(item, epoch, operation, mutation, false);
-        }
-
-        private Write evenIfUnknown() {
-            return new Write(
-                    item, epoch, operation, mutation, /* onlyIfKnown= */ false, mustBeRemembered, decidedAtNanos);
-        }
-
-        /** Whether {@link #applyOne} can do all that these ask for in one call. */
-        public static boolean needNoBatch(List<Write> writes) {
-            return writes.isEmpty() || (writes.size() == 1 && !writes.get(0).onlyIfKnown());
-        }
-
-        /** Whether writes of one item carry different epochs: then a store may accept a later one after it has refused the first. */
-        public static boolean haveSeveralEpochs(List<Write> writes) {
-            Map<ItemId, Long> epochs = new HashMap<>();
-            return writes.stream()
-                    .anyMatch(write ->
-                            epochs.merge(write.item(), write.epoch(), (known, other) -> known) != write.epoch());
+        public Write(ItemId item, long epoch, Mutation mutation) {
+            this(item, epoch, mutation, false, false, false);
         }
     }
 
-    /** An item and the epoch at which the caller believes this store to own it. */
-    record Located(ItemId item, long epoch) {}
+    /**
+     * An item and the epoch at which the caller believes this store to own it.
+     *
+     * @param tracks whether a cache is to keep the answer, so that the store should log the item's next change: see {@link Tracking}
+     */
+    record Located(ItemId item, long epoch, boolean tracks) {
+        public Located(ItemId item, long epoch) {
+            this(item, epoch, false);
+        }
+    }
 
     /**
      * @param own the record of its own; {@link OwnerRecord#NONE} if it has none

@@ -5,18 +5,17 @@ import java.util.Optional;
 import java.util.function.ToLongFunction;
 
 /**
- * Bounds what a store remembers of a reply. All methods are pure functions.
+ * Bounds what a {@link Receipt} keeps of a reply. All methods are pure functions.
  *
- * <p>A store keeps only a digest of a long string, in the form of an {@link Reply.Amount}, which every release can move and which no write that returns a
- * string answers otherwise. A repetition gets the item's present value if that has the same digest. If not, the write was done and its reply is lost. Each
- * kind of store has a digest of its own, so a move to another kind loses such a reply too.
+ * <p>A store keeps only a digest of a long string, in the form of an {@link Reply.Amount}, which no write that returns a string answers otherwise. An inquiry
+ * gets the value that the store holds by then, if that has the same digest. If not, the write was done and its reply is lost.
  */
 public final class RememberedReplies {
 
     /** The longest string that is kept for a write that replaces or deletes it, such as GETSET. */
     public static final long MAX_TEXT_BYTES = 4 << 10;
 
-    /** GETEX leaves its string in the item, where a repetition can read it again. A string up to this length is smaller than the rest of its record. */
+    /** GETEX leaves its string in the item, where an inquiry can read it again. A string up to this length is smaller than the rest of its record. */
     private static final long MAX_READABLE_TEXT_BYTES = 64;
 
     private RememberedReplies() {}
@@ -40,11 +39,19 @@ public final class RememberedReplies {
                 .orElse(reply);
     }
 
-    /** Returns what a store answers to a repetition, given what it has kept and what the item holds now. */
-    public static Reply toRepeat(Mutation mutation, Reply kept, ItemContent present, ToLongFunction<Bytes> digest) {
-        if (isLost(mutation, kept) && present.value().orElse(null) instanceof ItemValue.StringValue string) {
-            boolean isSame = kept.equals(new Reply.Amount(digest.applyAsLong(string.bytes())));
-            return isSame ? new Reply.Text(Optional.of(string.bytes())) : kept;
+    /** Returns the outcome that an inquiry has found, with the string that the store holds now in place of its digest. */
+    public static WriteOutcome restore(
+            PartitionStore.Write write, WriteOutcome kept, PartitionStore store, ToLongFunction<Bytes> digest) {
+        if (kept instanceof WriteOutcome.Accepted accepted
+                && isLost(write.mutation(), accepted.reply())
+                && store.inspect(write.item())
+                                .snapshot()
+                                .flatMap(ItemSnapshot::value)
+                                .orElse(null)
+                        instanceof ItemValue.StringValue held
+                && accepted.reply().equals(new Reply.Amount(digest.applyAsLong(held.bytes())))) {
+            return new WriteOutcome.Accepted(
+                    new Reply.Text(Optional.of(held.bytes())), accepted.version(), accepted.expiresAtMillis(), false);
         }
         return kept;
     }

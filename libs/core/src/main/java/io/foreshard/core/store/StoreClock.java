@@ -1,6 +1,5 @@
 package io.foreshard.core.store;
 
-import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -76,19 +75,9 @@ public final class StoreClock {
                 .orElse(ownMillis);
     }
 
-    /**
-     * Returns the time, by the store's clock, after which it must ignore these writes. Before the first answer, that time has passed.
-     *
-     * @param nowNanos what the caller's monotonic clock shows as it sends them
-     */
-    public long writeDeadline(List<PartitionStore.Write> writes, long nowNanos) {
-        long maxAgeNanos = writes.stream()
-                .mapToLong(write -> nowNanos - write.decidedAtNanos().orElse(nowNanos))
-                .max()
-                .orElse(0);
-        return at(nowNanos - maxAgeNanos)
-                .map(store -> store.millis() + PartitionStore.MAX_WRITE_DELAY.toMillis())
-                .orElse(0L);
+    /** Returns what the store's clock has shown at this time of the caller's monotonic clock. Before the first answer it is 0, so that every deadline has passed. */
+    public long millisAt(long nanos) {
+        return at(nanos).map(Reading::millis).orElse(0L);
     }
 
     /** Empty until the first answer. */

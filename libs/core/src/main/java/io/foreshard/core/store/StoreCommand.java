@@ -40,8 +40,7 @@ public sealed interface StoreCommand {
     }
 
     /**
-     * At the target: become or stay a shadow, and take the snapshot if it is newer or if there is no copy. Refused if operations are left out of the snapshot
-     * that the store cannot have.
+     * At the target: become or stay a shadow, and take the snapshot if it is newer or if there is no copy.
      *
      * @param asOfMillis clock time before the source was read; a shadow that is already up to date takes over this only
      */
@@ -61,12 +60,11 @@ public sealed interface StoreCommand {
      * At the source: accept no more writes and strict reads, drain the writes in flight, and only then answer the final copy. Leaves a FREEZE
      * entry in the change log so that caches forget. A source that is released already answers what it still holds.
      *
-     * @param knownVersion that the target is known to hold; the final copy comes without the operations up to it, and a large one need not come at all if it
-     *     is of this version; 0 if the target may hold none
+     * @param knownVersion that the target is known to hold; a large final copy of this version need not come. It is 0 if the target may hold none
      */
     record Freeze(Fence fence, long knownVersion) implements StoreCommand {
 
-        /** For a final copy with all its operations. */
+        /** For a final copy of any size. */
         public Freeze(Fence fence) {
             this(fence, 0);
         }
@@ -78,8 +76,8 @@ public sealed interface StoreCommand {
     }
 
     /**
-     * At the target: from shadow to PREPARED at the fence's epoch with exactly this final snapshot, operations included. A
-     * final snapshot of version 0 does not exist: an item that was never written is not moved. Refused as {@link InstallShadow} is.
+     * At the target: from shadow to PREPARED at the fence's epoch with exactly this final snapshot. A
+     * final snapshot of version 0 does not exist: an item that was never written is not moved.
      *
      * @param finalSnapshot absent if the target holds the final version already; refused if it does not
      */

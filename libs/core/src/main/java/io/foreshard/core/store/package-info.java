@@ -1,5 +1,5 @@
 /**
- * The contract of a partition store: owner records, fences, mutations, the change log. It lives in core, and not beside
+ * The contract of a partition store: owner records, fences, mutations, receipts, the change log. It lives in core, and not beside
  * the real stores, because the model store of the simulation keeps the very same contract.
  *
  * <p>This package is internal and may change in any release.

@@ -15,7 +15,6 @@ import io.foreshard.core.store.Role;
 import io.foreshard.core.store.StoreCommand;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
@@ -91,8 +90,8 @@ class BusyItemTest {
         compare(copy(3), copy(3), QUICK);
         assertEquals(3, frozen().knownVersion());
         observe();
-        ItemSnapshot other = new ItemSnapshot(
-                Optional.of(new ItemValue.StringValue(Bytes.utf8("other"))), 3, OptionalLong.empty(), List.of());
+        ItemSnapshot other =
+                new ItemSnapshot(Optional.of(new ItemValue.StringValue(Bytes.utf8("other"))), 3, OptionalLong.empty());
         look(other, copy(3), QUICK, LIMITS.probationReads());
         assertEquals(Phase.INTENDING, at.phase());
         assertEquals(0, frozen().knownVersion());

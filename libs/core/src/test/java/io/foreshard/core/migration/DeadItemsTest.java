@@ -50,8 +50,7 @@ class DeadItemsTest {
     }
 
     private static ItemSnapshot expiringIn(long millis) {
-        return new ItemSnapshot(
-                MigrationSamples.copy(1).value(), 1, OptionalLong.of(START.toEpochMilli() + millis), List.of());
+        return new ItemSnapshot(MigrationSamples.copy(1).value(), 1, OptionalLong.of(START.toEpochMilli() + millis));
     }
 
     private Migration afterReading(String trigger, Optional<String> group, ItemSnapshot source) {

@@ -13,7 +13,6 @@ import io.foreshard.core.store.PartitionStore.Held;
 import io.foreshard.core.store.Role;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 
@@ -73,14 +72,11 @@ final class MigrationSamples {
 
     static ItemSnapshot copy(long version) {
         return new ItemSnapshot(
-                Optional.of(new ItemValue.StringValue(Bytes.utf8("value " + version))),
-                version,
-                OptionalLong.empty(),
-                List.of());
+                Optional.of(new ItemValue.StringValue(Bytes.utf8("value " + version))), version, OptionalLong.empty());
     }
 
     static ItemSnapshot tombstone(long version) {
-        return new ItemSnapshot(Optional.empty(), version, OptionalLong.empty(), List.of());
+        return new ItemSnapshot(Optional.empty(), version, OptionalLong.empty());
     }
 
     static Held held(Role role, Optional<ItemSnapshot> copy, long shadowReads) {

@@ -2,7 +2,6 @@ package io.foreshard.core.store;
 
 import static io.foreshard.core.store.StoreFixture.done;
 import static io.foreshard.core.store.StoreFixture.move;
-import static io.foreshard.core.store.StoreFixture.operation;
 import static io.foreshard.core.store.StoreFixture.put;
 import static io.foreshard.core.store.StoreFixture.write;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -18,33 +17,65 @@ import io.foreshard.core.store.Mutation.Expiry;
 import io.foreshard.core.store.Mutation.Put;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /** The change log, one writer at a time. */
 interface ChangeLogContract extends StoreFixture {
 
     @Test
-    default void everyWriteWithAnEffectIsLoggedOnceAndInOrder() {
+    default void everyWriteOfATrackedItemIsLoggedOnceAndInOrder() {
+        ItemId item = trackedItem();
         long start = here().endOfChangeLog();
-        ItemId item = itemAt(HERE);
-        OperationId operation = operation();
-        here().apply(item, 1, operation, put("one"));
-        here().apply(item, 1, operation, put("one"));
-        here().apply(item, 9, operation(), put("refused"));
-        here().apply(
-                        item,
-                        1,
-                        operation(),
-                        new Put(StoreFixture.text("x"), new Expiry.Never(), Condition.IF_ABSENT, true));
-        here().apply(item, 1, operation(), new Mutation.Add(1));
+        here().apply(item, 1, put("one"));
+        here().apply(item, 9, put("refused"));
+        here().apply(item, 1, new Put(StoreFixture.text("x"), new Expiry.Never(), Condition.IF_ABSENT, true));
+        here().apply(item, 1, new Mutation.Add(1));
         write(here(), item, 1, new Delete(false));
-        assertEquals(List.of("WRITE " + item + " 1/1", "WRITE " + item + " 1/2"), described(follow(here(), start)));
+        assertEquals(List.of("WRITE " + item + " 1/2", "WRITE " + item + " 1/3"), described(follow(here(), start)));
+    }
+
+    @Test
+    default void aWriteIsLoggedOnlyForAWhileAfterAReadForACache() {
+        for (Mutation mutation : List.of(put("1"), new Mutation.Append(Bytes.utf8("1")))) {
+            ItemId item = itemAt(HERE);
+            long start = here().endOfChangeLog();
+            assertFalse(StoreFixture.track(here(), item, 1).isTracked(), "it has no record");
+            assertFalse(write(here(), item, 1, mutation).isTracked());
+            assertFalse(StoreFixture.answered(here().read(item, 1)).isTracked());
+            write(here(), item, 1, mutation);
+            assertEquals(List.of(), follow(here(), start));
+
+            assertTrue(StoreFixture.track(here(), item, 1).isTracked());
+            for (int version = 3; version <= 20; version++) {
+                assertEquals(version < 18, write(here(), item, 1, mutation).isTracked(), "version " + version);
+            }
+
+            assertEquals(
+                    LongStream.rangeClosed(3, 18).boxed().toList(),
+                    follow(here(), start).stream().map(Entry::version).toList());
+        }
+    }
+
+    /** A cache may hold that the key is absent. */
+    @Test
+    default void theCreationOfACacheableKeyIsLogged() {
+        for (Mutation mutation : List.of(put("1"), new Mutation.Append(Bytes.utf8("1")))) {
+            ItemId item = itemAt(HERE);
+            long start = here().endOfChangeLog();
+            var write = new PartitionStore.Write(item, 1, mutation, false, false, /* isCacheable= */ true);
+
+            here().apply(List.of(write));
+            here().apply(List.of(write));
+
+            assertEquals(List.of("WRITE " + item + " 1/1"), described(follow(here(), start)));
+        }
     }
 
     @Test
     default void aPageEndsWhereTheNextOneBegins() {
+        ItemId item = trackedItem();
         long start = here().endOfChangeLog();
-        ItemId item = itemAt(HERE);
         for (int i = 0; i < 7; i++) {
             write(here(), item, 1, put("v" + i));
         }
@@ -75,6 +106,7 @@ interface ChangeLogContract extends StoreFixture {
         move(here(), there(), item, fence);
         done(here(), item, new StoreCommand.Freeze(fence));
         done(here(), item, new StoreCommand.DeleteReleased(fence));
+        assertTrue(StoreFixture.track(there(), item, fence.epoch()).isTracked());
         write(there(), item, fence.epoch(), put("three"));
         assertEquals(List.of("FREEZE " + item + " 1/2"), described(follow(here(), start)));
         assertEquals(List.of("WRITE " + item + " " + fence.epoch() + "/3"), described(follow(there(), startThere)));
@@ -93,8 +125,8 @@ interface ChangeLogContract extends StoreFixture {
 
     @Test
     default void whatIsTrimmedIsGoneAndSaidSo() {
+        ItemId item = trackedItem();
         long start = here().endOfChangeLog();
-        ItemId item = itemAt(HERE);
         write(here(), item, 1, put("one"));
         write(here(), item, 1, put("two"));
         write(here(), item, 1, put("three"));
@@ -112,17 +144,7 @@ interface ChangeLogContract extends StoreFixture {
         assertEquals(List.of(), empty.entries());
         assertTrue(empty.oldestSequence() <= end, empty + " ends at " + end);
         write(here(), item, 1, put("four"));
-        assertEquals(List.of("WRITE " + item + " 1/4"), described(follow(here(), end)));
-    }
-
-    @Test
-    default void aRetryWithinItsWindowIsKnownAfterATrimToo() {
-        ItemId item = itemAt(HERE);
-        OperationId operation = operation();
-        here().apply(item, 1, operation, new Mutation.Add(1));
-        here().trim(here().endOfChangeLog());
-        assertTrue(StoreFixture.accepted(here().apply(item, 1, operation, new Mutation.Add(1)))
-                .repeated());
+        assertEquals(List.of("WRITE " + item + " 1/5"), described(follow(here(), end)));
     }
 
     /** Everything from here to the end, by small pages. */

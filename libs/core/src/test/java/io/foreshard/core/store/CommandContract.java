@@ -7,7 +7,6 @@ import static io.foreshard.core.store.StoreFixture.done;
 import static io.foreshard.core.store.StoreFixture.finishMove;
 import static io.foreshard.core.store.StoreFixture.move;
 import static io.foreshard.core.store.StoreFixture.moveUpToCommit;
-import static io.foreshard.core.store.StoreFixture.operation;
 import static io.foreshard.core.store.StoreFixture.put;
 import static io.foreshard.core.store.StoreFixture.refusal;
 import static io.foreshard.core.store.StoreFixture.snapshot;
@@ -42,11 +41,11 @@ interface CommandContract extends StoreFixture {
         write(here(), item, 1, put("two"));
         Fence fence = new Fence(attempt(), 1);
         moveUpToCommit(here(), there(), item, fence);
-        assertEquals(new Refusal.Frozen(), refusal(here().apply(item, 1, operation(), put("x"))));
+        assertEquals(new Refusal.Frozen(), refusal(here().apply(item, 1, put("x"))));
         assertEquals(new Refusal.Frozen(), refusal(here().read(item, 1)));
         finishMove(here(), there(), item, fence);
         Home home = new Home(THERE, fence.epoch());
-        assertEquals(new Refusal.Stale(home), refusal(here().apply(item, 1, operation(), put("x"))));
+        assertEquals(new Refusal.Stale(home), refusal(here().apply(item, 1, put("x"))));
         assertEquals(new Refusal.Stale(home), refusal(here().read(item, 1)));
         assertEquals(answer(text("two"), 2), there().read(item, fence.epoch()));
         assertEquals(new Refusal.Stale(home), refusal(there().read(item, 1)));
@@ -62,8 +61,7 @@ interface CommandContract extends StoreFixture {
         assertEquals(1, frozen.version());
         ItemSnapshot finalCopy = frozen.finalCopy().orElseThrow();
         assertEquals(snapshot(here(), item), finalCopy);
-        assertEquals(1, finalCopy.operations().size());
-        assertEquals(new Refusal.Frozen(), refusal(here().apply(item, 1, operation(), put("x"))));
+        assertEquals(new Refusal.Frozen(), refusal(here().apply(item, 1, put("x"))));
         assertEquals(new Refusal.Frozen(), refusal(here().read(item, 1)));
         assertEquals(new Refusal.AskMap(), refusal(here().read(item, 0)));
         assertEquals(new Refusal.NotReady(), refusal(here().read(item, fence.epoch())));
@@ -80,7 +78,7 @@ interface CommandContract extends StoreFixture {
             done(there(), item, new InstallShadow(fence, copy, 1));
             CommandOutcome frozen = done(here(), item, new Freeze(fence, 1));
             assertEquals(1, frozen.version());
-            frozen.finalCopy().ifPresent(last -> assertEquals(copy.without(1), last));
+            frozen.finalCopy().ifPresent(last -> assertEquals(copy, last));
             assertFalse(there().execute(item, new Prepare(fence, 2)).done(), "it holds version 1");
             assertEquals(1, done(there(), item, new Prepare(fence, 1)).version());
             assertEquals(copy, snapshot(there(), item));
@@ -95,7 +93,7 @@ interface CommandContract extends StoreFixture {
         write(here(), item, 1, put("one"));
         write(here(), item, 1, put("x".repeat(100_000)));
         CommandOutcome frozen = done(here(), item, new Freeze(new Fence(attempt(), 1), 1));
-        assertEquals(snapshot(here(), item).without(1), frozen.finalCopy().orElseThrow());
+        assertEquals(snapshot(here(), item), frozen.finalCopy().orElseThrow());
     }
 
     @Test
@@ -104,7 +102,7 @@ interface CommandContract extends StoreFixture {
         write(here(), item, 1, put("one"));
         Fence fence = new Fence(attempt(), 1);
         moveUpToCommit(here(), there(), item, fence);
-        assertEquals(new Refusal.AskMap(), refusal(there().apply(item, 1, operation(), put("x"))));
+        assertEquals(new Refusal.AskMap(), refusal(there().apply(item, 1, put("x"))));
         assertEquals(new Refusal.NotReady(), refusal(there().read(item, fence.epoch() + 1)));
         assertEquals(answer(text("one"), 1), there().read(item, fence.epoch()));
         assertEquals(Role.PREPARED, there().inspect(item).own().role());
@@ -133,9 +131,9 @@ interface CommandContract extends StoreFixture {
         Fence fence = new Fence(attempt(), 1);
         done(there(), item, new InstallShadow(fence, snapshot(here(), item), 1));
         assertEquals(new Refusal.AskMap(), refusal(there().read(item, 1)));
-        assertEquals(new Refusal.AskMap(), refusal(there().apply(item, 1, operation(), put("x"))));
+        assertEquals(new Refusal.AskMap(), refusal(there().apply(item, 1, put("x"))));
         assertEquals(new Refusal.NotReady(), refusal(there().read(item, fence.epoch())));
-        assertEquals(new Refusal.NotReady(), refusal(there().apply(item, fence.epoch(), operation(), put("x"))));
+        assertEquals(new Refusal.NotReady(), refusal(there().apply(item, fence.epoch(), put("x"))));
         CommandOutcome dropped = done(there(), item, new Drop(fence));
         assertEquals(0, dropped.version());
         assertEquals(Role.RELEASED, dropped.record().role());
@@ -302,7 +300,6 @@ interface CommandContract extends StoreFixture {
             assertEquals(command.fence(), done(there(), item, command).record().fence());
         }
         assertEquals(Role.OWNER, there().inspect(item).own().role());
-        assertEquals(
-                2, accepted(there().apply(item, epoch, operation(), put("two"))).version());
+        assertEquals(2, accepted(there().apply(item, epoch, put("two"))).version());
     }
 }

@@ -82,8 +82,7 @@ interface CommandMatrixContract extends StoreFixture {
     }
 
     private static ItemSnapshot copy() {
-        return new ItemSnapshot(
-                Optional.of(StoreFixture.text("copy")), 3, OptionalLong.of(4_102_444_800_000L), List.of());
+        return new ItemSnapshot(Optional.of(StoreFixture.text("copy")), 3, OptionalLong.of(4_102_444_800_000L));
     }
 
     /** How the command's fence stands to the one obeyed before. */

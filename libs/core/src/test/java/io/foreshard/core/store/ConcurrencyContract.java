@@ -2,7 +2,6 @@ package io.foreshard.core.store;
 
 import static io.foreshard.core.store.StoreFixture.answered;
 import static io.foreshard.core.store.StoreFixture.done;
-import static io.foreshard.core.store.StoreFixture.operation;
 import static io.foreshard.core.store.StoreFixture.snapshot;
 import static io.foreshard.core.store.StoreFixture.write;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -67,9 +66,7 @@ interface ConcurrencyContract extends StoreFixture {
         for (int writer = 0; writer < WRITERS; writer++) {
             writers.add(() -> {
                 for (int i = 0; i < WRITES; i++) {
-                    OperationId operation = operation();
-                    here().apply(item, 1, operation, new Add(1));
-                    here().apply(item, 1, operation, new Add(1));
+                    here().apply(item, 1, new Add(1));
                 }
                 return null;
             });
@@ -77,26 +74,6 @@ interface ConcurrencyContract extends StoreFixture {
         together(writers);
         assertEquals(WRITERS * WRITES, amount(here(), item, 1));
         assertEquals(WRITERS * WRITES, snapshot(here(), item).version());
-    }
-
-    @Test
-    default void oneOperationFromManyThreadsHasOneEffect() throws Exception {
-        ItemId item = itemAt(HERE);
-        for (int round = 0; round < 20; round++) {
-            OperationId operation = operation();
-            AtomicLong firsts = new AtomicLong();
-            List<Callable<Void>> retries = new ArrayList<>();
-            for (int i = 0; i < 4; i++) {
-                retries.add(() -> {
-                    WriteOutcome.Accepted outcome = StoreFixture.accepted(here().apply(item, 1, operation, new Add(1)));
-                    firsts.addAndGet(outcome.repeated() ? 0 : 1);
-                    return null;
-                });
-            }
-            together(retries);
-            assertEquals(1, firsts.get());
-            assertEquals(round + 1, amount(here(), item, 1));
-        }
     }
 
     @Test
@@ -160,16 +137,13 @@ interface ConcurrencyContract extends StoreFixture {
     @Test
     default void aFollowerThatPagesMissesNothing() throws Exception {
         long start = here().endOfChangeLog();
-        List<ItemId> items = new ArrayList<>();
         AtomicLong running = new AtomicLong(WRITERS);
         List<Callable<Void>> threads = new ArrayList<>();
         for (int writer = 0; writer < WRITERS; writer++) {
-            ItemId own = itemAt(HERE);
-            items.add(own);
             threads.add(() -> {
                 try {
                     for (int i = 0; i < WRITES; i++) {
-                        write(here(), i % 2 == 0 ? own : items.get(0), 1, new Add(1));
+                        StoreFixture.createLogged(here(), itemAt(HERE));
                     }
                 } finally {
                     running.decrementAndGet();
@@ -195,17 +169,7 @@ interface ConcurrencyContract extends StoreFixture {
         assertEquals(
                 seen.stream().map(Entry::sequence).sorted().distinct().toList(),
                 seen.stream().map(Entry::sequence).toList());
-        for (ItemId item : items) {
-            List<Long> versions = seen.stream()
-                    .filter(entry -> entry.item().equals(item))
-                    .map(Entry::version)
-                    .toList();
-            List<Long> expected = new ArrayList<>();
-            for (long version = 1; version <= snapshot(here(), item).version(); version++) {
-                expected.add(version);
-            }
-            assertEquals(expected, versions);
-        }
+        assertEquals(WRITERS * WRITES, seen.stream().map(Entry::item).distinct().count());
     }
 
     @Test
@@ -221,7 +185,7 @@ interface ConcurrencyContract extends StoreFixture {
                         return null;
                     },
                     () -> {
-                        written.set(here().apply(item, 1, operation(), new Add(1)) instanceof WriteOutcome.Accepted);
+                        written.set(here().apply(item, 1, new Add(1)) instanceof WriteOutcome.Accepted);
                         return null;
                     }));
             assertTrue(assigned.get() ^ written.get(), "assigned " + assigned + ", written " + written);
@@ -255,15 +219,14 @@ interface ConcurrencyContract extends StoreFixture {
     }
 
     /**
-     * One increment, retried with its operation id until some home takes it or, refused, there are no more moves: what a move failed with must come to light.
+     * One increment, sent again until some home takes it or, refused, there are no more moves: what a move failed with must come to light.
      * Returns 1 if it was acknowledged.
      */
     private static long increment(ShardMap map, ItemId item, AtomicBoolean moving) {
-        OperationId operation = operation();
         long deadline = System.nanoTime() + MAX_NANOS;
         while (System.nanoTime() < deadline) {
             At home = map.home;
-            if (home.store().apply(item, home.epoch(), operation, new Add(1)) instanceof WriteOutcome.Accepted) {
+            if (home.store().apply(item, home.epoch(), new Add(1)) instanceof WriteOutcome.Accepted) {
                 return 1;
             }
             if (!moving.get()) {
@@ -289,10 +252,10 @@ interface ConcurrencyContract extends StoreFixture {
         assertTrue(finalVersion >= before + 1, "final version " + finalVersion + " misses acknowledged writes");
         frozen.finalCopy().ifPresent(last -> {
             assertEquals(finalVersion, last.version());
-            assertEquals(source.inspect(item, first.version()).snapshot(), frozen.finalCopy());
+            assertEquals(source.inspect(item).snapshot(), frozen.finalCopy());
         });
         done(target, item, new Prepare(fence, finalVersion, frozen.finalCopy()));
-        assertFalse(source.apply(item, epoch, operation(), new Add(1)) instanceof WriteOutcome.Accepted);
+        assertFalse(source.apply(item, epoch, new Add(1)) instanceof WriteOutcome.Accepted);
         if (aborts) {
             done(source, item, new Thaw(fence));
             done(target, item, new StoreCommand.Drop(fence));

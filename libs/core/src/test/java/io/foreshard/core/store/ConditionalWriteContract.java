@@ -6,7 +6,6 @@ import static io.foreshard.core.store.StoreFixture.answered;
 import static io.foreshard.core.store.StoreFixture.done;
 import static io.foreshard.core.store.StoreFixture.finishMove;
 import static io.foreshard.core.store.StoreFixture.moveUpToCommit;
-import static io.foreshard.core.store.StoreFixture.operation;
 import static io.foreshard.core.store.StoreFixture.put;
 import static io.foreshard.core.store.StoreFixture.refusal;
 import static io.foreshard.core.store.StoreFixture.text;
@@ -26,7 +25,6 @@ import io.foreshard.core.store.PartitionStore.Write;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalLong;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -84,25 +82,21 @@ interface ConditionalWriteContract extends StoreFixture {
     }
 
     @Test
-    default void aConditionalWriteIsDoneOnceAcrossAMove() {
+    default void aConditionalWriteIsRefusedDuringAMoveAndDoneAfterIt() {
         ItemId item = itemAt(HERE);
-        OperationId once = operation();
         Mutation first = new IfVersion(new ItemVersion(1, 0), put("first"));
-        accepted(here().apply(item, 1, once, first));
+        accepted(here().apply(item, 1, first));
         Fence fence = new Fence(attempt(), 1);
         moveUpToCommit(here(), there(), item, fence);
         assertEquals(
                 new Refusal.Frozen(),
-                refusal(here().apply(item, 1, operation(), new IfVersion(new ItemVersion(1, 1), put("frozen")))));
+                refusal(here().apply(item, 1, new IfVersion(new ItemVersion(1, 1), put("frozen")))));
         finishMove(here(), there(), item, fence);
         assertEquals(
                 PERFORMED,
                 write(there(), item, fence.epoch(), new IfVersion(new ItemVersion(fence.epoch(), 1), put("second")))
                         .reply());
 
-        WriteOutcome.Accepted again = accepted(there().apply(item, fence.epoch(), once, first));
-
-        assertEquals(new WriteOutcome.Accepted(PERFORMED, 1, OptionalLong.empty(), true), again);
         assertEquals(answer(text("second"), 2), there().read(item, fence.epoch()));
     }
 
@@ -115,10 +109,8 @@ interface ConditionalWriteContract extends StoreFixture {
         moveUpToCommit(here(), there(), item, fence);
         finishMove(here(), there(), item, fence);
         Mutation late = new IfVersion(new ItemVersion(1, 1), put("late"));
-        Write repeated = new Write(item, fence.epoch(), operation(), late, false, /* mustBeRemembered= */ true);
 
         assertEquals(CONFLICT, write(there(), item, fence.epoch(), late).reply());
-        assertEquals(CONFLICT, accepted(there().applyOne(repeated)).reply());
         assertEquals(answer(text("first"), 1), there().read(item, fence.epoch()));
     }
 
@@ -131,7 +123,7 @@ interface ConditionalWriteContract extends StoreFixture {
                         new IfVersion(new ItemVersion(1, 1), put("b")),
                         new IfVersion(new ItemVersion(1, 1), put("c")),
                         new IfVersion(new ItemVersion(1, 2), put("d")))
-                .map(mutation -> new Write(item, 1, operation(), mutation))
+                .map(mutation -> new Write(item, 1, mutation))
                 .toList();
 
         List<Reply> replies = here().apply(writes).stream()
@@ -155,12 +147,8 @@ interface ConditionalWriteContract extends StoreFixture {
                                 .bytes()
                                 .utf8());
                 Write next = new Write(
-                        item,
-                        1,
-                        operation(),
-                        new IfVersion(new ItemVersion(1, seen.version()), put(Long.toString(count + 1))));
-                List<Write> call =
-                        done % 2 == 0 ? List.of(next) : List.of(next, new Write(other, 1, operation(), new Add(1)));
+                        item, 1, new IfVersion(new ItemVersion(1, seen.version()), put(Long.toString(count + 1))));
+                List<Write> call = done % 2 == 0 ? List.of(next) : List.of(next, new Write(other, 1, new Add(1)));
                 done += accepted(here().apply(call).get(0)).reply().equals(PERFORMED) ? 1 : 0;
             }
             return null;

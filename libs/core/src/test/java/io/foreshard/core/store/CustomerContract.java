@@ -2,7 +2,6 @@ package io.foreshard.core.store;
 
 import static io.foreshard.core.store.StoreFixture.done;
 import static io.foreshard.core.store.StoreFixture.move;
-import static io.foreshard.core.store.StoreFixture.operation;
 import static io.foreshard.core.store.StoreFixture.put;
 import static io.foreshard.core.store.StoreFixture.refusal;
 import static io.foreshard.core.store.StoreFixture.write;
@@ -37,8 +36,8 @@ interface CustomerContract extends StoreFixture {
         assertTrue(there().assignCustomer(item.customerId(), home));
         assertEquals(1, write(here(), item, epoch, put("one")).version());
         assertEquals(OwnerRecord.NONE, here().inspect(item).own());
-        assertEquals(new Refusal.Stale(home), refusal(here().apply(item, 1, operation(), put("two"))));
-        assertEquals(new Refusal.Stale(home), refusal(there().apply(item, 1, operation(), put("two"))));
+        assertEquals(new Refusal.Stale(home), refusal(here().apply(item, 1, put("two"))));
+        assertEquals(new Refusal.Stale(home), refusal(there().apply(item, 1, put("two"))));
         assertEquals(new Refusal.Stale(home), refusal(there().read(item, epoch)));
         assertTrue(here().assignCustomer(item.customerId(), home));
     }
@@ -74,7 +73,7 @@ interface CustomerContract extends StoreFixture {
         ItemId elsewhere = itemAt(THERE);
         List<PartitionStore.Write> writes = Stream.of(
                         new ItemId(deleted.customerId(), "new"), unknown, unknown, elsewhere)
-                .map(item -> new PartitionStore.Write(item, 1, operation(), put("two"), true))
+                .map(item -> new PartitionStore.Write(item, 1, put("two"), true, false, false))
                 .toList();
 
         List<WriteOutcome> outcomes = here().apply(writes);
@@ -117,9 +116,9 @@ interface CustomerContract extends StoreFixture {
         assertTrue(there().handOverCustomer(customer, next));
 
         assertEquals(2, write(here(), old, 1, put("two")).version());
-        assertEquals(new Refusal.AskMap(), refusal(there().apply(old, next.epoch(), operation(), put("again"))));
+        assertEquals(new Refusal.AskMap(), refusal(there().apply(old, next.epoch(), put("again"))));
         ItemId later = new ItemId(customer, "later");
-        assertEquals(new Refusal.Stale(next), refusal(here().apply(later, 1, operation(), put("one"))));
+        assertEquals(new Refusal.Stale(next), refusal(here().apply(later, 1, put("one"))));
         assertEquals(1, write(there(), later, next.epoch(), put("one")).version());
         assertTrue(here().handOverCustomer(customer, next));
         move(here(), there(), old, new Fence(attempt(), 1));
@@ -136,7 +135,7 @@ interface CustomerContract extends StoreFixture {
 
         here().keepItems(List.of(item), 1, next);
 
-        assertEquals(new Refusal.Frozen(), refusal(here().apply(item, 1, operation(), put("two"))));
+        assertEquals(new Refusal.Frozen(), refusal(here().apply(item, 1, put("two"))));
         done(here(), item, new StoreCommand.Thaw(fence));
         assertEquals(2, write(here(), item, 1, put("two")).version());
     }
@@ -198,7 +197,7 @@ interface CustomerContract extends StoreFixture {
         assertTrue(here().assignCustomer(customer, new Home(THERE, epoch + 1)));
         assertEquals(
                 new Refusal.Stale(new Home(THERE, epoch + 1)),
-                refusal(here().apply(new ItemId(customer, "x"), epoch, operation(), put("x"))));
+                refusal(here().apply(new ItemId(customer, "x"), epoch, put("x"))));
     }
 
     @Test
@@ -236,7 +235,7 @@ interface CustomerContract extends StoreFixture {
         // U+FF5E sorts below U+1F680 by bytes of UTF-8 and above it by chars of Java.
         List<String> keys = List.of("A", "B", "a", "a:b", "aa", "é", "\uff5e", "\ud83d\ude80");
         keys.forEach(key -> write(here(), new ItemId(customer, key), 1, put("12345")));
-        here().apply(new ItemId(customer + "x", "other"), 1, operation(), put("y"));
+        here().apply(new ItemId(customer + "x", "other"), 1, put("y"));
         List<String> seen = new ArrayList<>();
         Optional<String> after = Optional.empty();
         for (int page = 0; page < 4; page++) {

@@ -1,6 +1,5 @@
 package io.foreshard.core.store;
 
-import static io.foreshard.core.store.StoreFixture.accepted;
 import static io.foreshard.core.store.StoreFixture.answer;
 import static io.foreshard.core.store.StoreFixture.finishMove;
 import static io.foreshard.core.store.StoreFixture.moveUpToCommit;
@@ -9,7 +8,6 @@ import static io.foreshard.core.store.StoreFixture.snapshot;
 import static io.foreshard.core.store.StoreFixture.text;
 import static io.foreshard.core.store.StoreFixture.write;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.foreshard.core.ItemId;
 import io.foreshard.core.store.Mutation.Expiry;
@@ -36,7 +34,7 @@ interface ExpiryContract extends StoreFixture {
         ItemId text = itemAt(HERE);
         ItemId hash = itemAt(HERE);
         ItemId alive = itemAt(HERE);
-        OperationId first = writeExpired(text, text("secret"));
+        writeExpired(text, text("secret"));
         writeExpired(hash, new ItemValue.HashValue(Map.of(Bytes.utf8("old"), Bytes.utf8("secret"))));
         write(here(), alive, 1, put("stays", new Expiry.After(3_600_000)));
         ItemSnapshot before = snapshot(here(), alive);
@@ -50,8 +48,6 @@ interface ExpiryContract extends StoreFixture {
             assertEquals(2, snapshot(here(), item).version());
             assertEquals(List.of(item), here().listKnown(item.customerId()));
         }
-        assertTrue(
-                accepted(here().apply(text, 1, first, put("secret"))).repeated(), "a late retry brings nothing back");
         write(here(), hash, 1, new HashPut(Map.of(Bytes.utf8("new"), Bytes.EMPTY), false));
         assertEquals(answer(new ItemValue.HashValue(Map.of(Bytes.utf8("new"), Bytes.EMPTY)), 3), here().read(hash, 1));
     }

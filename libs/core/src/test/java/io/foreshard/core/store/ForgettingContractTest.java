@@ -4,7 +4,6 @@ import static io.foreshard.core.store.StoreFixture.accepted;
 import static io.foreshard.core.store.StoreFixture.answered;
 import static io.foreshard.core.store.StoreFixture.done;
 import static io.foreshard.core.store.StoreFixture.move;
-import static io.foreshard.core.store.StoreFixture.operation;
 import static io.foreshard.core.store.StoreFixture.put;
 import static io.foreshard.core.store.StoreFixture.text;
 import static io.foreshard.core.store.StoreFixture.write;
@@ -27,11 +26,10 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
-/** How every kind of store forgets. The suite has stores of its own, with a retry window of {@link #RETRY_WINDOW}, because forgetting raises all new versions. */
+/** How every kind of store forgets. The suite has stores of its own, because forgetting raises all new versions. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 public abstract class ForgettingContractTest implements StoreFixture {
 
-    protected static final Duration RETRY_WINDOW = Duration.ofMillis(1);
     private static final Mutation DELETE = new Mutation.Delete(false);
 
     @Test
@@ -52,12 +50,8 @@ public abstract class ForgettingContractTest implements StoreFixture {
     }
 
     @Test
-    void aRecordStaysForItsTimeAndWhileAWriteMayBeRepeated() throws InterruptedException {
+    void aRecordStaysForItsTime() {
         ItemId item = ended();
-        sweep(Duration.ZERO);
-        assertEquals(List.of(item), known(item), "it has operation ids");
-
-        endRetryWindows();
         sweep(Duration.ofHours(1));
 
         assertEquals(List.of(item), known(item));
@@ -93,7 +87,7 @@ public abstract class ForgettingContractTest implements StoreFixture {
                 write(here(), items.get(1), 1, new Mutation.Append(Bytes.utf8("again")))
                         .version());
         List<WriteOutcome> batch = here().apply(items.subList(2, 4).stream()
-                .map(item -> new PartitionStore.Write(item, 1, operation(), put("again")))
+                .map(item -> new PartitionStore.Write(item, 1, put("again")))
                 .toList());
         batch.forEach(outcome -> assertEquals(floor + 1, accepted(outcome).version()));
     }
@@ -207,15 +201,9 @@ public abstract class ForgettingContractTest implements StoreFixture {
     }
 
     /** The first pass erases values and notes ends, and the second finds them due. */
-    protected final void forget() throws InterruptedException {
-        endRetryWindows();
+    protected final void forget() {
         sweep(Duration.ZERO);
         sweep(Duration.ZERO);
-    }
-
-    private void endRetryWindows() throws InterruptedException {
-        Thread.sleep(RETRY_WINDOW.toMillis() + 5);
-        here().trim(0);
     }
 
     private void sweep(Duration forgetAfter) {

@@ -2,7 +2,6 @@ package io.foreshard.core.store;
 
 import static io.foreshard.core.store.StoreFixture.accepted;
 import static io.foreshard.core.store.StoreFixture.answered;
-import static io.foreshard.core.store.StoreFixture.operation;
 import static io.foreshard.core.store.StoreFixture.text;
 import static io.foreshard.core.store.StoreFixture.write;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -60,7 +59,7 @@ interface MutationContract extends StoreFixture {
                 MutationRules.apply(mutation, content, value.isPresent() ? 1 : 0, System.currentTimeMillis());
         long versionBefore = value.isPresent() ? 1 : 0;
 
-        WriteOutcome.Accepted outcome = accepted(here().apply(item, 1, operation(), mutation));
+        WriteOutcome.Accepted outcome = accepted(here().apply(item, 1, mutation));
 
         ItemContent after = expected.change().orElse(content);
         long version = versionBefore + (expected.change().isPresent() ? 1 : 0);

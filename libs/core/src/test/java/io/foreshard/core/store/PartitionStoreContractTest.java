@@ -7,7 +7,7 @@ import org.junit.jupiter.api.TestInstance;
 public abstract class PartitionStoreContractTest
         implements WriteContract,
                 WriteBatchContract,
-                RepetitionContract,
+                ReceiptContract,
                 ConditionalWriteContract,
                 CustomerContract,
                 ListingContract,

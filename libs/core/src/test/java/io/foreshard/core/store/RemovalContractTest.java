@@ -33,9 +33,6 @@ public abstract class RemovalContractTest extends ForgettingContractTest {
         ItemId unbound = deletedAt(there());
         List<ItemId> all = List.of(moved, alive, pinned, unbound);
 
-        assertEquals(List.of(), proposed(there(), Duration.ZERO, all), "they have operation ids");
-        Thread.sleep(RETRY_WINDOW.toMillis() + 5);
-        there().trim(0);
         assertEquals(List.of(), proposed(there(), Duration.ofHours(1), all));
         assertEquals(List.of(moved, pinned), proposed(there(), Duration.ZERO, all));
         assertEquals(List.of(), proposed(here(), Duration.ZERO, all));

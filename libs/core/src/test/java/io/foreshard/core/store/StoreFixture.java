@@ -47,22 +47,27 @@ public interface StoreFixture {
         return new ItemId(customerAt(home), "item");
     }
 
+    /** Returns an item of {@link #HERE} at version 1, whose next writes are logged. */
+    default ItemId trackedItem() {
+        ItemId item = itemAt(HERE);
+        write(here(), item, 1, put("0"));
+        assertTrue(track(here(), item, 1).isTracked());
+        return item;
+    }
+
     private void awaitExpiry(ItemId item) throws InterruptedException {
         while (answered(here().read(item, 1)).value().isPresent()) {
             Thread.sleep(5);
         }
     }
 
-    /** Returns the operation that wrote it. On a busy machine a short time to live may end before the write, which then stores nothing. */
-    default OperationId writeExpired(ItemId item, ItemValue value) throws InterruptedException {
+    /** On a busy machine a short time to live may end before the write, which then stores nothing. */
+    default void writeExpired(ItemId item, ItemValue value) throws InterruptedException {
         for (long millis = 20; ; millis *= 2) {
-            OperationId operation = operation();
             Mutation put = new Put(value, new Expiry.After(millis), Condition.ALWAYS, false);
-            if (accepted(here().apply(item, 1, operation, put))
-                    .expiresAtMillis()
-                    .isPresent()) {
+            if (accepted(here().apply(item, 1, put)).expiresAtMillis().isPresent()) {
                 awaitExpiry(item);
-                return operation;
+                return;
             }
         }
     }
@@ -70,10 +75,6 @@ public interface StoreFixture {
     /** An epoch above every one before. */
     default long attempt() {
         return COUNTER.incrementAndGet();
-    }
-
-    static OperationId operation() {
-        return OperationId.of(UUID.randomUUID());
     }
 
     static Put put(String text) {
@@ -108,9 +109,26 @@ public interface StoreFixture {
         return new ReadOutcome.Answered(Optional.of(value), version, OptionalLong.empty(), OptionalLong.empty());
     }
 
-    /** Writes with an operation id of its own. */
+    /** Creates a key that caches may hold, which the store logs. */
+    static void createLogged(PartitionStore store, ItemId item) {
+        accepted(
+                store.apply(List.of(new PartitionStore.Write(item, 1, put("v"), false, false, /* isCacheable= */ true)))
+                        .get(0));
+    }
+
+    /** Reads for a cache, so that the store logs the item's next writes. */
+    static ReadOutcome.Answered track(PartitionStore store, ItemId item, long epoch) {
+        return answered(store.read(List.of(new PartitionStore.Located(item, epoch, /* tracks= */ true)))
+                .get(0));
+    }
+
+    /** Returns what the store's clock shows, to within a second. */
+    static long clockOf(PartitionStore store) {
+        return store.beginBatch(UUID.randomUUID(), 1).storeMillis();
+    }
+
     static WriteOutcome.Accepted write(PartitionStore store, ItemId item, long epoch, Mutation mutation) {
-        return accepted(store.apply(item, epoch, operation(), mutation));
+        return accepted(store.apply(item, epoch, mutation));
     }
 
     static CommandOutcome done(PartitionStore store, ItemId item, StoreCommand command) {

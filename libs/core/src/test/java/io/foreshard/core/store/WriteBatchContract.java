@@ -2,7 +2,6 @@ package io.foreshard.core.store;
 
 import static io.foreshard.core.store.StoreFixture.accepted;
 import static io.foreshard.core.store.StoreFixture.answered;
-import static io.foreshard.core.store.StoreFixture.operation;
 import static io.foreshard.core.store.StoreFixture.put;
 import static io.foreshard.core.store.StoreFixture.refusal;
 import static io.foreshard.core.store.StoreFixture.snapshot;
@@ -32,7 +31,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.Callable;
@@ -44,7 +42,7 @@ import org.junit.jupiter.api.Test;
 interface WriteBatchContract extends StoreFixture {
 
     private static Write write(ItemId item, Mutation mutation) {
-        return new Write(item, 1, operation(), mutation);
+        return new Write(item, 1, mutation);
     }
 
     private static List<Reply> replies(List<WriteOutcome> outcomes) {
@@ -104,12 +102,18 @@ interface WriteBatchContract extends StoreFixture {
     @Test
     default void aTimeToLiveOfABatchBeginsWhenTheStoreReceivesIt() {
         List<ItemId> items = List.of(itemAt(HERE), itemAt(HERE));
+        long before = StoreFixture.clockOf(here());
         List<WriteOutcome> outcomes = here().apply(List.of(
                 write(items.get(0), put("v", new Expiry.After(60_000))),
-                write(items.get(1), put("v", new Expiry.At(1)))));
-        long written = snapshot(here(), items.get(0)).operations().get(0).appliedAtMillis();
-        long late = accepted(outcomes.get(0)).expiresAtMillis().orElseThrow() - 60_000 - written;
-        assertTrue(Math.abs(late) < 1_000, late + " ms");
+                write(items.get(1), put("v", new Expiry.At(1))),
+                write(
+                        itemAt(HERE),
+                        new Mutation.Put(text("v"), new Expiry.After(60_000), Mutation.Condition.IF_ABSENT, false))));
+
+        long begin = accepted(outcomes.get(0)).expiresAtMillis().orElseThrow() - 60_000;
+        assertTrue(
+                before - 1_000 <= begin && begin <= StoreFixture.clockOf(here()) + 1_000, begin + " after " + before);
+        assertEquals(begin + 60_000, accepted(outcomes.get(2)).expiresAtMillis().orElseThrow());
         assertEquals(Optional.empty(), answered(here().read(items.get(1), 1)).value());
     }
 
@@ -151,9 +155,7 @@ interface WriteBatchContract extends StoreFixture {
     default void noWriteOvertakesOneOfTheSameItemThatIsRefused() {
         ItemId item = itemAt(HERE);
         List<WriteOutcome> outcomes = here().apply(List.of(
-                new Write(item, 0, operation(), append("a")),
-                write(item, append("b")),
-                write(itemAt(HERE), append("c"))));
+                new Write(item, 0, append("a")), write(item, append("b")), write(itemAt(HERE), append("c"))));
         assertEquals(new Refusal.Stale(new Home(HERE, 1)), refusal(outcomes.get(0)));
         assertEquals(new Refusal.Stale(new Home(HERE, 1)), refusal(outcomes.get(1)));
         assertEquals(new Reply.Amount(1), accepted(outcomes.get(2)).reply());
@@ -171,15 +173,7 @@ interface WriteBatchContract extends StoreFixture {
             assertTrue(here().execute(items.get(10), new StoreCommand.Freeze(new Fence(2, 1)))
                     .done());
             List<Write> batch = IntStream.range(0, 60)
-                    .mapToObj(i -> new Write(
-                            items.get(i),
-                            i == 55 ? 7 : 1,
-                            operation(),
-                            mutation,
-                            false,
-                            false,
-                            OptionalLong.empty(),
-                            i != 0 && i != 50))
+                    .mapToObj(i -> new Write(items.get(i), i == 55 ? 7 : 1, mutation, false, i != 0 && i != 50, false))
                     .toList();
 
             List<WriteOutcome> outcomes = here().apply(batch);
@@ -201,42 +195,10 @@ interface WriteBatchContract extends StoreFixture {
         }
     }
 
-    /** That is how a sidecar cancels a write that may still arrive. */
-    @Test
-    default void aLateWriteHasNoEffectAfterAnEmptyOneWithItsOperationId() {
-        List<Write> late = List.of(write(itemAt(HERE), put("v")), write(itemAt(HERE), new Add(1)));
-        for (Write write : late) {
-            var empty =
-                    new Write(write.item(), 1, write.operation(), new Expire(new Expiry.Keep(), false), false, true);
-            assertEquals(
-                    new Reply.NotPerformed(), accepted(here().applyOne(empty)).reply());
-        }
-
-        assertTrue(here().apply(late).stream()
-                .allMatch(outcome -> accepted(outcome).repeated()));
-        late.forEach(write -> assertEquals(
-                Optional.empty(), answered(here().read(write.item(), 1)).value()));
-    }
-
-    @Test
-    default void aRepeatedBatchHasNoSecondEffect() {
-        List<ItemId> items = List.of(itemAt(HERE), itemAt(HERE));
-        List<Write> batch = IntStream.range(0, 20)
-                .mapToObj(i -> write(items.get(i % 2), append(Integer.toString(i % 10))))
-                .toList();
-        List<Reply> first = replies(here().apply(batch));
-        List<WriteOutcome> again = here().apply(batch);
-        assertEquals(first, replies(again));
-        assertTrue(again.stream().allMatch(outcome -> accepted(outcome).repeated()));
-        assertEquals(
-                Optional.of(text("0246802468")),
-                answered(here().read(items.get(0), 1)).value());
-    }
-
     @Test
     default void eachChangeOfABatchIsInTheLogOnceInTheOrderOfVersions() {
+        List<ItemId> items = List.of(trackedItem(), trackedItem(), trackedItem());
         long start = here().endOfChangeLog();
-        List<ItemId> items = List.of(itemAt(HERE), itemAt(HERE), itemAt(HERE));
         List<Write> batch = new ArrayList<>();
         for (int i = 0; i < 30; i++) {
             batch.add(write(items.get(i % 3), i % 5 == 4 ? new Delete(false) : put("v")));
@@ -255,7 +217,7 @@ interface WriteBatchContract extends StoreFixture {
                     .filter(entry -> entry.item().equals(item))
                     .map(Entry::version)
                     .toList();
-            assertEquals(IntStream.rangeClosed(1, 10).mapToObj(Long::valueOf).toList(), versions);
+            assertEquals(IntStream.rangeClosed(2, 11).mapToObj(Long::valueOf).toList(), versions);
         }
     }
 

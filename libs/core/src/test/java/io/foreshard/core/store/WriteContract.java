@@ -1,11 +1,8 @@
 package io.foreshard.core.store;
 
-import static io.foreshard.core.store.StoreFixture.accepted;
 import static io.foreshard.core.store.StoreFixture.answer;
 import static io.foreshard.core.store.StoreFixture.answered;
-import static io.foreshard.core.store.StoreFixture.done;
 import static io.foreshard.core.store.StoreFixture.move;
-import static io.foreshard.core.store.StoreFixture.operation;
 import static io.foreshard.core.store.StoreFixture.put;
 import static io.foreshard.core.store.StoreFixture.refusal;
 import static io.foreshard.core.store.StoreFixture.snapshot;
@@ -28,7 +25,6 @@ import io.foreshard.core.store.Mutation.Expiry;
 import io.foreshard.core.store.Mutation.Put;
 import io.foreshard.core.store.Mutation.Reply;
 import io.foreshard.core.store.PartitionStore.Located;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -38,7 +34,7 @@ import java.util.OptionalLong;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-/** Writes, reads, operation ids, expiry, values. */
+/** Writes, reads, expiry, values. */
 interface WriteContract extends StoreFixture {
 
     @Test
@@ -46,7 +42,7 @@ interface WriteContract extends StoreFixture {
         ItemId item = itemAt(HERE);
         assertEquals(
                 new WriteOutcome.Accepted(new Reply.Done(), 1, OptionalLong.empty(), false),
-                here().apply(item, 1, operation(), put("one")));
+                here().apply(item, 1, put("one")));
         assertEquals(answer(text("one"), 1), here().read(item, 1));
         assertEquals(OwnerRecord.NONE, here().inspect(item).own());
         assertEquals(Role.OWNER, here().inspect(item).effective().role());
@@ -56,8 +52,8 @@ interface WriteContract extends StoreFixture {
     @Test
     default void anotherEpochIsRefusedByTheHome() {
         ItemId item = itemAt(HERE);
-        assertEquals(new Refusal.Stale(new Home(HERE, 1)), refusal(here().apply(item, 0, operation(), put("one"))));
-        assertEquals(new Refusal.NotReady(), refusal(here().apply(item, 2, operation(), put("one"))));
+        assertEquals(new Refusal.Stale(new Home(HERE, 1)), refusal(here().apply(item, 0, put("one"))));
+        assertEquals(new Refusal.NotReady(), refusal(here().apply(item, 2, put("one"))));
         assertEquals(new Refusal.Stale(new Home(HERE, 1)), refusal(here().read(item, 0)));
         assertEquals(new Refusal.NotReady(), refusal(here().read(item, 2)));
         assertTrue(here().inspect(item).snapshot().isEmpty());
@@ -66,152 +62,8 @@ interface WriteContract extends StoreFixture {
     @Test
     default void whoIsNotTheHomeByTheRuleNamesTheHome() {
         ItemId item = itemAt(THERE);
-        assertEquals(new Refusal.Stale(new Home(THERE, 1)), refusal(here().apply(item, 1, operation(), put("one"))));
+        assertEquals(new Refusal.Stale(new Home(THERE, 1)), refusal(here().apply(item, 1, put("one"))));
         assertEquals(new Refusal.Stale(new Home(THERE, 1)), refusal(here().read(item, 1)));
-    }
-
-    @Test
-    default void aRetriedOperationGetsItsAnswerAgainAndHasNoSecondEffect() {
-        ItemId item = itemAt(HERE);
-        OperationId first = operation();
-        write(here(), item, 1, new Add(5));
-        WriteOutcome.Accepted once = accepted(here().apply(item, 1, first, new Add(2)));
-        write(here(), item, 1, new Add(10));
-        WriteOutcome.Accepted again = accepted(here().apply(item, 1, first, new Add(2)));
-        assertEquals(new WriteOutcome.Accepted(new Reply.Amount(7), 2, OptionalLong.empty(), false), once);
-        assertEquals(new WriteOutcome.Accepted(new Reply.Amount(7), 2, OptionalLong.empty(), true), again);
-        assertEquals(answer(text("17"), 3), here().read(item, 1));
-    }
-
-    @Test
-    default void everyKindOfReplyIsRemembered() {
-        ItemId item = itemAt(HERE);
-        Bytes binary = Bytes.wrap(new byte[] {0, (byte) 0xff, 10, 39, 92});
-        write(here(), item, 1, new Put(new StringValue(binary), new Expiry.Never(), Condition.ALWAYS, false));
-        OperationId swap = operation();
-        Mutation put = new Put(text("x"), new Expiry.Never(), Condition.ALWAYS, true);
-        assertEquals(
-                new Reply.Text(Optional.of(binary)),
-                accepted(here().apply(item, 1, swap, put)).reply());
-        assertEquals(
-                new Reply.Text(Optional.of(binary)),
-                accepted(here().apply(item, 1, swap, put)).reply());
-        OperationId delete = operation();
-        assertEquals(
-                new Reply.Done(),
-                accepted(here().apply(item, 1, delete, new Delete(false))).reply());
-        assertEquals(
-                new Reply.Done(),
-                accepted(here().apply(item, 1, delete, new Delete(false))).reply());
-        OperationId first = operation();
-        assertEquals(
-                new Reply.Text(Optional.empty()),
-                accepted(here().apply(item, 1, first, put)).reply());
-        assertEquals(
-                new Reply.Text(Optional.empty()),
-                accepted(here().apply(item, 1, first, put)).reply());
-        assertEquals(4, snapshot(here(), item).version());
-    }
-
-    @Test
-    default void anOperationWithoutEffectIsNotRemembered() {
-        ItemId item = itemAt(HERE);
-        OperationId operation = operation();
-        Mutation onlyIfPresent = new Put(text("x"), new Expiry.Never(), Condition.IF_PRESENT, false);
-        assertEquals(
-                new WriteOutcome.Accepted(new Reply.NotPerformed(), 0, OptionalLong.empty(), false),
-                here().apply(item, 1, operation, onlyIfPresent));
-        assertTrue(here().inspect(item).snapshot().isEmpty());
-        write(here(), item, 1, put("there now"));
-        assertEquals(
-                new WriteOutcome.Accepted(new Reply.Done(), 2, OptionalLong.empty(), false),
-                here().apply(item, 1, operation, onlyIfPresent));
-    }
-
-    @Test
-    default void operationsTravelWithTheItem() {
-        ItemId item = itemAt(HERE);
-        OperationId operation = operation();
-        here().apply(item, 1, operation, new Add(3));
-        Fence fence = new Fence(attempt(), 1);
-        move(here(), there(), item, fence);
-        assertEquals(
-                new WriteOutcome.Accepted(new Reply.Amount(3), 1, OptionalLong.empty(), true),
-                there().apply(item, fence.epoch(), operation, new Add(3)));
-        assertEquals(answer(text("3"), 1), there().read(item, fence.epoch()));
-        assertEquals(List.of(operation), ids(snapshot(there(), item)));
-    }
-
-    /** Whatever the target has taken meanwhile: the answer to a copy may have been lost. */
-    @Test
-    default void aFinalCopyBringsTheOperationsThatTheTargetLacks() {
-        for (int copies = 1; copies <= 3; copies++) {
-            ItemId item = itemAt(HERE);
-            Fence fence = new Fence(attempt(), 1);
-            List<OperationId> operations = new ArrayList<>();
-            for (int i = 1; i <= 3; i++) {
-                operations.add(operation());
-                here().apply(item, 1, operations.get(i - 1), new Add(1));
-                if (i <= copies) {
-                    done(there(), item, new StoreCommand.InstallShadow(fence, snapshot(here(), item), i));
-                }
-            }
-            ItemSnapshot last = done(here(), item, new StoreCommand.Freeze(fence, 1))
-                    .finalCopy()
-                    .orElseThrow();
-            assertEquals(operations.subList(1, 3), ids(last));
-            assertEquals(last, here().inspect(item, 1).snapshot().orElseThrow());
-            done(there(), item, new StoreCommand.Prepare(fence, last));
-            StoreFixture.finishMove(here(), there(), item, fence);
-            assertEquals(operations, ids(snapshot(there(), item)));
-            for (OperationId operation : operations) {
-                assertTrue(accepted(there().apply(item, fence.epoch(), operation, new Add(1)))
-                        .repeated());
-            }
-            assertEquals(answer(text("3"), 3), there().read(item, fence.epoch()));
-        }
-    }
-
-    @Test
-    default void aShadowIsBroughtUpToDateByTheOperationsThatItLacks() {
-        ItemId item = itemAt(HERE);
-        Fence fence = new Fence(attempt(), 1);
-        write(here(), item, 1, new Add(1));
-        done(there(), item, new StoreCommand.InstallShadow(fence, snapshot(here(), item), 1));
-        write(here(), item, 1, new Add(1));
-        ItemSnapshot newer = here().inspect(item, 1).snapshot().orElseThrow();
-        assertEquals(1, newer.operations().size());
-        done(there(), item, new StoreCommand.InstallShadow(fence, newer, 2));
-        assertEquals(snapshot(here(), item), snapshot(there(), item));
-        assertEquals(
-                List.of(),
-                ids(here().inspect(item, PartitionStore.NO_OPERATIONS)
-                        .snapshot()
-                        .orElseThrow()));
-    }
-
-    @Test
-    default void aCopyWithoutOperationsThatTheTargetLacksIsRefused() {
-        ItemId item = itemAt(HERE);
-        Fence fence = new Fence(attempt(), 1);
-        write(here(), item, 1, new Add(1));
-        ItemSnapshot first = snapshot(here(), item);
-        write(here(), item, 1, new Add(1));
-        ItemSnapshot second = here().inspect(item, 2).snapshot().orElseThrow();
-        assertFalse(there().execute(item, new StoreCommand.InstallShadow(fence, second, 1))
-                .done());
-        done(there(), item, new StoreCommand.InstallShadow(fence, first, 1));
-        assertFalse(there().execute(item, new StoreCommand.InstallShadow(fence, second, 2))
-                .done());
-        assertFalse(
-                there().execute(item, new StoreCommand.Prepare(fence, second)).done());
-        assertEquals(first, snapshot(there(), item));
-    }
-
-    private static List<OperationId> ids(ItemSnapshot snapshot) {
-        return snapshot.operations().stream()
-                .map(ItemSnapshot.AppliedOperation::id)
-                .toList();
     }
 
     @Test
@@ -244,30 +96,10 @@ interface WriteContract extends StoreFixture {
         assertEquals(List.of(), here().list(item.customerId(), Optional.empty(), 10));
         assertEquals(
                 new WriteOutcome.Accepted(new Reply.NotPerformed(), 3, OptionalLong.empty(), false),
-                here().apply(item, 1, operation(), new Delete(false)));
+                here().apply(item, 1, new Delete(false)));
         assertEquals(
                 new WriteOutcome.Accepted(new Reply.Amount(1), 4, OptionalLong.empty(), false),
-                here().apply(item, 1, operation(), new Add(1)));
-    }
-
-    /** By whatever clock the store has: it stands between two of its own times, that of a write before and of one after. */
-    @Test
-    default void aTimeToLiveBeginsWhenTheStoreReceivesTheWrite() {
-        ItemId item = itemAt(HERE);
-        OperationId lock = operation();
-        Put take = new Put(text("holder"), new Expiry.After(60_000), Condition.IF_ABSENT, false);
-        write(here(), item, 1, new Add(1));
-        write(here(), item, 1, new Delete(false));
-        WriteOutcome.Accepted taken = accepted(here().apply(item, 1, lock, take));
-        write(here(), item, 1, new Mutation.Append(Bytes.utf8(".")));
-        List<Long> written = snapshot(here(), item).operations().stream()
-                .map(ItemSnapshot.AppliedOperation::appliedAtMillis)
-                .toList();
-        long begin = taken.expiresAtMillis().orElseThrow() - 60_000;
-        assertTrue(written.get(1) <= begin && begin <= written.get(3), begin + " is not within " + written);
-        WriteOutcome.Accepted repeated = accepted(here().apply(item, 1, lock, take));
-        assertEquals(new WriteOutcome.Accepted(taken.reply(), 3, taken.expiresAtMillis(), true), repeated);
-        assertEquals(new Reply.NotPerformed(), write(here(), item, 1, take).reply());
+                here().apply(item, 1, new Add(1)));
     }
 
     @Test

@@ -210,7 +210,7 @@ public final class CustomerSurvey {
     private boolean hasData(ItemId item) {
         PartitionId home = map.locate(item).home().partition();
         return !home.equals(ErasureRegister.CLOSED)
-                && servers.ask(home, store -> store.inspect(item, PartitionStore.NO_OPERATIONS))
+                && servers.ask(home, store -> store.inspect(item))
                         .snapshot()
                         .flatMap(ItemSnapshot::value)
                         .filter(value -> !(value instanceof RowsValue rows && rows.size() == 0))

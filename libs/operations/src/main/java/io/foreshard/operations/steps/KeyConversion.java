@@ -15,7 +15,6 @@ import io.foreshard.core.policy.AllowedHomes;
 import io.foreshard.core.policy.PolicySet;
 import io.foreshard.core.store.ItemSnapshot;
 import io.foreshard.core.store.Mutation;
-import io.foreshard.core.store.OperationId;
 import io.foreshard.core.store.PartitionStore;
 import io.foreshard.core.store.ReadOutcome;
 import io.foreshard.core.store.Role;
@@ -229,11 +228,11 @@ final class KeyConversion {
         if (home.partition().equals(ErasureRegister.CLOSED)) {
             return Optional.empty();
         }
-        PartitionStore.Held held = inspect(store(home), item);
+        PartitionStore.Held held = store(home).inspect(item);
         if (!HOME_ROLES.contains(held.effective().role())) {
             assignments.completeAll();
             held = stores.values().stream()
-                    .map(store -> inspect(store, item))
+                    .map(store -> store.inspect(item))
                     .filter(other -> other.effective().role() == Role.FROZEN)
                     .findFirst()
                     .orElseThrow(() -> busy(item, "its home does not have it"));
@@ -250,11 +249,11 @@ final class KeyConversion {
 
     /** Returns whether the store has no value of the item now. */
     private static boolean deleteOldCopy(PartitionStore store, ItemId item) {
-        PartitionStore.Held held = inspect(store, item);
+        PartitionStore.Held held = store.inspect(item);
         if (held.own().role() == Role.RELEASED && held.snapshot().isPresent()) {
             var _ = store.execute(
                     item, new StoreCommand.DeleteReleased(held.own().fence()));
-            held = inspect(store, item);
+            held = store.inspect(item);
         }
         return liveValue(held).isEmpty();
     }
@@ -276,11 +275,7 @@ final class KeyConversion {
 
     private WriteOutcome write(ItemId item, Home home, long version, Mutation change) {
         Mutation conditional = new Mutation.IfVersion(new ItemVersion(home.epoch(), version), change);
-        return store(home).apply(item, home.epoch(), OperationId.of(UUID.randomUUID()), conditional);
-    }
-
-    private static PartitionStore.Held inspect(PartitionStore store, ItemId item) {
-        return store.inspect(item, PartitionStore.NO_OPERATIONS);
+        return store(home).apply(item, home.epoch(), conditional);
     }
 
     private Home homeOf(ItemId item) {

@@ -24,7 +24,7 @@ import java.util.function.Consumer;
 /**
  * Gives long and binary keys to the customers of their prefixes, see {@link FormerItems}. It has to wait until release 0.6 has gone, so it has no number, and
  * the processes start without it: the sidecars use the former items until then. They refuse these keys from the step's beginning to its end, so that nothing
- * changes a key while it is moved. For one thread; calls block.
+ * changes a key while it is moved. The {@link OperationIdStep} comes just before, under the same condition. For one thread; calls block.
  */
 public record KeyStep(Servers servers, Map<PartitionId, AsyncPartitionStore> stores, Consumer<String> onWait) {
 
@@ -57,10 +57,15 @@ public record KeyStep(Servers servers, Map<PartitionId, AsyncPartitionStore> sto
     /** Returns why the step has to wait for a later run, if it does. */
     Optional<String> take(Consumer<String> onChange) {
         EtcdClient etcd = servers.etcd();
+        ProcessWait wait = new ProcessWait(servers, onWait);
+        OperationIdStep ids = new OperationIdStep(stores);
         if (new KeyRuleRegister(etcd).read().layout().isConverted()) {
+            // A store has returned from a backup.
+            if (ids.isMissing() && earlierProcesses().isEmpty()) {
+                ids.take(onChange);
+            }
             return Optional.empty();
         }
-        ProcessWait wait = new ProcessWait(servers, onWait);
         Optional<String> obstacle =
                 unusableStores().or(() -> wait.await(() -> earlierProcesses().or(wait::silentRegions)));
         if (obstacle.isPresent()) {
@@ -70,6 +75,7 @@ public record KeyStep(Servers servers, Map<PartitionId, AsyncPartitionStore> sto
             }
             return obstacle.map(why -> MISSING + ", because " + why + "; then run foreshard init again");
         }
+        ids.take(onChange);
         convert(wait, onChange);
         return Optional.empty();
     }

@@ -1,89 +1,183 @@
 package io.foreshard.partitions.calls;
 
+import com.google.common.hash.HashFunction;
 import io.foreshard.core.DefaultRule;
+import io.foreshard.core.ItemId;
+import io.foreshard.core.store.BatchId;
+import io.foreshard.core.store.Bytes;
+import io.foreshard.core.store.OwnerRecord;
+import io.foreshard.core.store.OwnerRules;
+import io.foreshard.core.store.PartitionStore;
 import io.foreshard.core.store.PartitionStore.Write;
+import io.foreshard.core.store.Receipt;
+import io.foreshard.core.store.ReceiptRules;
 import io.foreshard.core.store.Refusal;
+import io.foreshard.core.store.RememberedReplies;
+import io.foreshard.core.store.StoreClock;
 import io.foreshard.core.store.StoreException;
 import io.foreshard.core.store.WriteOutcome;
 import io.foreshard.partitions.Durability;
 import io.foreshard.partitions.PartitionOptions;
+import io.foreshard.partitions.codec.AnswerLines;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.Iterator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.stream.IntStream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * Sends clients' writes with what this process knows of a store: its default rule, and its clock for the writes' deadline. A store does not judge a write
- * for which that is outdated, and says so. Such a write has certainly not happened, so it is sent once more with fresh knowledge. Nothing else is repeated
- * here. A store that lacks {@link Durability} gets no write. Thread-safe; calls block.
- *
- * @param readClock asks the store for its time
+ * Sends batches of writes, and inquiries about them, with what this process knows of a store: its default rule, its clock and its running server. A store does
+ * not judge a write for which the rule or the clock is outdated, and says so. If it has accepted no write of the batch, that is sent once more with fresh
+ * knowledge. Nothing else is repeated here. A store that lacks {@link Durability} gets no write. Thread-safe; calls block.
  */
-public record WriteSender(PartitionOptions options, KnownRule rule, Runnable readClock, Call call) {
+public final class WriteSender {
+    private static final Logger LOG = LoggerFactory.getLogger(WriteSender.class);
 
-    /** One round trip to the store. */
-    @FunctionalInterface
-    public interface Call {
-        /** Returns an outcome for each write, which is empty if the store has not judged it. */
-        List<Optional<WriteOutcome>> send(DefaultRule rule, List<Write> writes);
+    /** Lua counts exactly up to 53 bits. */
+    private static final int DIGEST_BITS = 52;
+
+    private final PartitionOptions options;
+    private final KnownRule rule;
+    private final StoreClock clock;
+    private final ReceiptRules receipts;
+    private final Calls calls;
+    private volatile String server = "";
+
+    /** What differs between the kinds of store. Each call is one round trip. */
+    public interface Calls {
+        /** Sends the batch at most once. The answer is empty if it has come too late. */
+        Optional<AnswerLines> apply(DefaultRule rule, Envelope envelope, List<Write> writes);
+
+        Receipt.Found inquire(Envelope envelope);
+
+        /** Reads the store's clock, and returns the name of its running server. */
+        String greet();
+
+        /** Returns the hash function by which the store makes the digest of a long string. */
+        HashFunction digest();
+
+        /** Returns the failure for the message of a write that has failed alone. */
+        StoreException failure(String message);
     }
 
-    /** @throws StoreException if the write has failed */
-    public WriteOutcome sendOne(Write write) {
-        WriteOutcome outcome = send(List.of(write)).get(0);
-        if (outcome instanceof WriteOutcome.Failed failed) {
-            throw failed.failure();
+    /** A batch's identity, and its times by the store's clock. */
+    public record Envelope(UUID sender, long number, long deadlineMillis, long keptUntilMillis) {}
+
+    public WriteSender(PartitionOptions options, KnownRule rule, StoreClock clock, Calls calls) {
+        this.options = options;
+        this.rule = rule;
+        this.clock = clock;
+        this.receipts = new ReceiptRules(options.retryWindow());
+        this.calls = calls;
+    }
+
+    public void greet() {
+        server = calls.greet();
+    }
+
+    public BatchId begin(UUID sender, long number) {
+        long nanos = System.nanoTime();
+        return new BatchId(sender, number, server, nanos, clock.millisAt(nanos));
+    }
+
+    /** See {@link PartitionStore#apply(BatchId, List)}. */
+    public List<WriteOutcome> apply(BatchId batch, List<Write> writes) {
+        PartitionStore.requireBatch(writes);
+        DefaultRule known = rule.get();
+        Optional<StoreException> lack = Durability.refusalOf(options);
+        if (lack.isPresent() || writes.isEmpty()) {
+            return writes.stream()
+                    .map(write -> refused(write, lack.orElseThrow()))
+                    .toList();
         }
-        return outcome;
+        Optional<AnswerLines> answer = calls.apply(known, envelope(batch), writes);
+        List<String> lines = answer.map(AnswerLines::lines).orElse(List.of());
+        if (answer.isEmpty() || (lines.contains("RULE") && lines.stream().noneMatch(AnswerLines::isAccepted))) {
+            greet();
+            known = rule.read();
+            answer = calls.apply(known, envelope(batch), writes);
+        } else if (lines.contains("RULE")) {
+            readRuleQuietly();
+        }
+        return answer.isEmpty()
+                ? Collections.nCopies(writes.size(), notJudged())
+                : outcomes(answer.get(), known, writes);
     }
 
-    /** @throws StoreException if the first round trip has failed, which concerns all writes */
-    public List<WriteOutcome> send(List<Write> writes) {
-        List<Optional<WriteOutcome>> first = send(rule.get(), writes);
-        List<Write> unjudged = IntStream.range(0, writes.size())
-                .filter(i -> first.get(i).isEmpty())
-                .mapToObj(writes::get)
+    /** The answers to the accepted writes must not be lost over this. The others come again, and a later batch tries again. */
+    private void readRuleQuietly() {
+        try {
+            var _ = rule.read();
+        } catch (StoreException e) {
+            LOG.debug("the default rule cannot be read", e);
+        }
+    }
+
+    /** See {@link PartitionStore#inquire}. */
+    public List<WriteOutcome> inquire(BatchId batch, List<Write> writes, PartitionStore store) {
+        Receipt.Found found = calls.inquire(envelope(batch));
+        server = found.server();
+        List<WriteOutcome> kept = receipts.resolve(batch, writes.size(), found);
+        return IntStream.range(0, writes.size())
+                .mapToObj(i -> RememberedReplies.restore(writes.get(i), kept.get(i), store, this::digest))
                 .toList();
-        Iterator<WriteOutcome> second = sendAgain(unjudged).iterator();
-        List<WriteOutcome> outcomes = new ArrayList<>(writes.size());
-        first.forEach(outcome -> outcomes.add(outcome.orElseGet(second::next)));
-        return outcomes;
     }
 
-    /** A store skips a write that follows one which it has not accepted, so its answer to that write means nothing. */
-    private List<Optional<WriteOutcome>> send(DefaultRule known, List<Write> writes) {
-        List<Optional<WriteOutcome>> outcomes = new ArrayList<>(sendIfDurable(known, writes));
-        for (int i = 1; i < writes.size(); i++) {
-            if (writes.get(i).follows() && !isAccepted(outcomes.get(i - 1))) {
-                if (isAccepted(outcomes.get(i))) {
-                    throw new IllegalStateException("a write has overtaken the one that it follows");
-                }
-                outcomes.set(i, outcomes.get(i - 1).map(WriteSender::behind));
-            }
+    private long digest(Bytes text) {
+        return ByteBuffer.wrap(calls.digest().hashBytes(text.array()).asBytes()).getLong()
+                >>> (Long.SIZE - DIGEST_BITS);
+    }
+
+    private Envelope envelope(BatchId batch) {
+        long decidedMillis = clock.millisAt(batch.nanos());
+        return new Envelope(
+                batch.sender(),
+                batch.number(),
+                receipts.deadline(decidedMillis),
+                receipts.keptUntil(batch, decidedMillis));
+    }
+
+    private List<WriteOutcome> outcomes(AnswerLines answer, DefaultRule known, List<Write> writes) {
+        List<WriteOutcome> outcomes = new ArrayList<>(writes.size());
+        Map<ItemId, WriteOutcome> stopped = new HashMap<>();
+        for (Write write : writes) {
+            String line = answer.lines().get(outcomes.size());
+            outcomes.add(
+                    AnswerLines.isAccepted(line)
+                            ? answer.accepted(line)
+                            : stopped.computeIfAbsent(write.item(), _ -> notAccepted(line, known, write)));
         }
         return outcomes;
     }
 
-    /** A call that has failed without an answer may have done all of its writes. */
-    private static WriteOutcome behind(WriteOutcome before) {
-        return before instanceof WriteOutcome.Failed failed
-                        && failed.failure().code().mayHaveHappened()
-                ? before
-                : WriteOutcome.notTried();
+    private WriteOutcome notAccepted(String line, DefaultRule known, Write write) {
+        String[] words = line.split(" ", 2);
+        return switch (words[0]) {
+            case "REFUSED" -> refused(AnswerLines.Refused.parse(line), known, write);
+            case "FAILED" -> new WriteOutcome.Failed(calls.failure(words[1]));
+            case "SKIPPED" -> WriteOutcome.notTried();
+            case "RULE" -> notJudged();
+            default -> throw new IllegalStateException("partition " + options.id() + " has answered " + words[0]);
+        };
     }
 
-    private static boolean isAccepted(Optional<WriteOutcome> outcome) {
-        return outcome.orElse(null) instanceof WriteOutcome.Accepted;
-    }
-
-    private List<Optional<WriteOutcome>> sendIfDurable(DefaultRule known, List<Write> writes) {
-        return Durability.refusalOf(options)
-                .map(failure -> writes.stream()
-                        .map(write -> Optional.of(refused(write, failure)))
-                        .toList())
-                .orElseGet(() -> call.send(known, writes));
+    private WriteOutcome refused(AnswerLines.Refused found, DefaultRule known, Write write) {
+        OwnerRecord effective =
+                OwnerRules.effective(options.id(), write.item().customerId(), found.own(), found.customer(), known);
+        return OwnerRules.refusal(options.id(), effective, write.epoch())
+                .<WriteOutcome>map(WriteOutcome.Refused::new)
+                .orElseGet(() -> refused(
+                        write,
+                        options.failure(
+                                StoreException.Code.BROKEN,
+                                "refused what its rules allow: " + effective + " at epoch " + write.epoch(),
+                                null)));
     }
 
     /** A customer who may be new is offered another home first. If it has data here after all, its write comes again, and fails then. */
@@ -93,25 +187,10 @@ public record WriteSender(PartitionOptions options, KnownRule rule, Runnable rea
                 : new WriteOutcome.Failed(failure);
     }
 
-    private static StoreException notJudged() {
-        return new StoreException(
+    private static WriteOutcome notJudged() {
+        return new WriteOutcome.Failed(new StoreException(
                 StoreException.Code.OVERLOADED,
                 "the write has come too late, or the partition is changing its default rule",
-                null);
-    }
-
-    /** A failure concerns only these writes, because the others of their batch may have been applied. */
-    private List<WriteOutcome> sendAgain(List<Write> writes) {
-        if (writes.isEmpty()) {
-            return List.of();
-        }
-        try {
-            readClock.run();
-            return send(rule.read(), writes).stream()
-                    .map(outcome -> outcome.orElseGet(() -> new WriteOutcome.Failed(notJudged())))
-                    .toList();
-        } catch (StoreException e) {
-            return Collections.nCopies(writes.size(), new WriteOutcome.Failed(e));
-        }
+                null));
     }
 }

@@ -7,6 +7,7 @@ import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Sets the parameters of a statement, one after the other; most are arrays with a value for each row. For one thread. */
@@ -41,6 +42,10 @@ final class Parameters {
 
     <R> void numbers(List<R> rows, Function<R, @Nullable Long> value) throws SQLException {
         array("bigint", rows.stream().map(value).toArray(Long[]::new));
+    }
+
+    <R> void flags(List<R> rows, Predicate<R> value) throws SQLException {
+        array("boolean", rows.stream().map(value::test).toArray(Boolean[]::new));
     }
 
     <R> void texts(List<R> rows, Function<R, @Nullable String> value) throws SQLException {

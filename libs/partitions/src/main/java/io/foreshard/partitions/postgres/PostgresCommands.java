@@ -7,7 +7,6 @@ import io.foreshard.core.store.Holding;
 import io.foreshard.core.store.ItemContent;
 import io.foreshard.core.store.ItemSnapshot;
 import io.foreshard.core.store.OwnerRecord;
-import io.foreshard.core.store.PartitionStore;
 import io.foreshard.core.store.PartitionStore.Held;
 import io.foreshard.core.store.StoreCommand;
 import io.foreshard.core.store.StoreException;
@@ -78,14 +77,14 @@ final class PostgresCommands implements AutoCloseable {
         });
     }
 
-    CompletableFuture<Held> inspect(DefaultRule rule, ItemId item, long operationsAfter) {
-        return answer(new StoreCall(rule, item, Optional.empty(), operationsAfter))
+    CompletableFuture<Held> inspect(DefaultRule rule, ItemId item) {
+        return answer(new StoreCall(rule, item, Optional.empty()))
                 .thenApply(answer -> answer.held().orElseThrow());
     }
 
     /** A shared batch leaves large values out, so its answer is enough. */
     CompletableFuture<Holding> holding(DefaultRule rule, ItemId item) {
-        StoreCall call = new StoreCall(rule, item, Optional.empty(), PartitionStore.NO_OPERATIONS);
+        StoreCall call = new StoreCall(rule, item, Optional.empty());
         return shared(call).thenApply(answer -> answer.holding().orElseThrow());
     }
 
@@ -110,9 +109,10 @@ final class PostgresCommands implements AutoCloseable {
 
     /** Whether a final copy that is too large to come along is at the target anyway. */
     private static boolean isKnown(StoreCall call, Answer answer) {
-        return answer.outcome()
-                .filter(outcome -> outcome.version() == call.operationsAfter())
-                .isPresent();
+        return call.command().orElse(null) instanceof StoreCommand.Freeze freeze
+                && answer.outcome()
+                        .filter(outcome -> outcome.version() == freeze.knownVersion())
+                        .isPresent();
     }
 
     private CompletableFuture<Answer> afterFailure(StoreCall call, Throwable failure) {
@@ -149,9 +149,7 @@ final class PostgresCommands implements AutoCloseable {
                 StoreCall.setCommands(set, commands, options.id().name());
             }
             if (!looks.isEmpty()) {
-                set.add(options.retryWindow().toMillis());
                 set.items(looks, StoreCall::item);
-                set.numbers(looks, StoreCall::operationsAfter);
                 set.add(most);
             }
             long sentNanos = System.nanoTime();
@@ -173,8 +171,7 @@ final class PostgresCommands implements AutoCloseable {
                 OwnerRecord own = PostgresRows.owner(row);
                 Holding holding = new Holding(own, reads.effective(row, call.item(), own), row.getLong("version"));
                 answers.put(
-                        call,
-                        new Answer(before.outcome(), held(row, call, holding), Optional.of(holding), before.isBusy()));
+                        call, new Answer(before.outcome(), held(row, holding), Optional.of(holding), before.isBusy()));
             }
         }
         return calls.stream().map(call -> answers.getOrDefault(call, NOTHING)).toList();
@@ -196,25 +193,19 @@ final class PostgresCommands implements AutoCloseable {
         return new Answer(Optional.of(outcome), Optional.empty(), Optional.empty(), false);
     }
 
-    private static Optional<Held> held(ResultSet row, StoreCall call, Holding holding) throws SQLException {
+    private static Optional<Held> held(ResultSet row, Holding holding) throws SQLException {
         if ("LARGE".equals(row.getString("kind"))) {
             return Optional.empty();
         }
-        return Optional.of(
-                new Held(holding.own(), holding.effective(), snapshot(row, call), row.getLong("shadow_reads")));
+        return Optional.of(new Held(holding.own(), holding.effective(), snapshot(row), row.getLong("shadow_reads")));
     }
 
-    private static Optional<ItemSnapshot> snapshot(ResultSet row, StoreCall call) throws SQLException {
+    private static Optional<ItemSnapshot> snapshot(ResultSet row) throws SQLException {
         long version = row.getLong("version");
         if (version == 0) {
             return Optional.empty();
         }
         ItemContent content = PostgresRows.content(row);
-        return Optional.of(new ItemSnapshot(
-                content.value(),
-                version,
-                content.expiresAtMillis(),
-                PostgresRows.operations(row.getString("operations")),
-                call.operationsAfter()));
+        return Optional.of(new ItemSnapshot(content.value(), version, content.expiresAtMillis()));
     }
 }

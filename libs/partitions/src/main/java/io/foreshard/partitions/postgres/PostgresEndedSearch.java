@@ -21,8 +21,7 @@ final class PostgresEndedSearch {
             "i.role = 'INHERIT' AND i.version = 0 AND i.fence_epoch BETWEEN 1 AND " + PostgresRemoval.MOVES;
 
     private static final String ITEMS = """
-            SELECT p.*, p.has_ended AND coalesce(p.expires_at, foreshard.now_millis()) <= foreshard.now_millis() - ?
-                AND NOT EXISTS (SELECT FROM foreshard.operation o WHERE o.customer = p.customer AND o.item = p.item OFFSET 0) AS is_due
+            SELECT p.*, p.has_ended AND coalesce(p.expires_at, foreshard.now_millis()) <= foreshard.now_millis() - ? AS is_due
             FROM (
                 SELECT i.customer, i.item, i.expires_at, row_number() OVER (ORDER BY i.customer, i.item) = ? AS is_last, %s AS is_spent,
                     i.kind IS NULL AND i.version > 0 AND (i.role = 'OWNER' OR (i.role = 'INHERIT' AND i.fence_epoch > 0)) AS has_ended

@@ -2,7 +2,6 @@ package io.foreshard.partitions.postgres;
 
 import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
-import io.foreshard.core.store.ForgettingRules;
 import io.foreshard.partitions.ItemErasure;
 import io.foreshard.partitions.PartitionOptions;
 import java.sql.Connection;
@@ -28,10 +27,9 @@ record PostgresErasure(PartitionOptions options, PostgresPool pool) implements I
     private static final String PAGE =
             "SELECT item FROM foreshard.item WHERE customer = ? AND item > ? ORDER BY item LIMIT ?";
 
-    /** A write without an effect can be remembered for an item that has no record, with the version floor of its time. */
-    private static final String ERASE_OTHER_REPLIES =
-            "DELETE FROM foreshard.operation WHERE customer = ? AND version % " + ForgettingRules.FLOOR_STEP
-                    + " = 0 AND (" + HAS_HOME + ")";
+    private static final String ERASE_REPLIES =
+            "UPDATE foreshard.receipt SET answers = '', texts = NULL, customers = NULL"
+                    + " WHERE ?::bytea = ANY (customers) AND (" + HAS_HOME + ")";
 
     /** It logs every item that was named, so that a repetition after a lost answer, which finds none of them, still returns the end of the erasure's entries. */
     private static final String ERASE = """
@@ -40,8 +38,6 @@ record PostgresErasure(PartitionOptions options, PostgresPool pool) implements I
                 SELECT i.customer, i.item, i.kind, i.fence_epoch > 0 AS has_fence
                 FROM a, unnest(a.items) AS k(item),
                     LATERAL (SELECT * FROM foreshard.item i WHERE i.customer = a.customer AND i.item = k.item OFFSET 0) i),
-            replies AS (
-                DELETE FROM foreshard.operation o WHERE o.customer = (SELECT customer FROM a) AND o.item = ANY (ARRAY(SELECT item FROM held)) RETURNING 1),
             removed AS (
                 DELETE FROM foreshard.item i WHERE i.customer = (SELECT customer FROM a) AND i.item = ANY (ARRAY(SELECT item FROM held WHERE NOT has_fence))),
             fenced AS (
@@ -55,7 +51,7 @@ record PostgresErasure(PartitionOptions options, PostgresPool pool) implements I
                 SELECT (pg_current_xact_id()::text::bigint << 20) + row_number() OVER (), 'FREEZE', a.customer, k.item, a.epoch, 0,
                     foreshard.now_millis()
                 FROM a, unnest(a.items) AS k(item) RETURNING sequence)
-            SELECT count(kind), (SELECT count(*) FROM replies), count(*) FILTER (WHERE NOT has_fence), count(*) FILTER (WHERE has_fence),
+            SELECT count(kind), count(*) FILTER (WHERE NOT has_fence), count(*) FILTER (WHERE has_fence),
                 (SELECT max(sequence) FROM logged)
             FROM held""";
 
@@ -82,7 +78,7 @@ record PostgresErasure(PartitionOptions options, PostgresPool pool) implements I
         byte[] customer = ItemKeys.bytes(customerId);
         long replies = pool.write(connection -> Statements.call(
                 connection,
-                ERASE_OTHER_REPLIES,
+                ERASE_REPLIES,
                 customer,
                 customer,
                 closed.partition().name(),
@@ -126,8 +122,8 @@ record PostgresErasure(PartitionOptions options, PostgresPool pool) implements I
     }
 
     private static Erased erased(ResultSet row) throws SQLException {
-        long lastChange = row.getLong(5);
+        long lastChange = row.getLong(4);
         OptionalLong logged = row.wasNull() ? OptionalLong.empty() : OptionalLong.of(lastChange);
-        return new Erased(row.getLong(1), row.getLong(2), row.getLong(3), row.getLong(4), logged);
+        return new Erased(row.getLong(1), 0, row.getLong(2), row.getLong(3), logged);
     }
 }

@@ -44,6 +44,9 @@ public final class PostgresFailures {
     /** A table group cannot show that a move or a deletion is safe. */
     private static final String UNSAFE = "FS006";
 
+    /** The store has a receipt of the batch, or of a later one. It has rolled this call back, which says nothing about the batch. */
+    private static final String OLD_BATCH = "FS008";
+
     static final String NO_PRIVILEGE = "42501";
 
     /** The class of violated constraints, whose detail names the row. */
@@ -105,6 +108,9 @@ public final class PostgresFailures {
         }
         if (SynchronousCommits.UNCONFIRMED.equals(state)) {
             return exception(Code.OUTCOME_UNKNOWN, options, "has no confirmation from its standby", failure);
+        }
+        if (OLD_BATCH.equals(state)) {
+            return exception(Code.OUTCOME_UNKNOWN, options, "refuses", failure);
         }
         if (CANNOT_CONNECT_NOW.equals(state) || neverConnected(failure)) {
             return exception(Code.UNREACHABLE, options, "cannot be reached; is it running?", failure);

@@ -42,8 +42,7 @@ final class PostgresForgetting {
                 DELETE FROM foreshard.item e WHERE e.ctid = ANY (ARRAY(
                     SELECT (SELECT i.ctid FROM foreshard.item i WHERE i.customer = k.customer AND i.item = k.item AND %s
                         AND i.version < (%s)
-                        AND i.expires_at <= foreshard.now_millis() - k.after
-                        AND NOT EXISTS (SELECT FROM foreshard.operation o WHERE o.customer = k.customer AND o.item = k.item OFFSET 0))
+                        AND i.expires_at <= foreshard.now_millis() - k.after)
                     FROM (SELECT *, ?::bigint AS after FROM unnest(?::bytea[], ?::bytea[]) AS given(customer, item)) k))
                 RETURNING e.customer, e.item, e.version
             )

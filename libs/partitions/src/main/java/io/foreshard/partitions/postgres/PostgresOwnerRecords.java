@@ -30,9 +30,7 @@ record PostgresOwnerRecords(PostgresPool pool) implements OwnerRecords {
             ON CONFLICT (customer, item) DO UPDATE SET version = greatest(i.version, excluded.version), role = excluded.role, epoch = excluded.epoch,
                 fence_epoch = excluded.fence_epoch, fence_claim = excluded.fence_claim, closed = excluded.closed, inherited = false, successor = excluded.successor""";
 
-    private static final String DELETE = """
-            WITH gone AS (DELETE FROM foreshard.item WHERE customer = ? AND item = ? RETURNING customer, item)
-            DELETE FROM foreshard.operation o WHERE o.customer = (SELECT customer FROM gone) AND o.item = (SELECT item FROM gone)""";
+    private static final String DELETE = "DELETE FROM foreshard.item WHERE customer = ? AND item = ?";
 
     private static final String LOG_FREEZE =
             "INSERT INTO foreshard.change_log VALUES (pg_current_xact_id()::text::bigint << 20, 'FREEZE', ?, ?, ?, 0, foreshard.now_millis())";

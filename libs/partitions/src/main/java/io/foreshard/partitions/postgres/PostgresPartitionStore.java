@@ -4,6 +4,7 @@ import io.foreshard.core.DefaultRule;
 import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
+import io.foreshard.core.store.BatchId;
 import io.foreshard.core.store.ChangeLogPage;
 import io.foreshard.core.store.CommandOutcome;
 import io.foreshard.core.store.Holding;
@@ -14,11 +15,11 @@ import io.foreshard.core.store.ReadOutcome;
 import io.foreshard.core.store.RecordRemoval;
 import io.foreshard.core.store.StoreClock;
 import io.foreshard.core.store.StoreCommand;
-import io.foreshard.core.store.StoreException;
 import io.foreshard.core.store.WriteOutcome;
 import io.foreshard.partitions.AsyncPartitionStore;
 import io.foreshard.partitions.CutoverWorker;
 import io.foreshard.partitions.ItemErasure;
+import io.foreshard.partitions.OperationIds;
 import io.foreshard.partitions.OwnerRecords;
 import io.foreshard.partitions.PartitionOptions;
 import io.foreshard.partitions.RowErasure;
@@ -38,6 +39,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.Function;
@@ -63,6 +65,7 @@ public final class PostgresPartitionStore implements AsyncPartitionStore {
     private final LazyMeasurement<ItemCount> recentItems;
     private final PostgresCommands commands;
     private final PostgresTrimming trimming;
+    private final OperationIds operationIds;
     private final RowItems rows;
     private final KnownRule rule;
     private final Standbys standbys;
@@ -86,15 +89,11 @@ public final class PostgresPartitionStore implements AsyncPartitionStore {
         this.changeMark = new PostgresChangeMark(reads.clock());
         this.recentItems = new LazyMeasurement<>(this::countItems, ItemCount::rows, ticker);
         this.commands = new PostgresCommands(options, pool, reads);
-        this.trimming = new PostgresTrimming(options, pool);
+        this.trimming = new PostgresTrimming(pool);
         this.rows = rows.apply(options, pool);
         this.rule = new KnownRule(options, () -> pool.read(PostgresSchema::rule));
-        PlainWrites plain = new PlainWrites(new PostgresWrites(options.id(), reads.clock()), ticker);
-        this.writes = new WriteSender(
-                options,
-                rule,
-                this::readClock,
-                (known, given) -> pool.writeOnce(connection -> plain.apply(connection, known, given)));
+        this.writes = new WriteSender(options, rule, reads.clock(), new PostgresWrites(options, pool, this::readClock));
+        this.operationIds = new OperationIds(options, new PostgresConversion(options, pool));
         this.standbys = new Standbys(
                 options,
                 () -> pool.read(connection -> PostgresStandbys.progress(connection, ignoredSlots)),
@@ -110,7 +109,7 @@ public final class PostgresPartitionStore implements AsyncPartitionStore {
     public void initialize(DefaultRule given) {
         pool.requireSessions();
         rule.set(new PostgresSchema(id()).initialize(pool, given));
-        readClock();
+        writes.greet();
     }
 
     @Override
@@ -119,35 +118,18 @@ public final class PostgresPartitionStore implements AsyncPartitionStore {
     }
 
     @Override
-    public WriteOutcome applyOne(Write write) {
-        ItemId item = write.item();
-        if (rule.get().isOfTables(item)) {
-            throw new StoreException(
-                    StoreException.Code.BROKEN,
-                    item + " are rows of the table group " + item.itemId() + ": write them with SQL",
-                    null);
-        }
-        return writes.sendOne(write);
+    public BatchId beginBatch(UUID sender, long number) {
+        return writes.begin(sender, number);
     }
 
     @Override
-    public List<WriteOutcome> apply(List<Write> given) {
-        PartitionStore.requireBatch(given);
-        DefaultRule held = rule.get();
-        if (Write.needNoBatch(given)
-                || Write.haveSeveralEpochs(given)
-                || given.stream().anyMatch(write -> held.isOfTables(write.item()))) {
-            return AsyncPartitionStore.super.apply(given);
-        }
-        try {
-            return writes.send(given);
-        } catch (StoreException e) {
-            if (e.code() != StoreException.Code.BROKEN) {
-                throw e;
-            }
-            // One write has rolled the batch back, or an older schema lacks the function. Each is now sent alone.
-            return AsyncPartitionStore.super.apply(given);
-        }
+    public List<WriteOutcome> apply(BatchId batch, List<Write> given) {
+        return writes.apply(batch, given);
+    }
+
+    @Override
+    public List<WriteOutcome> inquire(BatchId batch, List<Write> given) {
+        return writes.inquire(batch, given, this);
     }
 
     @Override
@@ -160,9 +142,10 @@ public final class PostgresPartitionStore implements AsyncPartitionStore {
         if (held.isOfTables(item)) {
             return rows.execute(held, item, command);
         }
-        return refusalOfRows(command)
+        CompletableFuture<CommandOutcome> answer = refusalOfRows(command)
                 .map(CompletableFuture::completedFuture)
                 .orElseGet(() -> rule.applyAsync(known -> commands.execute(known, item, command)));
+        return command.kind() == StoreCommand.Kind.FREEZE ? operationIds.requireNone(item, answer) : answer;
     }
 
     @Override
@@ -190,9 +173,8 @@ public final class PostgresPartitionStore implements AsyncPartitionStore {
     }
 
     @Override
-    public CompletableFuture<Held> inspectAsync(ItemId item, long operationsAfter) {
-        return byRule(known ->
-                known.isOfTables(item) ? rows.inspect(known, item) : commands.inspect(known, item, operationsAfter));
+    public CompletableFuture<Held> inspectAsync(ItemId item) {
+        return byRule(known -> known.isOfTables(item) ? rows.inspect(known, item) : commands.inspect(known, item));
     }
 
     @Override
@@ -317,6 +299,7 @@ public final class PostgresPartitionStore implements AsyncPartitionStore {
     @Override
     public void trim(long belowSequence) {
         trimming.trim(belowSequence);
+        operationIds.trim();
     }
 
     @Override
@@ -336,6 +319,11 @@ public final class PostgresPartitionStore implements AsyncPartitionStore {
     }
 
     @Override
+    public OperationIds operationIds() {
+        return operationIds;
+    }
+
+    @Override
     public RecordRemoval removal() {
         return new PostgresRemoval(options, pool);
     }
@@ -349,7 +337,7 @@ public final class PostgresPartitionStore implements AsyncPartitionStore {
 
     @Override
     public Size size() {
-        readClock();
+        writes.greet();
         return withRows(countItems().size());
     }
 
@@ -430,12 +418,14 @@ public final class PostgresPartitionStore implements AsyncPartitionStore {
                 .toList());
     }
 
-    private void readClock() {
-        pool.read(connection -> {
+    /** Returns the name of the running server. */
+    private String readClock() {
+        return pool.read(connection -> {
             long sentNanos = System.nanoTime();
-            long storeMillis = Statements.one(connection, PostgresStatements.NOW, row -> row.getLong(1));
-            clock().answered(storeMillis, sentNanos, System.nanoTime());
-            return storeMillis;
+            return Statements.one(connection, PostgresStatements.NOW, row -> {
+                clock().answered(row.getLong(1), sentNanos, System.nanoTime());
+                return row.getString(2);
+            });
         });
     }
 

@@ -18,6 +18,7 @@ import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -39,18 +40,30 @@ final class PostgresReads {
 
     List<ReadOutcome> read(Connection connection, List<Located> items, long maxBytes) throws SQLException {
         boolean one = items.size() == 1;
+        List<ItemId> tracked =
+                items.stream().filter(Located::tracks).map(Located::item).toList();
+        String sql = one ? PostgresStatements.READ_ONE : PostgresStatements.READ_MANY;
         try (PreparedStatement query =
-                connection.prepareStatement(one ? PostgresStatements.READ_ONE : PostgresStatements.READ_MANY)) {
+                connection.prepareStatement(tracked.isEmpty() ? sql : PostgresStatements.TRACK + sql)) {
+            Parameters set = new Parameters(query);
+            if (!tracked.isEmpty()) {
+                set.items(tracked, item -> item);
+                set.numbers(tracked, item -> ItemKeys.of(item).itemLock());
+            }
             if (one) {
                 ItemId item = items.get(0).item();
                 byte[] customer = ItemKeys.bytes(item.customerId());
-                Statements.bind(query, customer, ItemKeys.bytes(item.itemId()), customer);
+                set.add(customer, ItemKeys.bytes(item.itemId()), customer);
             } else {
-                new Parameters(query).items(items, Located::item);
-                query.setLong(3, maxBytes);
+                set.items(items, Located::item);
+                set.add(maxBytes);
             }
             long sentNanos = System.nanoTime();
-            try (ResultSet rows = query.executeQuery()) {
+            query.execute();
+            if (!tracked.isEmpty()) {
+                var _ = query.getMoreResults(Statement.CLOSE_CURRENT_RESULT);
+            }
+            try (ResultSet rows = query.getResultSet()) {
                 return judged(rows, items, sentNanos);
             }
         }
@@ -74,7 +87,7 @@ final class PostgresReads {
             query.setBytes(2, ItemKeys.bytes(item.itemId()));
             try (ResultSet row = query.executeQuery()) {
                 return row.next()
-                        ? answered(row, OptionalLong.of(row.getLong("shadow_as_of")))
+                        ? answered(row, OptionalLong.of(row.getLong("shadow_as_of")), false)
                         : new ReadOutcome.Refused(new Refusal.AskMap());
             }
         }
@@ -98,13 +111,18 @@ final class PostgresReads {
     private ReadOutcome judged(ResultSet row, Located located) throws SQLException {
         OwnerRecord effective = effective(row, located.item(), PostgresRows.owner(row));
         Optional<Refusal> refusal = OwnerRules.refusal(self, effective, located.epoch());
-        return refusal.isPresent() ? new ReadOutcome.Refused(refusal.get()) : answered(row, OptionalLong.empty());
+        return refusal.isPresent()
+                ? new ReadOutcome.Refused(refusal.get())
+                : answered(
+                        row,
+                        OptionalLong.empty(),
+                        located.tracks() && row.getInt("tracked") > 0 && row.getLong("version") > 0);
     }
 
-    private static ReadOutcome answered(ResultSet row, OptionalLong asOfMillis) throws SQLException {
+    private static ReadOutcome answered(ResultSet row, OptionalLong asOfMillis, boolean isTracked) throws SQLException {
         ItemContent current = PostgresRows.content(row).at(row.getLong("now"));
         return new ReadOutcome.Answered(
-                current.value(), row.getLong("version_or_floor"), current.expiresAtMillis(), asOfMillis);
+                current.value(), row.getLong("version_or_floor"), current.expiresAtMillis(), asOfMillis, isTracked);
     }
 
     OwnerRecord effective(ResultSet row, ItemId item, OwnerRecord own) throws SQLException {

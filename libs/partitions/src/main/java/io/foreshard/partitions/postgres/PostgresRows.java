@@ -1,28 +1,19 @@
 package io.foreshard.partitions.postgres;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ArrayNode;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.store.Bytes;
 import io.foreshard.core.store.Fence;
 import io.foreshard.core.store.ItemContent;
-import io.foreshard.core.store.ItemSnapshot.AppliedOperation;
 import io.foreshard.core.store.ItemValue;
 import io.foreshard.core.store.ItemValue.HashValue;
 import io.foreshard.core.store.ItemValue.StringValue;
-import io.foreshard.core.store.OperationId;
 import io.foreshard.core.store.OwnerRecord;
 import io.foreshard.core.store.Role;
-import io.foreshard.partitions.codec.FlatReply;
 import java.nio.charset.StandardCharsets;
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.util.ArrayList;
 import java.util.HexFormat;
-import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
@@ -30,7 +21,6 @@ import org.jspecify.annotations.Nullable;
 /** Between rows and the contract's values. */
 public final class PostgresRows {
 
-    private static final ObjectMapper JSON = new ObjectMapper();
     private static final HexFormat HEX = HexFormat.of();
 
     private PostgresRows() {}
@@ -67,12 +57,6 @@ public final class PostgresRows {
         return row.wasNull() ? OptionalLong.empty() : OptionalLong.of(value);
     }
 
-    static FlatReply reply(ResultSet row) throws SQLException {
-        byte[] text = row.getBytes("reply_text");
-        return new FlatReply(
-                row.getString("reply"), row.getLong("reply_amount"), text == null ? Bytes.EMPTY : Bytes.wrap(text));
-    }
-
     static ItemId item(ResultSet row) throws SQLException {
         return new ItemId(text(row, "customer"), text(row, "item"));
     }
@@ -93,46 +77,5 @@ public final class PostgresRows {
     /** The fields of a hash as JSON; null if it is none. */
     static @Nullable String json(@Nullable ItemValue value) {
         return value instanceof HashValue hash ? HashJson.format(hash) : null;
-    }
-
-    /** As the function that installs a snapshot takes them. */
-    static String json(List<AppliedOperation> operations) {
-        ArrayNode array = JSON.createArrayNode();
-        for (AppliedOperation operation : operations) {
-            FlatReply reply = FlatReply.of(operation.reply());
-            array.addObject()
-                    .put("id", operation.id().hex())
-                    .put("at", operation.appliedAtMillis())
-                    .put("version", operation.version())
-                    .put("reply", reply.name())
-                    .put("amount", reply.amount())
-                    .put("text", HEX.formatHex(reply.text().array()));
-        }
-        return array.toString();
-    }
-
-    /** The operations of a snapshot, oldest first. */
-    static List<AppliedOperation> operations(@Nullable String json) throws SQLException {
-        List<AppliedOperation> operations = new ArrayList<>();
-        for (JsonNode node : json == null ? JSON.createArrayNode() : parse(json)) {
-            FlatReply reply = new FlatReply(
-                    node.get("reply").asText(),
-                    node.get("amount").asLong(),
-                    Bytes.wrap(HEX.parseHex(node.get("text").asText())));
-            operations.add(new AppliedOperation(
-                    OperationId.parse(node.get("id").asText().replace("-", "")),
-                    node.get("at").asLong(),
-                    node.get("version").asLong(),
-                    reply.reply()));
-        }
-        return operations;
-    }
-
-    private static JsonNode parse(String json) throws SQLException {
-        try {
-            return JSON.readTree(json);
-        } catch (JsonProcessingException e) {
-            throw new SQLException("damaged data: not the JSON that was stored", "22032", e);
-        }
     }
 }

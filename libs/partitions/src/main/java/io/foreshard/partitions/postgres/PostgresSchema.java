@@ -21,8 +21,11 @@ import org.slf4j.LoggerFactory;
  */
 record PostgresSchema(PartitionId id) {
 
-    /** A store with a higher version is refused, and one with a lower version lacks a step of {@code foreshard init}. Revisions of the SQL leave it as it is. */
-    static final int VERSION = 4;
+    /** A store with a higher version is refused. Revisions of the SQL leave it as it is. */
+    static final int VERSION = 5;
+
+    /** Release 0.6 can still use a store of this version. One with a lower version lacks a step of {@code foreshard init}. */
+    static final int MIN_VERSION = 4;
 
     /** Serializes every change of the rule with the writes that were judged by it. */
     static final long RULE_LOCK = StableHash.of("foreshard/rule");
@@ -31,13 +34,21 @@ record PostgresSchema(PartitionId id) {
     private static final long SCHEMA_LOCK = StableHash.of("foreshard/schema");
 
     /** Raise this with every change of a function. */
-    private static final int REVISION = 8;
+    private static final int REVISION = 9;
 
     static final VersionedSql SQL = new VersionedSql(
             new VersionedSql.Schema("foreshard", "partition", 1),
-            scripts("step-1.sql"),
+            scripts("step-1.sql", "step-2.sql"),
             REVISION,
-            String.join("\n", scripts("basics.sql", "mutation.sql", "command.sql", "batch.sql", "plain.sql")));
+            String.join(
+                    "\n",
+                    scripts(
+                            "basics.sql",
+                            "mutation.sql",
+                            "command.sql",
+                            "batch.sql",
+                            "operation-ids.sql",
+                            "grants.sql")));
 
     /** Returns the rule that the store goes by now. */
     DefaultRule initialize(PostgresPool pool, DefaultRule given) {
@@ -124,13 +135,20 @@ record PostgresSchema(PartitionId id) {
 
     private void create(Connection connection, DefaultRule given) throws SQLException {
         install(connection);
-        Statements.run(connection, "INSERT INTO foreshard.schema_version VALUES (" + VERSION + ")");
+        dropOperationIds(connection);
         Statements.call(
                 connection,
                 "INSERT INTO foreshard.partition (partition_id, rule_epoch, rule_partitions) VALUES (?, ?, ?)",
                 id.name(),
                 given.epoch(),
                 RuleText.partitions(given));
+    }
+
+    /** Also raises the schema version. The caller runs this in a transaction. */
+    static void dropOperationIds(Connection connection) throws SQLException {
+        Statements.run(connection, VersionedSql.resource(PostgresSchema.class, "drop-operation-ids.sql"));
+        Statements.run(
+                connection, "INSERT INTO foreshard.schema_version VALUES (" + VERSION + ") ON CONFLICT DO NOTHING");
     }
 
     /** The services' role may own nothing, and then has to work with what is there. */

@@ -88,7 +88,7 @@ record PostgresStamps(PostgresPool pool, Durability durability) implements Stamp
                 row.getString("database"),
                 row.getString("incarnation"),
                 stamp,
-                row.getInt("schema_version") < PostgresSchema.VERSION);
+                row.getInt("schema_version") < PostgresSchema.MIN_VERSION);
     }
 
     @Override

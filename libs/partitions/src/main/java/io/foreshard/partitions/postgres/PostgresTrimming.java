@@ -1,10 +1,9 @@
 package io.foreshard.partitions.postgres;
 
-import io.foreshard.partitions.PartitionOptions;
 import io.foreshard.partitions.Trimming;
 import java.time.Duration;
 
-/** Removes the records that every write leaves: its entry in the change log, and its operation. Thread-safe. */
+/** Removes old entries of the change log, and the receipts of senders that have gone. Thread-safe. */
 final class PostgresTrimming implements Trimming {
 
     /** Rows deleted by one statement of a trim. */
@@ -23,18 +22,16 @@ final class PostgresTrimming implements Trimming {
     private static final String DELETE_FUTURE = "DELETE FROM foreshard.change_log"
             + " WHERE sequence >= pg_snapshot_xmax(pg_current_snapshot())::text::bigint << 20";
 
-    /** Passes by what a move is about to delete or to take along. The time is a subquery, because a volatile function cannot bound the scan of an index. */
-    private static final String TRIM_OPERATIONS =
-            "DELETE FROM foreshard.operation WHERE ctid = ANY (ARRAY(SELECT o.ctid"
-                    + " FROM foreshard.operation o WHERE o.applied_at < (SELECT foreshard.now_millis() - ?)"
-                    + " ORDER BY o.applied_at LIMIT ? FOR UPDATE SKIP LOCKED))";
+    /** There is one row for each sender, so the table needs no index for this. */
+    private static final String TRIM_RECEIPTS = "DELETE FROM foreshard.receipt WHERE ctid = ANY (ARRAY(SELECT r.ctid"
+            + " FROM foreshard.receipt r WHERE r.kept_until <= (SELECT foreshard.now_millis()) LIMIT ? FOR UPDATE SKIP LOCKED))";
 
-    /** The turn is an operation of an item that cannot exist. It needs no table of its own, and is forgotten like any other operation. */
+    /** The turn is the receipt of a sender that cannot exist. It needs no table of its own, and is forgotten like any other receipt. */
     private static final String TAKE_TURN = """
-            INSERT INTO foreshard.operation AS o (customer, item, operation, applied_at, version, reply)
-            VALUES ('', '', '00000000-0000-0000-0000-000000000000', foreshard.now_millis(), 0, ?)
-            ON CONFLICT (customer, item, operation) DO UPDATE SET applied_at = excluded.applied_at, reply = excluded.reply
-            WHERE o.reply = excluded.reply OR abs(excluded.applied_at - o.applied_at) > ?""";
+            INSERT INTO foreshard.receipt AS r (sender, number, answers, kept_until)
+            VALUES ('00000000-0000-0000-0000-000000000000', 0, ?, foreshard.now_millis() + ?)
+            ON CONFLICT (sender) DO UPDATE SET kept_until = excluded.kept_until, answers = excluded.answers
+            WHERE r.answers = excluded.answers OR abs(excluded.kept_until - r.kept_until) > ?""";
 
     private static final String BACKLOG = """
             SELECT f.sequence AS floor, oldest.sequence IS NOT NULL AS has_entries, CASE oldest.kind WHEN 'GAP' THEN oldest.sequence END AS gap
@@ -60,11 +57,9 @@ final class PostgresTrimming implements Trimming {
 
     private static final String CLOSE_GAP = "DELETE FROM foreshard.change_log WHERE sequence = ? AND kind = 'GAP'";
 
-    private final PartitionOptions options;
     private final PostgresPool pool;
 
-    PostgresTrimming(PartitionOptions options, PostgresPool pool) {
-        this.options = options;
+    PostgresTrimming(PostgresPool pool) {
         this.pool = pool;
     }
 
@@ -72,12 +67,12 @@ final class PostgresTrimming implements Trimming {
         update(RAISE_FLOOR, belowSequence);
         update(DELETE_FUTURE);
         deleteInBatches(TRIM_LOG, TRIM_BATCH);
-        deleteInBatches(TRIM_OPERATIONS, options.retryWindow().toMillis(), TRIM_BATCH);
+        deleteInBatches(TRIM_RECEIPTS, TRIM_BATCH);
     }
 
     @Override
     public boolean takeTurn(String holder, Duration length) {
-        return update(TAKE_TURN, holder, length.toMillis()) == 1;
+        return update(TAKE_TURN, holder, length.toMillis(), length.toMillis()) == 1;
     }
 
     @Override

@@ -1,276 +1,173 @@
 package io.foreshard.partitions.postgres;
 
+import com.google.common.hash.HashFunction;
+import com.google.common.hash.Hashing;
 import io.foreshard.core.DefaultRule;
-import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
-import io.foreshard.core.PartitionId;
 import io.foreshard.core.store.ItemValue;
 import io.foreshard.core.store.Mutation;
 import io.foreshard.core.store.MutationRules;
-import io.foreshard.core.store.OperationId;
-import io.foreshard.core.store.OwnerRecord;
-import io.foreshard.core.store.OwnerRules;
 import io.foreshard.core.store.PartitionStore.Write;
-import io.foreshard.core.store.Refusal;
-import io.foreshard.core.store.StoreClock;
+import io.foreshard.core.store.Receipt;
 import io.foreshard.core.store.StoreException;
-import io.foreshard.core.store.WriteOutcome;
+import io.foreshard.partitions.PartitionOptions;
 import io.foreshard.partitions.calls.WriteSender;
+import io.foreshard.partitions.calls.WriteSender.Envelope;
+import io.foreshard.partitions.codec.AnswerLines;
 import io.foreshard.partitions.codec.FlatMutation;
-import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.ArrayList;
-import java.util.Collections;
-import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.UUID;
-import java.util.stream.IntStream;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Sends clients' writes to the function that judges and does each. An outcome is empty if the store goes by another rule, or if the write's deadline has
- * passed. Thread-safe.
+ * Sends each batch of writes to one call of {@code apply_batch}. Thread-safe; calls block.
+ *
+ * @param readClock returns the name of the running server too
  */
-record PostgresWrites(PartitionId self, StoreClock clock) {
+record PostgresWrites(PartitionOptions options, PostgresPool pool, Supplier<String> readClock)
+        implements WriteSender.Calls {
+    private static final String APPLY = "SELECT * FROM foreshard.apply_batch(?" + ", ?".repeat(29) + ")";
 
-    record Row(int position, Write write, ItemKeys keys) {
+    /** It always writes, so that its commit waits for the standby: the batch may be committed without being there. */
+    private static final String INQUIRE = """
+            INSERT INTO foreshard.receipt AS r (sender, number, kept_until) VALUES (?, ?, ?)
+            ON CONFLICT (sender) DO UPDATE SET number = greatest(r.number, excluded.number), kept_until = greatest(r.kept_until, excluded.kept_until),
+                answers = CASE WHEN r.number >= excluded.number THEN r.answers END, texts = CASE WHEN r.number >= excluded.number THEN r.texts END,
+                customers = CASE WHEN r.number >= excluded.number THEN r.customers END
+            RETURNING number, answers, texts, foreshard.now_millis() AS now, %s AS server""".formatted(PostgresStamps.INCARNATION);
 
-        /**
-         * Sorts the writes of one transaction. Each keeps the lock of its item until the commit, so in this order two transactions never wait for each other.
-         * The writes of one item keep their order.
-         */
-        static List<Row> inLockOrder(List<Write> given) {
-            return IntStream.range(0, given.size())
-                    .mapToObj(i ->
-                            new Row(i, given.get(i), ItemKeys.of(given.get(i).item())))
-                    .sorted(Comparator.comparingLong(row -> row.keys().itemLock()))
-                    .toList();
-        }
-    }
+    /** The sum of two numbers of 18 digits cannot overflow. */
+    private static final long MAX_PLAIN_AMOUNT = 999_999_999_999_999_999L;
 
-    /** See {@link WriteSender.Call#send}. */
-    List<Optional<WriteOutcome>> apply(Connection connection, DefaultRule rule, List<Write> writes)
-            throws SQLException {
-        Write first = writes.get(0);
-        boolean isRemembering = writes.stream().anyMatch(Write::mustBeRemembered);
-        if (Write.needNoBatch(writes) && !isRemembering && first.mutation().kind() != Mutation.Kind.IF_VERSION) {
-            return List.of(applyOne(connection, rule, first));
-        }
-        boolean isAlone =
-                writes.size() == 1 && !FlatMutation.of(first.mutation()).isConditionalExpiry();
-        String sql = isAlone ? PostgresStatements.APPLY_ALONE : PostgresStatements.APPLY_ALL;
-        List<Row> rows = Row.inLockOrder(writes);
-        try (PreparedStatement call =
-                prepare(connection, isRemembering ? PostgresStatements.REMEMBERING.formatted(sql) : sql, rows)) {
-            Parameters set = new Parameters(call);
-            setAll(set, rule, rows);
-            if (isRemembering) {
-                set.array(
-                        "boolean",
-                        rows.stream().map(row -> row.write().mustBeRemembered()).toArray(Boolean[]::new));
-            }
-            return outcomes(call, "position", rule, rows);
-        }
-    }
-
-    private Optional<WriteOutcome> applyOne(Connection connection, DefaultRule rule, Write write) throws SQLException {
-        FlatMutation flat = FlatMutation.of(write.mutation());
-        boolean conditional = flat.isConditionalExpiry();
-        String sql = conditional ? PostgresStatements.EXPIRE_IF : PostgresStatements.APPLY;
-        try (PreparedStatement call = connection.prepareStatement(sql)) {
-            int next = setItem(call, conditional ? setCondition(call, write.item(), flat) : 1, rule, write.item());
-            call.setLong(next++, write.epoch());
-            call.setObject(next++, uuid(write.operation()));
-            call.setLong(next++, MutationRules.MAX_VALUE_BYTES);
-            if (conditional) {
-                call.setBoolean(next++, flat.flag());
-                call.setLong(next++, flat.amount());
-            } else {
-                next = setMutation(call, next, flat);
-            }
-            call.setLong(next, deadlineMillis(List.of(write)));
-            call.execute();
-            if (conditional) {
-                var _ = call.getMoreResults(Statement.CLOSE_CURRENT_RESULT);
-            }
-            try (ResultSet row = call.getResultSet()) {
-                return row.next() ? outcome(row, rule, write) : Optional.empty();
+    @Override
+    public Optional<AnswerLines> apply(DefaultRule rule, Envelope envelope, List<Write> writes) {
+        for (Write write : writes) {
+            if (rule.isOfTables(write.item())) {
+                throw new StoreException(
+                        StoreException.Code.BROKEN,
+                        write.item() + " are rows of the table group "
+                                + write.item().itemId() + ": write them with SQL",
+                        null);
             }
         }
+        return pool.writeOnce(connection -> {
+            try (PreparedStatement call = connection.prepareStatement(APPLY)) {
+                Parameters set = new Parameters(call);
+                set.add(envelope.sender(), envelope.number(), envelope.deadlineMillis(), envelope.keptUntilMillis());
+                set.add(options.id().name(), rule.epoch(), PostgresSchema.RULE_LOCK, MutationRules.MAX_VALUE_BYTES);
+                setItems(set, rule, writes);
+                setMutations(
+                        set,
+                        writes.stream()
+                                .map(write -> FlatMutation.of(write.mutation()))
+                                .toList());
+                try (ResultSet row = call.executeQuery()) {
+                    row.next();
+                    String lines = row.getString(1);
+                    return lines == null ? Optional.empty() : Optional.of(new AnswerLines(lines, row.getBytes(2)));
+                }
+            }
+        });
     }
 
-    /** Prepares the statement of a batch. */
-    static PreparedStatement prepare(Connection connection, String sql, List<Row> rows) throws SQLException {
-        return connection.prepareStatement(WriteChains.areIn(rows) ? WriteChains.around(sql) : sql);
-    }
-
-    /** Returns the argument of {@link PostgresStatements#IF_IN_TIME} for a statement that is sent now. */
-    long deadlineMillis(List<Write> writes) {
-        return clock.writeDeadline(writes, System.nanoTime());
-    }
-
-    /**
-     * Runs the statement of a batch, and returns the outcomes in the caller's order.
-     *
-     * @param column of the answers that numbers the rows from 1
-     */
-    List<Optional<WriteOutcome>> outcomes(PreparedStatement call, String column, DefaultRule rule, List<Row> rows)
-            throws SQLException {
-        List<Optional<WriteOutcome>> outcomes = new ArrayList<>(Collections.nCopies(rows.size(), Optional.empty()));
-        call.execute();
-        if (WriteChains.areIn(rows)) {
-            var _ = call.getMoreResults(Statement.CLOSE_CURRENT_RESULT);
-        }
-        try (ResultSet answers = call.getResultSet()) {
-            while (answers.next()) {
-                Row row = rows.get(answers.getInt(column) - 1);
-                outcomes.set(row.position(), outcome(answers, rule, row.write()));
+    private static void setItems(Parameters set, DefaultRule rule, List<Write> writes) throws SQLException {
+        List<ItemKeys> keys =
+                writes.stream().map(write -> ItemKeys.of(write.item())).toList();
+        Map<ItemId, Long> latest = new HashMap<>();
+        @Nullable Long[] previous = new Long[writes.size()];
+        List<Long> plain = new ArrayList<>();
+        boolean isPlain = true;
+        for (int i = 0; i < writes.size(); i++) {
+            Write write = writes.get(i);
+            previous[i] = latest.put(write.item(), i + 1L);
+            isPlain = (isPlain || !write.follows()) && previous[i] == null && isPlain(write.mutation());
+            if (isPlain) {
+                plain.add(i + 1L);
             }
         }
-        return outcomes;
-    }
-
-    /** Sets the seven arrays with which both statements for batches begin, and what {@link WriteChains} adds to them. */
-    void setIdentities(Parameters set, DefaultRule rule, List<Row> rows) throws SQLException {
-        List<Write> writes = rows.stream().map(Row::write).toList();
-        boolean hasChains = WriteChains.areIn(rows);
-        if (hasChains) {
-            set.numbers(rows, row -> row.keys().itemLock());
-        }
-        set.items(writes, Write::item);
-        set.numbers(rows, row -> row.keys().itemLock());
-        set.numbers(rows, row -> row.keys().customerLock());
+        set.numbers(keys.stream().map(ItemKeys::itemLock).sorted().toList(), lock -> lock);
+        set.numbers(plain, place -> place);
+        set.bytes(keys, key -> key.customer().array());
+        set.bytes(keys, key -> key.item().array());
+        set.numbers(keys, ItemKeys::customerLock);
         set.texts(
                 writes,
                 write -> rule.homeOf(write.item().customerId()).partition().name());
-        if (hasChains) {
-            WriteChains.setEpochs(set, self, rule, rows);
-        } else {
-            set.numbers(writes, Write::epoch);
-        }
-        set.array("uuid", writes.stream().map(write -> uuid(write.operation())).toArray(UUID[]::new));
+        set.numbers(writes, Write::epoch);
+        set.array("bigint", previous);
+        set.flags(writes, Write::follows);
+        set.flags(writes, Write::onlyIfKnown);
+        set.flags(writes, Write::isCacheable);
     }
 
-    private void setAll(Parameters set, DefaultRule rule, List<Row> rows) throws SQLException {
-        List<Write> writes = rows.stream().map(Row::write).toList();
-        List<FlatMutation> mutations =
-                writes.stream().map(Write::mutation).map(FlatMutation::of).toList();
-        setIdentities(set, rule, rows);
+    private static boolean isPlain(Mutation mutation) {
+        return switch (mutation) {
+            case Mutation.Add(long delta) -> -MAX_PLAIN_AMOUNT <= delta && delta <= MAX_PLAIN_AMOUNT;
+            case Mutation.Put put ->
+                put.condition() == Mutation.Condition.ALWAYS
+                        && !put.returnPrevious()
+                        && put.value() instanceof ItemValue.StringValue
+                        && put.value().size() <= MutationRules.MAX_VALUE_BYTES;
+            default -> false;
+        };
+    }
+
+    private static void setMutations(Parameters set, List<FlatMutation> mutations) throws SQLException {
         set.texts(mutations, mutation -> mutation.kind().name());
         set.values(mutations, FlatMutation::value);
         set.texts(mutations, FlatMutation::expiry);
         set.numbers(mutations, FlatMutation::expiryMillis);
-        set.texts(mutations, mutation -> mutation.isConditionalExpiry() ? mutation.condition() : null);
-        set.texts(mutations, mutation -> mutation.isConditionalExpiry() ? FlatMutation.ALWAYS : mutation.condition());
-        set.array("boolean", mutations.stream().map(FlatMutation::flag).toArray(Boolean[]::new));
+        set.texts(mutations, FlatMutation::condition);
+        set.flags(mutations, FlatMutation::flag);
         set.numbers(mutations, FlatMutation::amount);
-        set.texts(mutations, mutation -> String.join(",", names(mutation)));
-        set.array("boolean", writes.stream().map(Write::onlyIfKnown).toArray(Boolean[]::new));
-        set.array(
-                "bigint",
-                mutations.stream()
-                        .map(mutation -> mutation.ifVersion().isPresent()
-                                ? mutation.ifVersion().getAsLong()
-                                : null)
-                        .toArray(Long[]::new));
-        set.add(
-                PostgresSchema.RULE_LOCK,
-                self.name(),
-                rule.epoch(),
-                MutationRules.MAX_VALUE_BYTES,
-                deadlineMillis(writes));
+        set.texts(mutations, PostgresWrites::names);
+        set.numbers(
+                mutations,
+                mutation ->
+                        mutation.ifVersion().isPresent() ? mutation.ifVersion().getAsLong() : null);
     }
 
-    /** Empty if the store goes by another rule. */
-    Optional<WriteOutcome> outcome(ResultSet row, DefaultRule rule, Write write) throws SQLException {
-        return switch (row.getString("outcome")) {
-            case "ACCEPTED" -> Optional.of(accepted(row));
-            case "REFUSED" -> Optional.of(refused(row, rule, write));
-            default -> Optional.empty();
-        };
+    /** They are hexadecimal, so that a comma can be between them. */
+    private static @Nullable String names(FlatMutation mutation) {
+        return mutation.names().isEmpty()
+                ? null
+                : mutation.names().stream().map(PostgresRows::name).collect(Collectors.joining(","));
     }
 
-    private static int setCondition(PreparedStatement call, ItemId item, FlatMutation expire) throws SQLException {
-        ItemKeys keys = ItemKeys.of(item);
-        call.setLong(1, keys.itemLock());
-        call.setString(2, expire.condition());
-        call.setLong(3, expire.expiryMillis());
-        call.setBoolean(4, isRelative(expire));
-        call.setBytes(5, keys.customer().array());
-        call.setBytes(6, keys.item().array());
-        return 7;
+    @Override
+    public Receipt.Found inquire(Envelope envelope) {
+        return pool.writeDirectly(connection -> Statements.one(
+                connection,
+                INQUIRE,
+                row -> new Receipt.Found(
+                        AnswerLines.receipt(row.getLong("number"), row.getString("answers"), row.getBytes("texts")),
+                        row.getLong("now"),
+                        row.getString("server")),
+                envelope.sender(),
+                envelope.number(),
+                envelope.keptUntilMillis()));
     }
 
-    private static boolean isRelative(FlatMutation mutation) {
-        return mutation.expiry().equals("AFTER");
+    @Override
+    public String greet() {
+        return readClock.get();
     }
 
-    private int setItem(PreparedStatement call, int first, DefaultRule rule, ItemId item) throws SQLException {
-        int next = first;
-        ItemKeys keys = ItemKeys.of(item);
-        Home byRule = rule.homeOf(item.customerId());
-        call.setBytes(next++, keys.customer().array());
-        call.setBytes(next++, keys.item().array());
-        call.setLong(next++, keys.itemLock());
-        call.setLong(next++, keys.customerLock());
-        call.setLong(next++, PostgresSchema.RULE_LOCK);
-        call.setString(next++, self.name());
-        call.setLong(next++, rule.epoch());
-        call.setString(next++, byRule.partition().name());
-        return next;
+    @Override
+    public HashFunction digest() {
+        return Hashing.sha256();
     }
 
-    private static int setMutation(PreparedStatement call, int first, FlatMutation mutation) throws SQLException {
-        int next = first;
-        ItemValue value = mutation.value().orElse(null);
-        call.setString(next++, mutation.kind().name());
-        call.setString(next++, value == null ? null : value.type().name());
-        call.setBytes(next++, PostgresRows.bytes(value));
-        call.setString(next++, PostgresRows.json(value));
-        call.setString(next++, isRelative(mutation) ? "AT" : mutation.expiry());
-        call.setLong(next++, mutation.expiryMillis());
-        call.setBoolean(next++, isRelative(mutation));
-        call.setString(next++, mutation.condition());
-        call.setBoolean(next++, mutation.flag());
-        call.setLong(next++, mutation.amount());
-        String[] names = names(mutation);
-        call.setString(next++, names.length == 0 ? null : names[0]);
-        call.setArray(next++, call.getConnection().createArrayOf("text", names));
-        return next;
-    }
-
-    private static WriteOutcome accepted(ResultSet row) throws SQLException {
-        return new WriteOutcome.Accepted(
-                PostgresRows.reply(row).reply(),
-                row.getLong("version"),
-                PostgresRows.optionalLong(row, "expires_at"),
-                row.getBoolean("repeated"));
-    }
-
-    private WriteOutcome refused(ResultSet row, DefaultRule rule, Write write) throws SQLException {
-        ItemId item = write.item();
-        long epoch = write.epoch();
-        OwnerRecord own = PostgresRows.owner(row);
-        OwnerRecord effective =
-                OwnerRules.effective(self, item.customerId(), own, PostgresReads.customerHome(row), rule);
-        return OwnerRules.refusal(self, effective, epoch)
-                .or(() -> write.onlyIfKnown() ? Optional.of(new Refusal.UnknownCustomer()) : Optional.empty())
-                .<WriteOutcome>map(WriteOutcome.Refused::new)
-                .orElseGet(() -> new WriteOutcome.Failed(new StoreException(
-                        StoreException.Code.BROKEN,
-                        "partition " + self + " refused what its rules allow: " + effective + " at epoch " + epoch,
-                        null)));
-    }
-
-    static UUID uuid(OperationId operation) {
-        return new UUID(operation.high(), operation.low());
-    }
-
-    /** Hexadecimal, so that a comma can be between them. */
-    private static String[] names(FlatMutation mutation) {
-        return mutation.names().stream().map(PostgresRows::name).toArray(String[]::new);
+    @Override
+    public StoreException failure(String message) {
+        return options.failure(StoreException.Code.BROKEN, message, null);
     }
 }

@@ -19,13 +19,11 @@ import java.util.OptionalLong;
  *
  * @param rule by which the caller goes
  * @param command nothing if only what is held is asked for
- * @param operationsAfter which operations come along with what is held: those of later versions
  */
-record StoreCall(DefaultRule rule, ItemId item, Optional<StoreCommand> command, long operationsAfter) {
+record StoreCall(DefaultRule rule, ItemId item, Optional<StoreCommand> command) {
 
     static StoreCall of(DefaultRule rule, ItemId item, StoreCommand command) {
-        long operationsAfter = command instanceof StoreCommand.Freeze freeze ? freeze.knownVersion() : 0;
-        return new StoreCall(rule, item, Optional.of(command), operationsAfter);
+        return new StoreCall(rule, item, Optional.of(command));
     }
 
     /** Whether what is held comes along, read after the command. */
@@ -96,12 +94,7 @@ record StoreCall(DefaultRule rule, ItemId item, Optional<StoreCommand> command, 
                         .filter(OptionalLong::isPresent)
                         .map(OptionalLong::getAsLong)
                         .orElse(null));
-        set.texts(
-                copies,
-                copy -> copy.map(ItemSnapshot::operations)
-                        .map(PostgresRows::json)
-                        .orElse(null));
-        set.numbers(copies, copy -> copy.map(ItemSnapshot::operationsAfter).orElse(0L));
+        set.flags(copies, Optional::isPresent);
         set.add(PostgresSchema.RULE_LOCK, self, calls.size() == 1);
     }
 }

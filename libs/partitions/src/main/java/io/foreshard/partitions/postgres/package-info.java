@@ -1,8 +1,8 @@
 /**
  * A partition store in PostgreSQL 13 or later.
  *
- * <p>Every write checks who owns the item, remembers its operation id, and adds an entry to the change log. In general that takes about ten statements.
- * Most requests are simple, so {@code PlainWrites} takes a short way, which is safe because it does only what certainly succeeds.
+ * <p>A batch of writes is one call of {@code apply_batch}, which checks who owns each item, logs the changes of tracked items, and stores the receipt. In
+ * general a write takes several statements. Most are simple and share one, which is safe because it does only what certainly succeeds.
  *
  * <p>An executor counts a store's items, and a sidecar erases expired values. An index or a counter for these jobs would slow every write, so they read
  * the table, but only when {@code PostgresChangeMark} shows a change or a value is due to expire. A busy store changes all the time, so both jobs rest

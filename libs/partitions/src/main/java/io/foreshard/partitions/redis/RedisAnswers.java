@@ -7,7 +7,6 @@ import io.foreshard.core.store.CommandOutcome;
 import io.foreshard.core.store.Holding;
 import io.foreshard.core.store.ItemContent;
 import io.foreshard.core.store.ItemSnapshot;
-import io.foreshard.core.store.Mutation.Reply;
 import io.foreshard.core.store.OwnerRecord;
 import io.foreshard.core.store.OwnerRules;
 import io.foreshard.core.store.PartitionStore.Held;
@@ -19,16 +18,14 @@ import io.foreshard.core.store.Role;
 import io.foreshard.core.store.StoreCommand;
 import io.foreshard.core.store.StoreException;
 import io.foreshard.core.store.StoreException.Code;
-import io.foreshard.core.store.WriteOutcome;
 import io.foreshard.partitions.PartitionOptions;
-import io.foreshard.partitions.codec.FlatReply;
 import io.foreshard.partitions.codec.RuleText;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Function;
-import redis.clients.jedis.exceptions.JedisDataException;
 
 /** Reads the answers of the scripts, and judges by the rules what they show. Immutable. */
 record RedisAnswers(PartitionOptions options) {
@@ -40,9 +37,8 @@ record RedisAnswers(PartitionOptions options) {
     private static final int CONTENT = 10;
     private static final int SHADOW_AS_OF = 14;
     private static final int SHADOW_READS = 15;
-    private static final int OPERATIONS = 16;
 
-    /** Where the final copy begins in the answer to a freeze: content, operations, time; before it comes its version. */
+    /** Where the final copy begins in the answer to a freeze. Its version comes before it. */
     private static final int FINAL_CONTENT = 9;
 
     /** Where the items begin in the answers of both reading scripts; before it come time and rule. */
@@ -53,29 +49,13 @@ record RedisAnswers(PartitionOptions options) {
 
     private static final int VALUE_VERSION = 2;
 
-    /** Empty if the store goes by another rule, or if the write's deadline has passed. */
-    Optional<WriteOutcome> outcome(RedisRows answer, DefaultRule known, ItemId item, long epoch) {
-        return switch (answer.text(0)) {
-            case "DONE" ->
-                Optional.of(
-                        new WriteOutcome.Accepted(new Reply.Done(), answer.number(1), answer.optionalLong(2), false));
-            case "ACCEPTED" -> Optional.of(accepted(answer));
-            case "REFUSED" -> Optional.of(refused(answer, known, item, epoch));
-            case "UNKNOWN_CUSTOMER" -> Optional.of(new WriteOutcome.Refused(new Refusal.UnknownCustomer()));
-            case "FAILED" ->
-                Optional.of(new WriteOutcome.Failed(
-                        RedisFailures.of(options, false, new JedisDataException(answer.text(1)))));
-            default -> Optional.empty();
-        };
-    }
-
     /** Empty if the store goes by another rule. */
-    Optional<CommandOutcome> outcome(RedisRows answer, StoreCommand command) {
+    Optional<CommandOutcome> outcome(RedisRows answer) {
         String outcome = answer.text(0);
         return outcome.equals("RULE")
                 ? Optional.empty()
                 : Optional.of(new CommandOutcome(
-                        outcome.equals("DONE"), answer.owner(1), answer.number(8), finalCopy(answer, command)));
+                        outcome.equals("DONE"), answer.owner(1), answer.number(8), finalCopy(answer)));
     }
 
     private static boolean isTooLarge(RedisRows answer) {
@@ -83,40 +63,28 @@ record RedisAnswers(PartitionOptions options) {
     }
 
     /** What the answer to a freeze brings along. */
-    private Optional<ItemSnapshot> finalCopy(RedisRows answer, StoreCommand command) {
-        if (answer.size() <= FINAL_CONTENT || isTooLarge(answer)) {
-            return Optional.empty();
-        }
-        Columns columns = new Columns(FINAL_CONTENT - 1, FINAL_CONTENT + 4);
-        return snapshot(answer, columns, answer.number(FINAL_CONTENT + 5), knownVersion(command));
+    private static Optional<ItemSnapshot> finalCopy(RedisRows answer) {
+        return answer.size() <= FINAL_CONTENT || isTooLarge(answer)
+                ? Optional.empty()
+                : snapshot(answer, FINAL_CONTENT - 1);
     }
 
-    /** Where a copy is: its version, after which comes the content, and its operations. */
-    private record Columns(int version, int operations) {}
-
-    private Optional<ItemSnapshot> snapshot(RedisRows row, Columns at, long nowMillis, long operationsAfter) {
-        if (row.number(at.version()) == 0) {
+    /** Reads version and content from this column on. */
+    private static Optional<ItemSnapshot> snapshot(RedisRows row, int first) {
+        if (row.number(first) == 0) {
             return Optional.empty();
         }
-        ItemContent content = row.content(at.version() + 1);
-        long since = nowMillis - options.retryWindow().toMillis();
-        return Optional.of(new ItemSnapshot(
-                        content.value(),
-                        row.number(at.version()),
-                        content.expiresAtMillis(),
-                        row.list(at.operations()).operations(since),
-                        operationsAfter)
-                .without(operationsAfter));
+        ItemContent content = row.content(first + 1);
+        return Optional.of(new ItemSnapshot(content.value(), row.number(first), content.expiresAtMillis()));
     }
 
     /** Empty if its value is larger than asked for. */
-    Optional<Held> held(RedisRows rows, ItemId item, long operationsAfter) {
+    Optional<Held> held(RedisRows rows, ItemId item) {
         RedisRows row = rows.list(FIRST_ROW);
         if (row.text(CONTENT).equals("LARGE")) {
             return Optional.empty();
         }
-        Optional<ItemSnapshot> snapshot =
-                snapshot(row, new Columns(VERSION, OPERATIONS), rows.number(0), operationsAfter);
+        Optional<ItemSnapshot> snapshot = snapshot(row, VERSION);
         return Optional.of(new Held(row.owner(0), effective(rows, row, item), snapshot, row.number(SHADOW_READS)));
     }
 
@@ -133,6 +101,11 @@ record RedisAnswers(PartitionOptions options) {
         DefaultRule rule = rule(answer);
         long nowMillis = answer.number(0);
         List<ReadOutcome> outcomes = new ArrayList<>(items.size());
+        BitSet tracked = new BitSet();
+        RedisRows places = answer.list(answer.size() - 1);
+        for (int i = 0; i < places.size(); i++) {
+            tracked.set((int) places.number(i));
+        }
         int first = FIRST_ROW;
         for (Located located : items.subList(0, (answer.size() - FIRST_ROW) / VALUE_COLUMNS)) {
             OwnerRecord effective = effectiveOwner(answer, first, located.item(), rule);
@@ -140,7 +113,7 @@ record RedisAnswers(PartitionOptions options) {
             outcomes.add(
                     refusal.isPresent()
                             ? new ReadOutcome.Refused(refusal.get())
-                            : value(answer, first + VALUE_VERSION, nowMillis));
+                            : value(answer, first + VALUE_VERSION, nowMillis, tracked.get(outcomes.size())));
             first += VALUE_COLUMNS;
         }
         return List.copyOf(outcomes);
@@ -155,13 +128,14 @@ record RedisAnswers(PartitionOptions options) {
     }
 
     /** Reads version, expiry and value from this column on. */
-    private static ReadOutcome value(RedisRows answer, int first, long nowMillis) {
+    private static ReadOutcome value(RedisRows answer, int first, long nowMillis, boolean isTracked) {
         long version = answer.isNil(first) ? 0 : answer.number(first);
         OptionalLong expiry = answer.isNil(first + 1) ? OptionalLong.empty() : answer.optionalLong(first + 1);
         ItemContent current = answer.isNil(first + 2)
                 ? ItemContent.ABSENT
                 : new ItemContent(Optional.of(answer.value(first + 2)), expiry).at(nowMillis);
-        return new ReadOutcome.Answered(current.value(), version, current.expiresAtMillis(), OptionalLong.empty());
+        return new ReadOutcome.Answered(
+                current.value(), version, current.expiresAtMillis(), OptionalLong.empty(), isTracked);
     }
 
     static ReadOutcome shadow(RedisRows rows) {
@@ -183,24 +157,6 @@ record RedisAnswers(PartitionOptions options) {
             throw broken("has lost its data: it was initialized and is empty now; restore it from a backup");
         }
         return RuleText.parse(rows.number(1), rows.text(2));
-    }
-
-    private static WriteOutcome accepted(RedisRows answer) {
-        FlatReply reply = new FlatReply(answer.text(1), answer.number(2), answer.bytes(3));
-        return new WriteOutcome.Accepted(
-                reply.reply(),
-                answer.number(4),
-                answer.optionalLong(5),
-                answer.text(6).equals("1"));
-    }
-
-    private WriteOutcome refused(RedisRows answer, DefaultRule known, ItemId item, long epoch) {
-        OwnerRecord effective =
-                OwnerRules.effective(options.id(), item.customerId(), answer.owner(1), answer.home(8), known);
-        return OwnerRules.refusal(options.id(), effective, epoch)
-                .<WriteOutcome>map(WriteOutcome.Refused::new)
-                .orElseGet(() -> new WriteOutcome.Failed(
-                        broken("refused what its rules allow: " + effective + " at epoch " + epoch)));
     }
 
     /** Key, role, version and size of each item, from this column on. */

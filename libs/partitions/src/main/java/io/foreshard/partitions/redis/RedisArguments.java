@@ -11,10 +11,10 @@ import io.foreshard.core.store.ItemValue.StringValue;
 import io.foreshard.core.store.MutationRules;
 import io.foreshard.core.store.PartitionStore;
 import io.foreshard.core.store.StoreCommand;
-import io.foreshard.core.store.StoreCommand.Freeze;
 import io.foreshard.core.store.StoreCommand.InstallShadow;
 import io.foreshard.core.store.StoreCommand.Prepare;
 import io.foreshard.core.store.StoreCommand.Release;
+import io.foreshard.partitions.calls.WriteSender.Envelope;
 import io.foreshard.partitions.codec.FlatMutation;
 import java.util.List;
 import java.util.Optional;
@@ -24,25 +24,28 @@ final class RedisArguments {
 
     private RedisArguments() {}
 
-    /** @param deadlineMillis by the store's clock */
     static ScriptArguments apply(
-            PartitionId self, DefaultRule rule, List<PartitionStore.Write> writes, long deadlineMillis) {
+            PartitionId self, DefaultRule rule, Envelope envelope, List<PartitionStore.Write> writes) {
         ScriptArguments arguments = new ScriptArguments()
                 .text(self.name())
                 .number(rule.epoch())
                 .number(MutationRules.MAX_VALUE_BYTES)
-                .number(deadlineMillis);
+                .number(envelope.deadlineMillis());
+        receipt(arguments, envelope);
         for (PartitionStore.Write write : writes) {
             FlatMutation flat = FlatMutation.of(write.mutation());
-            arguments
-                    .text(terms(rule, write, flat))
-                    .item(write.item())
-                    .operation(write.operation())
-                    .bytes(string(flat.value()));
+            arguments.text(terms(rule, write, flat)).keys(write.item()).bytes(string(flat.value()));
             fields(arguments, flat.value());
             flat.names().forEach(arguments::bytes);
         }
         return arguments;
+    }
+
+    static ScriptArguments receipt(ScriptArguments arguments, Envelope envelope) {
+        return arguments
+                .text(RedisWrites.RECEIPTS + envelope.sender())
+                .number(envelope.number())
+                .number(envelope.keptUntilMillis());
     }
 
     /** Returns what similar writes have in common as one argument, which the script takes apart only once for all of them. */
@@ -67,7 +70,7 @@ final class RedisArguments {
                 + '|'
                 + digit(write.onlyIfKnown())
                 + '|'
-                + digit(write.mustBeRemembered())
+                + digit(write.isCacheable())
                 + '|'
                 + digit(write.follows())
                 + '|'
@@ -104,15 +107,8 @@ final class RedisArguments {
                 .text(snapshot.filter(given -> given.expiresAtMillis().isPresent())
                         .map(given -> Long.toString(given.expiresAtMillis().getAsLong()))
                         .orElse(""))
-                .number(most)
-                .number(
-                        command instanceof Freeze freeze
-                                ? freeze.knownVersion()
-                                : snapshot.map(ItemSnapshot::operationsAfter).orElse(0L))
-                .number(fieldArguments(value));
+                .number(most);
         fields(arguments, value);
-        snapshot.ifPresent(given -> given.operations()
-                .forEach(operation -> arguments.text(operation.id().hex()).bytes(RedisRows.pack(operation))));
         return arguments;
     }
 

@@ -111,44 +111,41 @@ final class RedisConnections implements AutoCloseable {
         return run(Call.write(script, arguments));
     }
 
+    /** Runs a script at most once, for a caller that has to know of every unanswered attempt. */
+    Object writeOnce(RedisScripts script, ScriptArguments arguments) {
+        return attempt(false, () -> once(script, arguments));
+    }
+
     /**
-     * Runs a script several times in one pipeline, and each call at most once: the caller repeats them itself, and has to know of every unanswered attempt.
+     * Runs a script without an effect several times in one pipeline, on a second connection if the first is dead.
      *
      * @return an answer for each, or a {@link StoreException} in its place
      */
-    List<Object> writeAllOnce(RedisScripts script, List<ScriptArguments> arguments) {
-        return runAll(arguments.stream().map(each -> Call.write(script, each)).toList(), /* reads= */ false);
-    }
-
-    /** As {@link #writeAllOnce}, for a script without an effect, which runs on a second connection if the first is dead. */
     List<Object> readAll(RedisScripts script, List<ScriptArguments> arguments) {
-        return runAll(arguments.stream().map(each -> Call.read(script, each)).toList(), /* reads= */ true);
-    }
-
-    private List<Object> runAll(List<Call> calls, boolean reads) {
-        List<Object> answers =
-                reads ? withSecondAttempt(true, () -> pipeline(calls)) : attempt(false, () -> pipeline(calls));
+        List<Call> calls =
+                arguments.stream().map(each -> Call.read(script, each)).toList();
+        List<Object> answers = withSecondAttempt(true, () -> pipeline(calls));
         List<Call> unloaded = IntStream.range(0, calls.size())
                 .filter(i -> answers.get(i) instanceof JedisNoScriptException)
                 .mapToObj(calls::get)
                 .toList();
-        Iterator<Object> repeated = loadAndRun(unloaded, reads).iterator();
+        Iterator<Object> repeated = loadAndRun(unloaded).iterator();
         List<Object> result = new ArrayList<>(answers.size());
         for (Object first : answers) {
             Object answer = first instanceof JedisNoScriptException ? repeated.next() : first;
             result.add(
-                    answer instanceof JedisDataException refused ? RedisFailures.of(options, reads, refused) : answer);
+                    answer instanceof JedisDataException refused ? RedisFailures.of(options, true, refused) : answer);
         }
         return result;
     }
 
     /** A server that has restarted knows no script. The first call brings its source along, so that all of them share one further round trip. */
-    private List<Object> loadAndRun(List<Call> calls, boolean reads) {
+    private List<Object> loadAndRun(List<Call> calls) {
         if (calls.isEmpty()) {
             return List.of();
         }
         try {
-            return attempt(reads, () -> pipeline(calls.subList(0, 1), calls.subList(1, calls.size())));
+            return attempt(true, () -> pipeline(calls.subList(0, 1), calls.subList(1, calls.size())));
         } catch (StoreException e) {
             return Collections.nCopies(calls.size(), e);
         }

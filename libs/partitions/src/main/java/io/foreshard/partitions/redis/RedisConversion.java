@@ -1,16 +1,23 @@
 package io.foreshard.partitions.redis;
 
+import io.foreshard.core.ItemId;
+import io.foreshard.partitions.OperationIds;
 import io.foreshard.partitions.StoreConversion;
+import java.time.Duration;
+import java.util.Optional;
 
 /** Converts a Redis store, also one that is full. Thread-safe; calls block. */
-record RedisConversion(RedisConnections connections) implements StoreConversion {
+record RedisConversion(RedisConnections connections) implements StoreConversion, OperationIds.Calls {
 
     private static final int KEYS_PER_CALL = 500;
 
     @Override
     public boolean raiseSchemaVersion() {
-        ScriptArguments version = new ScriptArguments().number(RedisPartitionStore.SCHEMA);
-        return (Long) connections.write(RedisScripts.RAISE_SCHEMA, version) == 1;
+        return raiseSchemaTo(RedisPartitionStore.MIN_SCHEMA);
+    }
+
+    private boolean raiseSchemaTo(int version) {
+        return (Long) connections.write(RedisScripts.RAISE_SCHEMA, new ScriptArguments().number(version)) == 1;
     }
 
     @Override
@@ -25,5 +32,24 @@ record RedisConversion(RedisConnections connections) implements StoreConversion 
                     .text(0);
         } while (!cursor.equals(RedisPartitionStore.SCAN_BOUND));
         return true;
+    }
+
+    @Override
+    public Optional<Boolean> hasIds(ItemId item) {
+        return Optional.ofNullable(
+                        (Long) connections.write(RedisScripts.HAS_OPERATION_IDS, new ScriptArguments().item(item)))
+                .map(found -> found == 1);
+    }
+
+    @Override
+    public Optional<OperationIds.Left> removeSomeIds(Duration olderThan) {
+        return Optional.ofNullable((Long) connections.write(
+                        RedisScripts.TRIM_OPERATION_IDS, new ScriptArguments().number(olderThan.toMillis())))
+                .map(left -> OperationIds.Left.values()[left.intValue()]);
+    }
+
+    @Override
+    public void shutOutRelease() {
+        var _ = raiseSchemaTo(RedisPartitionStore.SCHEMA);
     }
 }

@@ -4,14 +4,13 @@ import com.google.common.collect.Iterables;
 import io.foreshard.core.Home;
 import io.foreshard.partitions.ItemErasure;
 import io.foreshard.partitions.PartitionOptions;
-import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Function;
 import redis.clients.jedis.params.ScanParams;
 import redis.clients.jedis.resps.ScanResult;
-import redis.clients.jedis.resps.Tuple;
 
 /** Erases the items of a customer. It scans the whole store, since the customer's list lacks the items that have only a fence here. Thread-safe. */
 record RedisErasure(PartitionOptions options, RedisConnections connections) implements ItemErasure {
@@ -20,9 +19,6 @@ record RedisErasure(PartitionOptions options, RedisConnections connections) impl
     private static final int SCANNED_PER_CALL = 10_000;
 
     private static final int ERASED_PER_CALL = 200;
-
-    /** An entry of the index of operations begins with the 32 digits of its id. */
-    private static final String ANY_OPERATION = "?".repeat(32);
 
     @Override
     public boolean setHome(String customerId, Home home, long knownHorizon) {
@@ -40,31 +36,27 @@ record RedisErasure(PartitionOptions options, RedisConnections connections) impl
                 .toList();
         Erased erased = Erased.NOTHING;
         for (List<String> page : Iterables.partition(items, ERASED_PER_CALL)) {
-            erased = erased.plus(erase(customerId, closed, page, List.of()));
+            erased = erased.plus(erase(customerId, closed, page));
         }
-        ScanParams operations = matching(ANY_OPERATION + literal(customerId) + ":*");
-        Set<Tuple> indexed =
-                scan(cursor -> connections.ask(client -> client.zscan("fs:operations", cursor, operations)));
-        for (List<Tuple> page : Iterables.partition(indexed, ERASED_PER_CALL)) {
-            erased = erased.plus(erase(
-                    customerId,
-                    closed,
-                    List.of(),
-                    page.stream().map(Tuple::getElement).toList()));
+        ScanParams receipts = matching(RedisWrites.RECEIPTS + "*");
+        for (List<String> page : Iterables.partition(
+                scan(cursor -> connections.ask(client -> client.scan(cursor, receipts))), ERASED_PER_CALL)) {
+            ScriptArguments arguments = new ScriptArguments().text(customerId);
+            page.forEach(arguments::text);
+            erased = erased.plus(new Erased(
+                    0, (Long) connections.write(RedisScripts.ERASE_REPLIES, arguments), 0, 0, OptionalLong.empty()));
         }
         return erased;
     }
 
-    private Erased erase(String customerId, Home closed, Collection<String> items, Collection<String> operations) {
-        ScriptArguments arguments = arguments(customerId, closed).number(items.size());
+    private Erased erase(String customerId, Home closed, List<String> items) {
+        ScriptArguments arguments = arguments(customerId, closed);
         items.forEach(arguments::text);
-        operations.forEach(arguments::text);
         RedisRows counts = RedisRows.of(connections.write(RedisScripts.ERASE_ITEMS, arguments));
         if (counts.size() == 0) {
             throw ItemErasure.overtaken(options);
         }
-        return new Erased(
-                counts.number(0), counts.number(1), counts.number(2), counts.number(3), counts.optionalLong(4));
+        return new Erased(counts.number(0), 0, counts.number(1), counts.number(2), counts.optionalLong(3));
     }
 
     private static ScriptArguments arguments(String customerId, Home home) {

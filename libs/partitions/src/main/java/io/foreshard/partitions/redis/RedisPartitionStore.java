@@ -4,6 +4,7 @@ import io.foreshard.core.DefaultRule;
 import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
+import io.foreshard.core.store.BatchId;
 import io.foreshard.core.store.ChangeLogPage;
 import io.foreshard.core.store.CommandOutcome;
 import io.foreshard.core.store.Holding;
@@ -18,6 +19,7 @@ import io.foreshard.core.store.StoreCommand;
 import io.foreshard.core.store.WriteOutcome;
 import io.foreshard.partitions.AsyncPartitionStore;
 import io.foreshard.partitions.ItemErasure;
+import io.foreshard.partitions.OperationIds;
 import io.foreshard.partitions.OwnerRecords;
 import io.foreshard.partitions.PartitionOptions;
 import io.foreshard.partitions.Stamps;
@@ -37,6 +39,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -50,8 +53,11 @@ import org.slf4j.LoggerFactory;
 public final class RedisPartitionStore implements AsyncPartitionStore {
 
     private static final Logger LOG = LoggerFactory.getLogger(RedisPartitionStore.class);
-    /** A store with a higher version is refused, and one with a lower version lacks a step of {@code foreshard init}. */
-    static final int SCHEMA = 2;
+    /** A store with a higher version is refused. */
+    static final int SCHEMA = 3;
+
+    /** Release 0.6 can still use a store of this version. One with a lower version lacks a step of {@code foreshard init}. */
+    static final int MIN_SCHEMA = 2;
 
     private static final long ANY_SIZE = Long.MAX_VALUE;
 
@@ -63,6 +69,7 @@ public final class RedisPartitionStore implements AsyncPartitionStore {
     private final StoreClock clock = new StoreClock();
     private final RedisAnswers answers;
     private final RedisTrimming trimming;
+    private final OperationIds operationIds;
     private final KnownRule rule;
     private final WriteSender writes;
     private final Standbys standbys;
@@ -72,11 +79,11 @@ public final class RedisPartitionStore implements AsyncPartitionStore {
         this.options = options;
         this.connections = new RedisConnections(options);
         this.answers = new RedisAnswers(options);
-        this.trimming = new RedisTrimming(options, connections);
-        this.rule = new KnownRule(
-                options, () -> answers.rule(connections.read(RedisScripts.READ, reading("", 0, ANY_SIZE))));
-        this.writes = new WriteSender(
-                options, rule, this::readClock, new RedisWrites(options.id(), connections, answers, clock)::send);
+        this.trimming = new RedisTrimming(connections);
+        this.rule =
+                new KnownRule(options, () -> answers.rule(connections.read(RedisScripts.READ, reading("", ANY_SIZE))));
+        this.writes = new WriteSender(options, rule, clock, new RedisWrites(options, connections, this::readClock));
+        this.operationIds = new OperationIds(options, new RedisConversion(connections));
         this.standbys = new Standbys(options, () -> connections.ask(RedisReplicas::progress), InstantSource.system());
     }
 
@@ -109,7 +116,7 @@ public final class RedisPartitionStore implements AsyncPartitionStore {
                     + "); expected a higher epoch for other partitions");
         }
         rule.set(RuleText.parse(held.number(2), held.text(3)));
-        readClock();
+        writes.greet();
     }
 
     @Override
@@ -118,17 +125,18 @@ public final class RedisPartitionStore implements AsyncPartitionStore {
     }
 
     @Override
-    public WriteOutcome applyOne(Write write) {
-        return writes.sendOne(write);
+    public BatchId beginBatch(UUID sender, long number) {
+        return writes.begin(sender, number);
     }
 
     @Override
-    public List<WriteOutcome> apply(List<Write> given) {
-        PartitionStore.requireBatch(given);
-        if (Write.needNoBatch(given) || Write.haveSeveralEpochs(given)) {
-            return AsyncPartitionStore.super.apply(given);
-        }
-        return writes.send(given);
+    public List<WriteOutcome> apply(BatchId batch, List<Write> given) {
+        return writes.apply(batch, given);
+    }
+
+    @Override
+    public List<WriteOutcome> inquire(BatchId batch, List<Write> given) {
+        return writes.inquire(batch, given, this);
     }
 
     @Override
@@ -138,7 +146,8 @@ public final class RedisPartitionStore implements AsyncPartitionStore {
             return CompletableFuture.completedFuture(refused.get());
         }
         boolean urgent = command.kind().isUrgent();
-        return rule.applyAsync(known -> execute(known, item, command, urgent));
+        CompletableFuture<CommandOutcome> answer = rule.applyAsync(known -> execute(known, item, command, urgent));
+        return command.kind() == StoreCommand.Kind.FREEZE ? operationIds.requireNone(item, answer) : answer;
     }
 
     /** Executes a command, in a shared pipeline if it and its answer are small. Returns empty if the store holds another rule. */
@@ -152,15 +161,13 @@ public final class RedisPartitionStore implements AsyncPartitionStore {
                 .shared(Call.command(arguments, urgent))
                 .thenCompose(answer -> RedisAnswers.lacksCopy(answer, command)
                         ? executeAlone(known, item, command, urgent)
-                        : CompletableFuture.completedFuture(answers.outcome(answer, command)));
+                        : CompletableFuture.completedFuture(answers.outcome(answer)));
     }
 
     private CompletableFuture<Optional<CommandOutcome>> executeAlone(
             DefaultRule known, ItemId item, StoreCommand command, boolean urgent) {
         ScriptArguments arguments = RedisArguments.execute(id(), known, item, command, ANY_SIZE);
-        return connections
-                .single(Call.command(arguments, urgent))
-                .thenApply(answer -> answers.outcome(answer, command));
+        return connections.single(Call.command(arguments, urgent)).thenApply(answer -> answers.outcome(answer));
     }
 
     private static boolean isSmall(StoreCommand command) {
@@ -178,9 +185,10 @@ public final class RedisPartitionStore implements AsyncPartitionStore {
             throw new IllegalArgumentException(items.size() + " reads in one call: at most " + MAX_READS);
         }
         var _ = rule.get();
-        ScriptArguments arguments = new ScriptArguments();
-        items.forEach(located -> arguments.item(located.item()));
-        arguments.number(maxBytes);
+        StringBuilder wishes = new StringBuilder(items.size());
+        items.forEach(located -> wishes.append(located.tracks() ? '1' : '0'));
+        ScriptArguments arguments = new ScriptArguments().number(maxBytes).text(wishes.toString());
+        items.forEach(located -> arguments.keys(located.item()));
         long sentNanos = System.nanoTime();
         RedisRows rows = connections.read(RedisScripts.READ_VALUES, arguments);
         clock.answered(rows.number(0), sentNanos, System.nanoTime());
@@ -189,27 +197,26 @@ public final class RedisPartitionStore implements AsyncPartitionStore {
 
     @Override
     public ReadOutcome readShadow(ItemId item) {
-        return RedisAnswers.shadow(RedisRows.of(connections.write(
-                RedisScripts.READ, reading("SHADOW", 0, ANY_SIZE).item(item))));
+        return RedisAnswers.shadow(RedisRows.of(
+                connections.write(RedisScripts.READ, reading("SHADOW", ANY_SIZE).item(item))));
     }
 
     @Override
-    public CompletableFuture<Held> inspectAsync(ItemId item, long operationsAfter) {
-        ScriptArguments small = reading("OPERATIONS", operationsAfter, BatchQueue.MAX_SHARED_BYTES)
-                .item(item);
+    public CompletableFuture<Held> inspectAsync(ItemId item) {
+        ScriptArguments small = reading("", BatchQueue.MAX_SHARED_BYTES).item(item);
         long sentNanos = System.nanoTime();
         return connections.shared(Call.read(RedisScripts.READ, small)).thenCompose(rows -> {
             clock.answered(rows.number(0), sentNanos, System.nanoTime());
-            return answers.held(rows, item, operationsAfter)
+            return answers.held(rows, item)
                     .map(CompletableFuture::completedFuture)
-                    .orElseGet(() -> inspectLarge(item, operationsAfter));
+                    .orElseGet(() -> inspectLarge(item));
         });
     }
 
     @Override
     public CompletableFuture<Holding> holdingAsync(ItemId item) {
         return connections
-                .shared(Call.read(RedisScripts.READ, reading("", 0, 0).item(item)))
+                .shared(Call.read(RedisScripts.READ, reading("", 0).item(item)))
                 .thenApply(rows -> answers.holding(rows, item));
     }
 
@@ -223,11 +230,11 @@ public final class RedisPartitionStore implements AsyncPartitionStore {
         return options.durability().lack();
     }
 
-    private CompletableFuture<Held> inspectLarge(ItemId item, long operationsAfter) {
-        ScriptArguments large = reading("OPERATIONS", operationsAfter, ANY_SIZE).item(item);
+    private CompletableFuture<Held> inspectLarge(ItemId item) {
+        ScriptArguments large = reading("", ANY_SIZE).item(item);
         return connections
                 .single(Call.read(RedisScripts.READ, large))
-                .thenApply(answer -> answers.held(answer, item, operationsAfter).orElseThrow());
+                .thenApply(answer -> answers.held(answer, item).orElseThrow());
     }
 
     @Override
@@ -350,6 +357,7 @@ public final class RedisPartitionStore implements AsyncPartitionStore {
     @Override
     public void trim(long belowSequence) {
         trimming.trim(belowSequence);
+        operationIds.trim();
     }
 
     @Override
@@ -378,6 +386,11 @@ public final class RedisPartitionStore implements AsyncPartitionStore {
     }
 
     @Override
+    public OperationIds operationIds() {
+        return operationIds;
+    }
+
+    @Override
     public RecordRemoval removal() {
         return new RedisRemoval(connections);
     }
@@ -394,10 +407,10 @@ public final class RedisPartitionStore implements AsyncPartitionStore {
                 Long.parseLong(counters.getOrDefault("bytes", "0")));
     }
 
-    /** Returns a mark that changes with the data: a write advances the change log, and a copy that arrives or leaves changes the size. */
+    /** Returns a mark that changes when a value gets an end, and with the size, which a copy that arrives or leaves changes. */
     @Override
     public String changeMark() {
-        return endOfChangeLog() + " " + connections.ask(client -> client.hmget("fs:size", "items", "bytes"));
+        return endOfChangeLog() + " " + connections.ask(client -> client.hmget("fs:size", "items", "bytes", "endings"));
     }
 
     @Override
@@ -442,7 +455,7 @@ public final class RedisPartitionStore implements AsyncPartitionStore {
     }
 
     /** Returns the first arguments of the reading script, to which the caller appends the items. */
-    private static ScriptArguments reading(String mode, long operationsAfter, long most) {
-        return new ScriptArguments().text(mode).number(operationsAfter).number(most);
+    private static ScriptArguments reading(String mode, long most) {
+        return new ScriptArguments().text(mode).number(most);
     }
 }

@@ -6,25 +6,17 @@ import io.foreshard.core.store.Bytes;
 import io.foreshard.core.store.Fence;
 import io.foreshard.core.store.HashFields;
 import io.foreshard.core.store.ItemContent;
-import io.foreshard.core.store.ItemSnapshot.AppliedOperation;
 import io.foreshard.core.store.ItemValue;
 import io.foreshard.core.store.ItemValue.HashValue;
 import io.foreshard.core.store.ItemValue.StringValue;
-import io.foreshard.core.store.OperationId;
 import io.foreshard.core.store.OwnerRecord;
 import io.foreshard.core.store.Role;
-import io.foreshard.partitions.codec.FlatReply;
-import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 
 /** A list that a script returned: positions to the contract's values. */
 record RedisRows(List<?> columns) {
-
-    private static final int OPERATION_PARTS = 5;
 
     static RedisRows of(Object answer) {
         return new RedisRows((List<?>) answer);
@@ -99,39 +91,11 @@ record RedisRows(List<?> columns) {
         return new ItemContent(Optional.of(value), optionalLong(first + 1));
     }
 
-    /** Ids and packed operations in turn, oldest first, those before this time left out. */
-    List<AppliedOperation> operations(long sinceMillis) {
-        List<AppliedOperation> operations = new ArrayList<>();
-        for (int i = 0; i < size(); i += 2) {
-            operations.add(unpack(text(i), bytes(i + 1)));
-        }
-        operations.removeIf(operation -> operation.appliedAtMillis() < sinceMillis);
-        operations.sort(Comparator.comparingLong(AppliedOperation::version));
-        return operations;
-    }
-
-    /** {@code time|version|reply|amount|text}, the form in which the scripts keep it. */
-    static Bytes pack(AppliedOperation operation) {
-        FlatReply reply = FlatReply.of(operation.reply());
-        return Bytes.utf8(operation.appliedAtMillis() + "|" + operation.version() + "|" + reply.name() + "|"
-                        + reply.amount() + "|")
-                .concat(reply.text());
-    }
-
     private HashFields fields() {
         HashFields.Builder fields = new HashFields.Builder();
         for (int i = 0; i < size(); i += 2) {
             fields.add(bytes(i).array(), bytes(i + 1).array());
         }
         return fields.build();
-    }
-
-    private static AppliedOperation unpack(String id, Bytes packed) {
-        // One character for each byte: the text may be any bytes.
-        String[] parts = new String(packed.array(), StandardCharsets.ISO_8859_1).split("\\|", OPERATION_PARTS);
-        Bytes text = Bytes.wrap(parts[4].getBytes(StandardCharsets.ISO_8859_1));
-        FlatReply reply = new FlatReply(parts[2], Long.parseLong(parts[3]), text);
-        return new AppliedOperation(
-                OperationId.parse(id), Long.parseLong(parts[0]), Long.parseLong(parts[1]), reply.reply());
     }
 }

@@ -12,6 +12,7 @@ import java.util.HexFormat;
 enum RedisScripts {
     INITIALIZE("initialize"),
     APPLY("apply", resource("mutation.lua")),
+    INQUIRE("inquire", resource("incarnation.lua")),
     EXECUTE("execute"),
     READ("read"),
     READ_VALUES("read_values"),
@@ -32,6 +33,7 @@ enum RedisScripts {
     FORGET_CUSTOMERS("forget_customers"),
     SET_HOME("set_home"),
     ERASE_ITEMS("erase_items"),
+    ERASE_REPLIES("erase_replies"),
     STAMP("stamp", resource("incarnation.lua")),
     SNAPSHOT("snapshot", resource("incarnation.lua")),
     LIST_OWNERS("list_owners"),
@@ -43,6 +45,8 @@ enum RedisScripts {
     CAP_LOG("cap_log"),
     CLOSE_GAP("close_gap"),
     TRIM("trim"),
+    HAS_OPERATION_IDS("conversion/has_operation_ids"),
+    TRIM_OPERATION_IDS("conversion/trim_operation_ids"),
     RAISE_SCHEMA("conversion/raise_schema"),
     COMPLETE_LISTS("conversion/complete_lists");
 

@@ -33,7 +33,8 @@ record RedisStamps(RedisConnections connections) implements Stamps {
                 ? Optional.empty()
                 : Optional.of(new StoreStamp(
                         answer.text(2), answer.number(3), Instant.ofEpochMilli(answer.number(4)), answer.text(5)));
-        boolean lacksStep = partition.isPresent() && (answer.number(6) < RedisPartitionStore.SCHEMA || answer.isNil(7));
+        boolean lacksStep =
+                partition.isPresent() && (answer.number(6) < RedisPartitionStore.MIN_SCHEMA || answer.isNil(7));
         return new StoreProof(partition, "", answer.text(1), stamp, lacksStep);
     }
 

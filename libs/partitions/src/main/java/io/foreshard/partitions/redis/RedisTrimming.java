@@ -1,35 +1,22 @@
 package io.foreshard.partitions.redis;
 
-import io.foreshard.partitions.PartitionOptions;
 import io.foreshard.partitions.Trimming;
 import java.time.Duration;
 
-/** Removes the records that every write leaves: its entry in the change log, and its operation. Thread-safe. */
+/** Removes old entries of the change log. Thread-safe. */
 final class RedisTrimming implements Trimming {
-
-    /** Operations forgotten by one script of a trim. */
-    private static final int TRIM_BATCH = 2_000;
 
     /** A capped log may keep one entry per this many bytes of free memory. An entry takes about a quarter of that. */
     private static final int FREE_BYTES_PER_ENTRY = 256;
 
-    private final PartitionOptions options;
     private final RedisConnections connections;
 
-    RedisTrimming(PartitionOptions options, RedisConnections connections) {
-        this.options = options;
+    RedisTrimming(RedisConnections connections) {
         this.connections = connections;
     }
 
     void trim(long belowSequence) {
-        ScriptArguments arguments = new ScriptArguments()
-                .number(Math.max(0, belowSequence))
-                .number(options.retryWindow().toMillis())
-                .number(TRIM_BATCH);
-        long forgotten;
-        do {
-            forgotten = (Long) connections.write(RedisScripts.TRIM, arguments);
-        } while (forgotten == TRIM_BATCH);
+        var _ = connections.write(RedisScripts.TRIM, new ScriptArguments().number(Math.max(0, belowSequence)));
     }
 
     @Override

@@ -1,43 +1,67 @@
 package io.foreshard.partitions.redis;
 
+import com.google.common.hash.HashFunction;
+import com.google.common.hash.Hashing;
 import io.foreshard.core.DefaultRule;
-import io.foreshard.core.PartitionId;
 import io.foreshard.core.store.PartitionStore.Write;
-import io.foreshard.core.store.StoreClock;
+import io.foreshard.core.store.Receipt;
 import io.foreshard.core.store.StoreException;
-import io.foreshard.core.store.WriteOutcome;
+import io.foreshard.partitions.PartitionOptions;
 import io.foreshard.partitions.calls.WriteSender;
-import java.util.ArrayList;
-import java.util.Collections;
-import java.util.Iterator;
+import io.foreshard.partitions.calls.WriteSender.Envelope;
+import io.foreshard.partitions.codec.AnswerLines;
 import java.util.List;
 import java.util.Optional;
+import redis.clients.jedis.exceptions.JedisDataException;
 
-/** Sends clients' writes to their script, once. Thread-safe; calls block. */
-record RedisWrites(PartitionId self, RedisConnections connections, RedisAnswers answers, StoreClock clock) {
+/** Sends each batch of writes to one call of their script. A sender's receipt is a hash that expires. Thread-safe; calls block. */
+record RedisWrites(PartitionOptions options, RedisConnections connections, Runnable readClock)
+        implements WriteSender.Calls {
+    static final String RECEIPTS = "fs:r:";
 
-    /** Sends all writes in one pipeline, as the calls that {@link WriteCalls} chooses. See {@link WriteSender.Call#send}. */
-    List<Optional<WriteOutcome>> send(DefaultRule rule, List<Write> writes) {
-        long deadlineMillis = clock.writeDeadline(writes, System.nanoTime());
-        List<List<Integer>> calls = WriteCalls.of(writes);
-        List<ScriptArguments> arguments = calls.stream()
-                .map(call -> RedisArguments.apply(
-                        self, rule, call.stream().map(writes::get).toList(), deadlineMillis))
-                .toList();
-        Iterator<Object> replies =
-                connections.writeAllOnce(RedisScripts.APPLY, arguments).iterator();
-        List<Optional<WriteOutcome>> outcomes = new ArrayList<>(Collections.nCopies(writes.size(), Optional.empty()));
-        for (List<Integer> call : calls) {
-            Object reply = replies.next();
-            for (int row = 0; row < call.size(); row++) {
-                Write write = writes.get(call.get(row));
-                outcomes.set(
-                        call.get(row),
-                        reply instanceof StoreException failure
-                                ? Optional.of(new WriteOutcome.Failed(failure))
-                                : answers.outcome(RedisRows.of(reply).list(row), rule, write.item(), write.epoch()));
-            }
+    @Override
+    public Optional<AnswerLines> apply(DefaultRule rule, Envelope envelope, List<Write> writes) {
+        RedisRows answer = RedisRows.of(
+                connections.writeOnce(RedisScripts.APPLY, RedisArguments.apply(options.id(), rule, envelope, writes)));
+        if (answer.size() == 1) {
+            throw options.failure(
+                    StoreException.Code.OUTCOME_UNKNOWN, "has a receipt of this batch, or of a later one", null);
         }
-        return outcomes;
+        return answer.size() == 0
+                ? Optional.empty()
+                : Optional.of(new AnswerLines(answer.text(0), answer.bytes(1).array()));
+    }
+
+    @Override
+    public Receipt.Found inquire(Envelope envelope) {
+        RedisRows found = RedisRows.of(
+                connections.write(RedisScripts.INQUIRE, RedisArguments.receipt(new ScriptArguments(), envelope)));
+        Receipt receipt = found.isNil(3)
+                ? Receipt.cancelling(found.number(2))
+                : AnswerLines.receipt(
+                        found.number(2), found.text(3), found.bytes(4).array());
+        return new Receipt.Found(receipt, found.number(0), serverOf(found.text(1)));
+    }
+
+    @Override
+    public String greet() {
+        readClock.run();
+        return serverOf(
+                connections.read(RedisScripts.STAMP, new ScriptArguments()).text(1));
+    }
+
+    private static String serverOf(String incarnation) {
+        return incarnation.equals("/") ? "" : incarnation;
+    }
+
+    @Override
+    @SuppressWarnings("deprecation") // scripts have no other
+    public HashFunction digest() {
+        return Hashing.sha1();
+    }
+
+    @Override
+    public StoreException failure(String message) {
+        return RedisFailures.of(options, false, new JedisDataException(message));
     }
 }

@@ -2,10 +2,8 @@ package io.foreshard.partitions.redis;
 
 import io.foreshard.core.ItemId;
 import io.foreshard.core.store.Bytes;
-import io.foreshard.core.store.OperationId;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.HexFormat;
 import java.util.List;
 
 /** Arguments of a script, in order. */
@@ -30,9 +28,9 @@ final class ScriptArguments {
         return text(item.customerId()).text(item.itemId());
     }
 
-    /** Adds the same text as {@link OperationId#hex}, whose formatter is too slow for every write. */
-    ScriptArguments operation(OperationId id) {
-        return text(HexFormat.of().toHexDigits(id.high()) + HexFormat.of().toHexDigits(id.low()));
+    /** Adds the keys of an item and of its customer. A script takes longer to join them than to receive them. */
+    ScriptArguments keys(ItemId item) {
+        return text("fs:i:" + item.customerId() + ":" + item.itemId()).text("fs:c:" + item.customerId());
     }
 
     ScriptArguments bytes(Bytes argument) {

@@ -22,7 +22,6 @@ import io.foreshard.partitions.postgres.Statements;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -177,7 +176,7 @@ final class CustomerRecords {
 
     private ItemSnapshot copy(Optional<String> rows, long bytes, long version) {
         RowsValue value = new RowsValue(new RowSource(options, pool, rows), bytes);
-        return new ItemSnapshot(Optional.of(value), version, OptionalLong.empty(), List.of());
+        return new ItemSnapshot(Optional.of(value), version, OptionalLong.empty());
     }
 
     /**

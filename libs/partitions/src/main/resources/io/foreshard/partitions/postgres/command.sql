@@ -1,11 +1,11 @@
 -- What a command of an executor does: the rules of core.store.CommandRules, to the letter.
 -- outcome: DONE, REFUSED, RULE if the caller went by an outdated rule, or BUSY if a freeze would have to wait for writes
 -- while other commands of its transaction wait for it.
-CREATE OR REPLACE FUNCTION foreshard.execute_command(
+CREATE OR REPLACE FUNCTION foreshard.obey_command(
     p_customer bytea, p_item bytea, p_item_lock bigint, p_customer_lock bigint, p_rule_lock bigint, p_self text,
     p_rule_epoch bigint, p_rule_home text, p_command text, p_epoch bigint, p_claim bigint, p_successor text,
     p_as_of bigint, p_version bigint, p_kind text, p_value bytea, p_fields jsonb, p_size bigint, p_expires_at bigint,
-    p_operations jsonb, p_operations_after bigint, p_alone boolean,
+    p_has_copy boolean, p_alone boolean,
     OUT outcome text, OUT version bigint, OUT role text, OUT epoch bigint, OUT fence_epoch bigint,
     OUT fence_claim bigint, OUT closed boolean, OUT inherited boolean, OUT successor text)
 LANGUAGE plpgsql AS $$
@@ -53,13 +53,8 @@ BEGIN
         v_epoch := v_home.epoch;
     END IF;
 
-    IF p_epoch = 0 AND version = 0 THEN
-        -- A conditional write asks in this way for the version that a client sees, which is the version floor.
-        version := coalesce((SELECT f.fence_epoch FROM foreshard.item f WHERE f.customer = '' AND f.item = ''), 0);
-    END IF;
     v_same := p_epoch = fence_epoch;
-    -- A store that holds a version knows the operations up to it: a copy without others is no use here.
-    IF p_epoch < fence_epoch OR p_epoch = 0 OR p_operations_after > version
+    IF p_epoch < fence_epoch OR p_epoch = 0
         OR (v_same AND (p_claim < fence_claim OR (closed AND p_command NOT IN ('THAW', 'DROP')))) THEN
         RETURN;
     END IF;
@@ -93,9 +88,9 @@ BEGIN
         END IF;
     WHEN 'PREPARE' THEN
         -- Without a copy the store has to hold the final version already.
-        IF role = 'SHADOW' AND v_same AND (p_version = version OR (p_operations IS NOT NULL AND p_version > version)) THEN
+        IF role = 'SHADOW' AND v_same AND (p_version = version OR (p_has_copy AND p_version > version)) THEN
             v_done := true;
-            v_take := p_operations IS NOT NULL;
+            v_take := p_has_copy;
             role := 'PREPARED';
             epoch := p_epoch;
         ELSE
@@ -142,9 +137,9 @@ BEGIN
         INSERT INTO foreshard.item AS i
             (customer, item, kind, value, fields, size, version, expires_at, role, epoch, fence_epoch, fence_claim, closed,
             inherited, successor, shadow_as_of)
-        VALUES (p_customer, p_item, p_kind, p_value, p_fields, coalesce(p_size, 0), execute_command.version, p_expires_at,
-            execute_command.role, execute_command.epoch, p_epoch, p_claim, execute_command.closed,
-            execute_command.inherited, execute_command.successor, p_as_of)
+        VALUES (p_customer, p_item, p_kind, p_value, p_fields, coalesce(p_size, 0), obey_command.version, p_expires_at,
+            obey_command.role, obey_command.epoch, p_epoch, p_claim, obey_command.closed,
+            obey_command.inherited, obey_command.successor, p_as_of)
         ON CONFLICT (customer, item) DO UPDATE SET
             kind = excluded.kind, value = excluded.value, fields = excluded.fields, size = excluded.size,
             version = excluded.version, expires_at = excluded.expires_at, role = excluded.role, epoch = excluded.epoch,
@@ -152,25 +147,11 @@ BEGIN
             inherited = excluded.inherited, successor = excluded.successor,
             shadow_as_of = CASE WHEN v_delete THEN 0 ELSE greatest(i.shadow_as_of, excluded.shadow_as_of) END,
             shadow_reads = CASE WHEN i.fence_epoch = excluded.fence_epoch THEN i.shadow_reads ELSE 0 END;
-        IF v_held.version > p_operations_after THEN
-            DELETE FROM foreshard.operation o
-            WHERE o.customer = p_customer AND o.item = p_item AND o.version > p_operations_after;
-        END IF;
-        IF p_operations <> '[]' THEN
-            -- This store may remember an attempt without an effect of a write that has since taken effect elsewhere.
-            INSERT INTO foreshard.operation
-            SELECT p_customer, p_item, o.id, o.at, o.version, o.reply, o.amount, decode(o.text, 'hex')
-            FROM jsonb_to_recordset(p_operations)
-                AS o(id uuid, at bigint, version bigint, reply text, amount bigint, text text)
-            ON CONFLICT (customer, item, operation) DO UPDATE SET
-                applied_at = excluded.applied_at, version = excluded.version, reply = excluded.reply,
-                reply_amount = excluded.reply_amount, reply_text = excluded.reply_text;
-        END IF;
     ELSE
         INSERT INTO foreshard.item AS i
             (customer, item, role, epoch, fence_epoch, fence_claim, closed, inherited, successor, shadow_as_of)
-        VALUES (p_customer, p_item, execute_command.role, execute_command.epoch, p_epoch, p_claim,
-            execute_command.closed, execute_command.inherited, execute_command.successor, p_as_of)
+        VALUES (p_customer, p_item, obey_command.role, obey_command.epoch, p_epoch, p_claim,
+            obey_command.closed, obey_command.inherited, obey_command.successor, p_as_of)
         ON CONFLICT (customer, item) DO UPDATE SET
             role = excluded.role, epoch = excluded.epoch, fence_epoch = excluded.fence_epoch,
             fence_claim = excluded.fence_claim, closed = excluded.closed, inherited = excluded.inherited,
@@ -181,8 +162,8 @@ BEGIN
         -- Several commands may share this transaction.
         v_sequence := pg_current_xact_id()::text::bigint << 20;
         INSERT INTO foreshard.change_log
-        SELECT coalesce(max(l.sequence) + 1, v_sequence), 'FREEZE', p_customer, p_item, execute_command.epoch,
-            execute_command.version, foreshard.now_millis()
+        SELECT coalesce(max(l.sequence) + 1, v_sequence), 'FREEZE', p_customer, p_item, obey_command.epoch,
+            obey_command.version, foreshard.now_millis()
         FROM foreshard.change_log l WHERE l.sequence >= v_sequence AND l.sequence < v_sequence + (1 << 20);
     END IF;
 END
@@ -245,15 +226,14 @@ DECLARE
     v_item bytea := int8send(v_lock); -- its own: nobody else's warming up waits for this one
 BEGIN
     SELECT * INTO STRICT v_partition FROM foreshard.partition WHERE singleton;
-    PERFORM foreshard.apply_mutation(
+    -- The second write of an item goes the way of all that are not plain.
+    PERFORM foreshard.apply_batch(
+        gen_random_uuid(), 1, 1::bigint << 62, 0, v_partition.partition_id, v_partition.rule_epoch, v_lock, 1, ARRAY[v_lock], '{1}', '{"",""}', ARRAY[v_item, v_item],
+        ARRAY[v_lock, v_lock], array_fill(v_partition.partition_id, '{2}'), array_fill(v_partition.rule_epoch, '{2}'), '{NULL,1}', '{f,f}', '{f,f}', '{f,f}',
+        '{ADD,ADD}', NULL, NULL, NULL, '{KEEP,KEEP}', NULL, NULL, '{f,f}', '{0,0}', NULL, NULL);
+    PERFORM foreshard.obey_command(
         '', v_item, v_lock, v_lock, v_lock, v_partition.partition_id, v_partition.rule_epoch, v_partition.partition_id,
-        v_partition.rule_epoch, gen_random_uuid(), 1, 'PUT', 'STRING', '', NULL, 'NEVER', NULL, 'ALWAYS', false, NULL, NULL, NULL);
-    PERFORM foreshard.apply_set(
-        '', v_item, v_lock, v_lock, v_partition.partition_id, v_partition.rule_epoch, gen_random_uuid(), '', NULL, false,
-        v_lock, v_partition.partition_id, v_partition.rule_epoch, 1);
-    PERFORM foreshard.execute_command(
-        '', v_item, v_lock, v_lock, v_lock, v_partition.partition_id, v_partition.rule_epoch, v_partition.partition_id,
-        'THAW', 1, 1, NULL, 0, 0, NULL, NULL, NULL, 0, NULL, '[]', 0, true);
+        'THAW', 1, 1, NULL, 0, 0, NULL, NULL, NULL, 0, NULL, false, true);
     RAISE EXCEPTION 'taken back';
 EXCEPTION WHEN raise_exception OR no_data_found THEN
     NULL;

@@ -44,7 +44,13 @@ BEGIN
         kind := NULL;
     WHEN 'EXPIRE' THEN
         reply_text := CASE WHEN p_flag THEN value END;
-        IF NOT v_present OR p_expiry = 'KEEP' OR (p_expiry = 'NEVER' AND expires_at IS NULL) THEN
+        IF NOT v_present OR p_expiry = 'KEEP' OR (p_expiry = 'NEVER' AND expires_at IS NULL) OR NOT (CASE p_condition
+            WHEN 'IF_NONE' THEN expires_at IS NULL
+            WHEN 'IF_SET' THEN expires_at IS NOT NULL
+            WHEN 'IF_LATER' THEN coalesce(p_expires_at > expires_at, false)
+            WHEN 'IF_EARLIER' THEN coalesce(p_expires_at < expires_at, true)
+            WHEN 'IF_SET_AND_EARLIER' THEN coalesce(p_expires_at < expires_at, false)
+            ELSE true END) THEN
             reply := coalesce(v_previous, 'NOT_PERFORMED');
             RETURN;
         END IF;
@@ -115,99 +121,69 @@ BEGIN
 END
 $$;
 
--- One write of a client, judged and done in one transaction under the item's lock.
--- For a write that returns a string, p_delta is the length of the longest one that is remembered, or 0 for no limit. Of a longer one, 52 bits of its digest are
--- kept as an amount: see core.store.RememberedReplies.
--- outcome: ACCEPTED, REFUSED, or RULE if the caller went by an outdated rule.
-CREATE OR REPLACE FUNCTION foreshard.apply_mutation(
-    p_customer bytea, p_item bytea, p_item_lock bigint, p_customer_lock bigint, p_rule_lock bigint, p_self text,
-    p_rule_epoch bigint, p_rule_home text, p_epoch bigint, p_operation uuid, p_size_limit bigint,
-    p_mutation text, p_kind text, p_value bytea, p_fields jsonb, p_expiry text, p_expires_at bigint, p_condition text,
-    p_flag boolean, p_delta bigint, p_name text, p_names text[],
-    OUT outcome text, OUT repeated boolean, OUT reply text, OUT reply_amount bigint, OUT reply_text bytea,
-    OUT version bigint, OUT expires_at bigint, OUT role text, OUT epoch bigint, OUT fence_epoch bigint,
-    OUT fence_claim bigint, OUT closed boolean, OUT inherited boolean, OUT successor text, OUT customer_home text,
-    OUT customer_epoch bigint)
+-- One write of a batch, whose caller holds the item's lock. partitions.codec.AnswerLines describes the answer.
+-- For a write that returns a string, p_delta is the length of the longest one that a receipt keeps: see core.store.RememberedReplies.
+CREATE OR REPLACE FUNCTION foreshard.apply_write(
+    p_customer bytea, p_item bytea, p_customer_lock bigint, p_rule_lock bigint, p_self text, p_rule_epoch bigint, p_rule_home text, p_epoch bigint,
+    p_only_if_known boolean, p_cacheable boolean, p_logs_all boolean, p_place integer, p_now bigint, p_size_limit bigint, p_if_version bigint,
+    p_mutation text, p_kind text, p_value bytea, p_fields jsonb, p_expiry text, p_expires_at bigint, p_condition text, p_flag boolean, p_delta bigint, p_names text[],
+    OUT answer text, OUT reply_text bytea, OUT changed boolean)
 LANGUAGE plpgsql AS $$
 DECLARE
     v_held foreshard.item%ROWTYPE;
     v_exists boolean;
     v_home record;
+    v_customer text := ' ';
     v_accepts boolean;
-    v_known record;
     v_new record;
-    v_now bigint;
     v_present boolean;
+    v_version bigint;
+    v_expires_at bigint;
+    v_tracked integer := 0;
     v_size bigint;
     v_fields bigint;
     v_too_large boolean;
     c_max_fields CONSTANT bigint := 250000;
 BEGIN
-    PERFORM pg_advisory_xact_lock(p_item_lock);
+    changed := false;
     SELECT * INTO v_held FROM foreshard.item i WHERE i.customer = p_customer AND i.item = p_item;
     v_exists := FOUND;
-    role := coalesce(v_held.role, 'INHERIT');
-    IF role = 'INHERIT' THEN
-        SELECT * INTO v_home
-        FROM foreshard.inherited_home(p_customer, p_customer_lock, p_rule_lock, p_rule_epoch, p_rule_home);
+    IF coalesce(v_held.role, 'INHERIT') = 'INHERIT' THEN
+        v_home := foreshard.inherited_home(p_customer, p_customer_lock, p_rule_lock, p_rule_epoch, p_rule_home);
         IF v_home.stale THEN
-            outcome := 'RULE';
+            answer := 'RULE';
             RETURN;
         END IF;
-        customer_home := v_home.home;
-        customer_epoch := v_home.epoch;
-        v_accepts := v_home.home = p_self AND v_home.epoch = p_epoch;
+        v_customer := concat(v_home.home, ' ', v_home.epoch);
+        v_accepts := v_home.home = p_self AND v_home.epoch = p_epoch AND (v_held.version > 0 OR NOT p_only_if_known OR foreshard.is_known(p_customer));
     ELSE
-        v_accepts := role IN ('OWNER', 'PREPARED') AND v_held.epoch = p_epoch;
+        v_accepts := v_held.role IN ('OWNER', 'PREPARED') AND v_held.epoch = p_epoch;
     END IF;
-    IF NOT v_accepts THEN
-        outcome := 'REFUSED';
-        epoch := v_held.epoch;
-        fence_epoch := v_held.fence_epoch;
-        fence_claim := v_held.fence_claim;
-        closed := v_held.closed;
-        inherited := v_held.inherited;
-        successor := v_held.successor;
+    IF v_accepts IS NOT TRUE THEN
+        answer := concat_ws(' ', 'REFUSED', coalesce(v_held.role, 'INHERIT'), coalesce(v_held.epoch, 0), coalesce(v_held.fence_epoch, 0),
+            coalesce(v_held.fence_claim, 0), coalesce(v_held.closed::integer, 0), coalesce(v_held.inherited::integer, 0), coalesce(v_held.successor, ''), v_customer);
         RETURN;
     END IF;
 
-    outcome := 'ACCEPTED';
-    v_now := foreshard.now_millis();
-    v_present := v_held.kind IS NOT NULL AND (v_held.expires_at IS NULL OR v_held.expires_at > v_now);
-    version := coalesce(v_held.version, 0);
-    IF version = 0 THEN
+    v_present := v_held.kind IS NOT NULL AND (v_held.expires_at IS NULL OR v_held.expires_at > p_now);
+    v_expires_at := CASE WHEN v_present THEN v_held.expires_at END;
+    v_version := coalesce(v_held.version, 0);
+    IF v_version = 0 THEN
         -- A key without a record has the version floor, which is in the stamp's row: see core.store.ForgettingRules.
-        version := coalesce((SELECT f.fence_epoch FROM foreshard.item f WHERE f.customer = '' AND f.item = ''), 0);
+        v_version := coalesce((SELECT f.fence_epoch FROM foreshard.item f WHERE f.customer = '' AND f.item = ''), 0);
     END IF;
-    expires_at := CASE WHEN v_present THEN v_held.expires_at END;
-    IF role = 'PREPARED' THEN
+    IF v_held.role = 'PREPARED' THEN
         -- The epoch that the write carries proves the commit.
         UPDATE foreshard.item i SET role = 'OWNER' WHERE i.customer = p_customer AND i.item = p_item;
     END IF;
-    SELECT * INTO v_known FROM foreshard.operation o
-    WHERE o.customer = p_customer AND o.item = p_item AND o.operation = p_operation;
-    IF FOUND THEN
-        -- The first attempt may be committed without being at the standby. A row's lock is logged, so this commit waits for the standby too.
-        PERFORM FROM foreshard.operation o WHERE o.customer = p_customer AND o.item = p_item AND o.operation = p_operation FOR KEY SHARE;
-        repeated := true;
-        reply := v_known.reply;
-        reply_amount := v_known.reply_amount;
-        reply_text := v_known.reply_text;
-        version := v_known.version;
-        IF reply = 'AMOUNT' AND p_flag AND p_mutation <> 'HASH_PUT' AND v_present
-            AND reply_amount = ('x' || encode(sha256(v_held.value), 'hex'))::bit(52)::bigint THEN
-            reply := 'TEXT';
-            reply_amount := NULL;
-            reply_text := v_held.value;
-        END IF;
+    IF p_if_version <> v_version THEN
+        answer := concat('+NOT_PERFORMED ', v_version, ' 0 ', v_expires_at);
         RETURN;
     END IF;
 
-    repeated := false;
-    SELECT * INTO v_new FROM foreshard.mutate(
-        p_mutation, p_kind, p_value, p_fields, p_expiry, p_expires_at, p_condition, p_flag, p_delta, p_name, p_names,
-        v_now, CASE WHEN v_present THEN v_held.kind END, CASE WHEN v_present THEN v_held.value END,
-        CASE WHEN v_present THEN v_held.fields END, CASE WHEN v_present THEN v_held.expires_at END);
+    v_new := foreshard.mutate(
+        p_mutation, p_kind, p_value, p_fields, p_expiry, p_expires_at, p_condition, p_flag, p_delta, p_names[1], p_names,
+        p_now, CASE WHEN v_present THEN v_held.kind END, CASE WHEN v_present THEN v_held.value END, CASE WHEN v_present THEN v_held.fields END, v_expires_at);
     v_size := CASE v_new.kind
         WHEN 'STRING' THEN length(v_new.value) WHEN 'HASH' THEN foreshard.fields_size(v_new.fields) ELSE 0 END;
     v_too_large := v_new.changed AND v_size > p_size_limit;
@@ -219,39 +195,39 @@ BEGIN
         END IF;
     END IF;
     IF v_too_large THEN
-        reply := 'TOO_LARGE';
-        RETURN;
-    END IF;
-    reply := v_new.reply;
-    reply_amount := v_new.reply_amount;
-    reply_text := v_new.reply_text;
-    IF NOT v_new.changed THEN
-        -- The same holds for a client that repeats a write under a new id, and finds it done.
-        IF v_exists AND current_setting('synchronous_standby_names') <> '' THEN
-            PERFORM FROM foreshard.item i WHERE i.customer = p_customer AND i.item = p_item FOR KEY SHARE;
-        END IF;
+        answer := concat('+TOO_LARGE ', v_version, ' 0 ', v_expires_at);
         RETURN;
     END IF;
 
-    version := version + 1;
-    expires_at := v_new.expires_at;
-    IF v_exists THEN
-        UPDATE foreshard.item i
-        SET kind = v_new.kind, value = v_new.value, fields = v_new.fields, size = v_size,
-            version = apply_mutation.version, expires_at = v_new.expires_at
-        WHERE i.customer = p_customer AND i.item = p_item;
-    ELSE
-        INSERT INTO foreshard.item (customer, item, kind, value, fields, size, version, expires_at)
-        VALUES (p_customer, p_item, v_new.kind, v_new.value, v_new.fields, v_size, version, v_new.expires_at);
+    changed := v_new.changed;
+    IF changed THEN
+        v_version := v_version + 1;
+        v_expires_at := v_new.expires_at;
+        v_tracked := greatest(v_held.tracked - 1, p_logs_all::integer);
+        IF v_exists THEN
+            UPDATE foreshard.item i
+            SET kind = v_new.kind, value = v_new.value, fields = v_new.fields, size = v_size, version = v_version, expires_at = v_expires_at, tracked = v_tracked
+            WHERE i.customer = p_customer AND i.item = p_item;
+        ELSE
+            INSERT INTO foreshard.item (customer, item, kind, value, fields, size, version, expires_at, tracked)
+            VALUES (p_customer, p_item, v_new.kind, v_new.value, v_new.fields, v_size, v_version, v_expires_at, v_tracked);
+        END IF;
+        IF p_logs_all OR coalesce(v_held.tracked > 0, p_cacheable) THEN
+            INSERT INTO foreshard.change_log VALUES ((pg_current_xact_id()::text::bigint << 20) + p_place, 'WRITE', p_customer, p_item, p_epoch, v_version, p_now);
+        END IF;
+    ELSIF v_exists AND current_setting('synchronous_standby_names') <> '' THEN
+        -- A client may find a write done that is committed without being at the standby. A row's lock is logged, so this commit waits for the standby too.
+        PERFORM FROM foreshard.item i WHERE i.customer = p_customer AND i.item = p_item FOR KEY SHARE;
     END IF;
-    IF length(reply_text) > nullif(p_delta, 0) THEN
-        INSERT INTO foreshard.operation
-        VALUES (p_customer, p_item, p_operation, v_now, version, 'AMOUNT', ('x' || encode(sha256(reply_text), 'hex'))::bit(52)::bigint);
-    ELSE
-        INSERT INTO foreshard.operation
-        VALUES (p_customer, p_item, p_operation, v_now, version, reply, reply_amount, reply_text);
-    END IF;
-    INSERT INTO foreshard.change_log VALUES (
-        pg_current_xact_id()::text::bigint << 20, 'WRITE', p_customer, p_item, p_epoch, version, v_now);
+    reply_text := v_new.reply_text;
+    answer := concat('+', v_new.reply, ' ', v_version, ' ', v_tracked, ' ', v_expires_at, ' ', coalesce(v_new.reply_amount, length(reply_text)), ' ',
+        CASE WHEN length(reply_text) > p_delta THEN ('x' || encode(sha256(reply_text), 'hex'))::bit(52)::bigint END);
+END
+$$;
+
+-- A write that must not create its customer is refused unless this holds.
+CREATE OR REPLACE FUNCTION foreshard.is_known(p_customer bytea) RETURNS boolean LANGUAGE plpgsql STABLE AS $$
+BEGIN
+    RETURN EXISTS (SELECT FROM foreshard.item i WHERE i.customer = p_customer AND (i.version > 0 OR i.role <> 'INHERIT'));
 END
 $$;

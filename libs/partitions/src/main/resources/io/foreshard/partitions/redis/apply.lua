@@ -1,36 +1,34 @@
--- Writes of clients in one step, in their order. Each gets an answer. Once a write of an item is refused or fails, the later ones of that item are not done and
--- get the same answer. Neither is a write done that follows one which was not accepted.
--- The arguments of the whole batch come first; see mutation.lua. Each write then has five: its terms, customer, item, operation and string.
+-- A batch of clients' writes, in their order, with its receipt: see core.store.ReceiptRules. Once a write of an item is refused or fails, the later ones of that
+-- item are not done. Neither is a write done that follows one which was not accepted.
+-- The arguments of the whole batch come first; see mutation.lua. Each write then has four: its terms, the keys of its item and its customer, and its string.
 -- The names and values of its fields follow, as many as its terms say.
-local is_late = compare(now, deadline) > 0
-local answers, stopped, terms_by_text, at = {}, {}, {}, 5
-local is_accepted, fullness = true, nil
-local FREES = {DELETE = true, EXPIRE = true, HASH_REMOVE = true}
--- A full Redis refuses nothing more once a script has deleted something. So if one write follows another, a command that changes nothing asks first.
-while at <= #ARGV do
-    local terms = terms_by_text[ARGV[at]] or parse_terms(ARGV[at])
-    terms_by_text[ARGV[at]] = terms
-    if terms.follows and not fullness then fullness = redis.pcall('ZADD', 'fs:never', 'XX', '0', '') end
-    at = at + 5 + terms.fields
-end
-at = 5
-while at <= #ARGV do
-    local terms = terms_by_text[ARGV[at]]
-    local name = ARGV[at + 1] .. ':' .. ARGV[at + 2]
-    local done, answer = true, is_late and {'LATE'} or stopped[name]
-    local is_skipped = terms.follows and not is_accepted
-    if is_skipped then
-        answer = {'SKIPPED'}
-    elseif not answer and terms.follows and type(fullness) == 'table' and not FREES[terms.mutation] then
-        answer = {'FAILED', fullness.err}
-    elseif not answer then
-        done, answer = pcall(apply, terms, at, name)
+-- Returns the lines and the strings that partitions.codec.AnswerLines describes, nothing if the batch is too late, or 'OLD' if its number is not new.
+local deadline, receipt, number, kept_until = ARGV[4], ARGV[5], ARGV[6], ARGV[7]
+if compare(now, deadline) > 0 then return {} end
+if compare(number, call('HGET', receipt, 'number') or '0') <= 0 then return {'OLD'} end
+
+local lines, stopped, terms_by_text, at, last, n = {}, {}, {}, 8, #ARGV, 0
+local is_accepted, ACCEPTED = true, string.byte('+')
+while at <= last do
+    local terms, key = terms_by_text[ARGV[at]], ARGV[at + 1]
+    if not terms then
+        terms = parse_terms(ARGV[at])
+        terms_by_text[ARGV[at]] = terms
     end
-    if not done then answer = {'FAILED', type(answer) == 'table' and answer.err or tostring(answer)} end
-    is_accepted = answer[1] == 'DONE' or answer[1] == 'ACCEPTED'
-    if not is_accepted and not is_skipped then stopped[name] = answer end
-    answers[#answers + 1] = answer
-    at = at + 5 + terms.fields
+    local done, line = true, (terms.follows and not is_accepted or stopped[key]) and 'SKIPPED'
+    if not line then done, line = pcall(apply, terms, at) end
+    if not done then line = 'FAILED ' .. string.gsub(type(line) == 'table' and line.err or tostring(line), '\n', ' ') end
+    is_accepted = string.byte(line) == ACCEPTED
+    if not is_accepted then stopped[key] = true end
+    n = n + 1
+    lines[n] = line
+    at = at + 4 + terms.fields
 end
-finish_batch()
-return answers
+
+local answers = table.concat(lines, '\n')
+if has_effect then
+    finish_batch()
+    call('HSET', receipt, 'number', number, 'answers', answers, 'texts', table.concat(kept_texts), 'customers', '\255' .. table.concat(customers, '\255') .. '\255')
+    call('PEXPIREAT', receipt, kept_until)
+end
+return {answers, table.concat(texts)}

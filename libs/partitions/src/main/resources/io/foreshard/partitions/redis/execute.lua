@@ -1,18 +1,18 @@
 -- One command of an executor: core.store.CommandRules, to the letter. A script runs alone, so nothing is in flight.
--- A freeze answers the copy unless that is larger than most, in bytes. after: operations up to this version are not in the copy.
+-- A freeze answers the copy unless that is larger than most, in bytes.
 local customer, item, self, rule_epoch, rule_home = ARGV[1], ARGV[2], ARGV[3], ARGV[4], ARGV[5]
 local command, epoch, claim, successor, as_of = ARGV[6], ARGV[7], ARGV[8], ARGV[9], ARGV[10]
 local version, kind, value, size, expires = ARGV[11], ARGV[12], ARGV[13], tonumber(ARGV[14]), ARGV[15]
 local carries = ARGV[14] ~= '' -- a copy
-local most, after, field_count = tonumber(ARGV[16]), ARGV[17], tonumber(ARGV[18])
+local most = tonumber(ARGV[16]) -- the names and values of fields follow
 
 local key, hash = item_key(customer, item), fields_key(customer, item)
 local held = load(customer, item)
 local owns, own_epoch = held.role == 'OWNER', held.epoch
 if held.role == 'INHERIT' then
-    local home, home_epoch = inherited_home(customer, rule_epoch, rule_home)
-    if not home then return {'RULE'} end
-    owns, own_epoch = home == self, home_epoch
+    local entry = redis.call('HMGET', customer_key(customer), 'home', 'epoch')
+    if not entry[1] and redis.call('HGET', META, 'rule_epoch') ~= rule_epoch then return {'RULE'} end
+    owns, own_epoch = (entry[1] or rule_home) == self, entry[2] or rule_epoch
 end
 local function answer(outcome, version_held)
     return {outcome, held.role, held.epoch, held.fence_epoch, held.fence_claim, held.closed, held.inherited,
@@ -22,7 +22,7 @@ end
 local closes = command == 'THAW' or command == 'DROP'
 local order = compare(epoch, held.fence_epoch)
 local same = order == 0
-if order < 0 or epoch == '0' or (command ~= 'FREEZE' and compare(after, held.version) > 0)
+if order < 0 or epoch == '0'
     or (order > 0 and (command == 'FREEZE' or command == 'INSTALL_SHADOW') and is_past('moves', epoch))
     or (same and (compare(claim, held.fence_claim) < 0 or (held.closed == '1' and not closes))) then
     return answer('REFUSED', held.version)
@@ -93,7 +93,6 @@ if command == 'INSTALL_SHADOW' and compare(as_of, redis.call('HGET', key, 'shado
 end
 local version_held = held.version
 if takes or deletes then
-    forget_operations_after(customer, item, held, after)
     redis.call('DEL', hash)
     redis.call('HDEL', key, 'kind', 'value', 'expires', 'size', 'version')
     version_held = '0'
@@ -110,9 +109,8 @@ elseif takes then
     if kind == 'STRING' then redis.call('HSET', key, 'value', value) end
     if expires ~= '' then redis.call('HSET', key, 'expires', expires) end
     local fields = {}
-    for i = 1, field_count do fields[i] = ARGV[18 + i] end
+    for i = 17, #ARGV do fields[i - 16] = ARGV[i] end
     call_in_parts('HSET', hash, fields)
-    remember(customer, item, ARGV, 19 + field_count)
     redis.call('ZADD', list_key(customer), 0, item)
 end
 if logs then log('FREEZE', customer, item, held.epoch, version_held) end
@@ -121,7 +119,5 @@ if command == 'FREEZE' and held.size > most then
     reply[#reply + 1] = 'LARGE'
 elseif command == 'FREEZE' then
     for _, part in ipairs(content(customer, item, held)) do reply[#reply + 1] = part end
-    reply[#reply + 1] = operations_after(customer, item, held, after)
-    reply[#reply + 1] = now_millis()
 end
 return reply

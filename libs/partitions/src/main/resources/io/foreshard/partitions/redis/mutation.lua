@@ -1,17 +1,22 @@
--- One write of a client: core.store.OwnerRules, MutationRules and RememberedReplies, to the letter.
--- A call to Redis costs about as much as a whole SET, and a new table or function a good part of one. So what the writes of a batch can share is done once.
-local self, rule_epoch, limit, deadline = ARGV[1], ARGV[2], tonumber(ARGV[3]), ARGV[4]
-local now = now_millis()
+-- One write of a client: core.store.OwnerRules, MutationRules, Tracking and RememberedReplies, to the letter.
+-- A call to Redis costs about as much as a whole SET, and a new table or text a good part of one. So what the writes of a batch can share is done once.
+local self, rule_epoch, limit = ARGV[1], ARGV[2], tonumber(ARGV[3])
+local call, now = redis.call, now_millis()
 local NOTHING, MAX_FIELDS = {}, 250000
+local held_rule_epoch, floor = unpack(call('HMGET', META, 'rule_epoch', 'version_floor'))
+-- Release 0.6 caches without asking for that.
+local logs_all = serves_release_06()
 
--- What the batch still has to store: times and entries for the index of operations, name, epoch and version of each change, and the growth of the store.
-local ages, changes, more_items, more_bytes = {}, {}, 0, 0
+-- What the batch still has to store: name, epoch and version of each logged change, the growth of the store, and whether a value has got an end.
+local has_effect, changes, more_items, more_bytes, has_ending = false, {}, 0, 0, false
+-- The strings that its writes return, those that its receipt keeps, and the customers whose data is in that.
+local texts, kept_texts, customers = {}, {}, {}
 
 -- The changes of a batch share one entry under the last of their sequences; see RedisChangeLog.
 local function log_changes(number)
     if number > 1 then
-        local last = redis.call('INCRBY', SEQUENCE, number)
-        redis.call('XADD', LOG, string.format('%.0f-0', last), 'kind', 'WRITES', 'changes', table.concat(changes, '\255'))
+        local last = call('INCRBY', SEQUENCE, number)
+        call('XADD', LOG, string.format('%.0f-0', last), 'kind', 'WRITES', 'changes', table.concat(changes, '\255'))
     elseif number == 1 then
         local customer, item = string.match(changes[1], '^([^:]*):(.*)$')
         log('WRITE', customer, item, changes[2], changes[3])
@@ -19,7 +24,7 @@ local function log_changes(number)
 end
 
 local function finish_batch()
-    call_in_parts('ZADD', OPERATIONS, ages)
+    if has_ending then call('HINCRBY', SIZE, 'endings', '1') end
     grow(more_items, more_bytes)
     if #changes > 0 then log_changes(#changes / 3) end
 end
@@ -30,54 +35,55 @@ local function parse_terms(text)
     local parts = {string.match(text, '^' .. string.rep('([^|]*)|', 13) .. '(.*)$')}
     return {
         mutation = parts[1], kind = parts[2], expiry = parts[3], expires_at = parts[4], condition = parts[5], flag = parts[6] == '1',
-        delta = parts[7], if_version = parts[8], only_if_known = parts[9] == '1', must_be_remembered = parts[10] == '1',
+        delta = parts[7], if_version = parts[8], only_if_known = parts[9] == '1', is_cacheable = parts[10] == '1',
         follows = parts[11] == '1', fields = tonumber(parts[12]), epoch = parts[13], rule_home = parts[14]
     }
 end
 
 -- The write at hand, and what its item holds. expires is empty if the item has no value or no end.
-local terms, name, operation, held_version, held_size, present, expires
+local terms, key, owner_key, held_version, held_size, present, expires
+local function name() return string.sub(key, #ITEM + 1) end
+local function customer() return string.sub(owner_key, #CUSTOMER + 1) end
 
-local function accepted(reply, amount, text, version, repeated)
-    if reply == 'DONE' and not repeated then return {'DONE', version, expires} end
-    return {'ACCEPTED', reply, amount or '0', text or '', version, expires, repeated and '1' or '0'}
-end
-
-local function digest(text) return string.format('%.0f', tonumber('0x' .. string.sub(redis.sha1hex(text), 1, 13))) end
-
-local function remember_reply(reply, amount, text, version)
-    if reply == 'TEXT' and #text > tonumber(terms.delta) then reply, amount, text = 'AMOUNT', digest(text), nil end
-    redis.call('HSET', OPERATIONS_OF .. name, operation, now .. '|' .. version .. '|' .. reply .. '|' .. (amount or '0') .. '|' .. (text or ''))
-    ages[#ages + 1] = now
-    ages[#ages + 1] = operation .. name
-end
-
-local function unchanged(reply, amount, text)
-    if terms.must_be_remembered then remember_reply(reply, amount, text, held_version) end
-    return accepted(reply, amount, text, held_version)
-end
-
-local function repetition(known, kind)
-    local _, version, reply, amount, text = string.match(known, '^(%d+)|(%d+)|([A-Z_]+)|(%-?%d+)|(.*)$')
-    if reply == 'AMOUNT' and terms.flag and terms.mutation ~= 'HASH_PUT' and kind == 'STRING' then
-        local value = redis.call('HGET', ITEM .. name, 'value')
-        if digest(value) == amount then reply, amount, text = 'TEXT', nil, value end
+local function accepted(reply, amount, text, version, tracked)
+    if reply == 'TEXT' then
+        local is_kept = #text <= tonumber(terms.delta)
+        texts[#texts + 1] = text
+        if is_kept then kept_texts[#kept_texts + 1] = text end
+        amount = #text .. ' ' .. (is_kept and '' or string.format('%.0f', tonumber('0x' .. string.sub(redis.sha1hex(text), 1, 13))))
     end
-    return accepted(reply, amount, text, version, true)
+    if amount then customers[#customers + 1] = customer() end
+    return '+' .. reply .. ' ' .. version .. ' ' .. tracked .. ' ' .. expires .. ' ' .. (amount or '')
 end
 
--- Nil if this store may take the write.
-local function refusal(customer, item, role, epoch)
-    local home, home_epoch = '', ''
-    if role == 'INHERIT' then
-        home, home_epoch = inherited_home(customer, rule_epoch, terms.rule_home)
-        if not home then return {'RULE'} end
-        if home == self and home_epoch == terms.epoch then return nil end
-    elseif (role == 'OWNER' or role == 'PREPARED') and epoch == terms.epoch then
-        return nil
+local function unchanged(reply, amount, text) return accepted(reply, amount, text, held_version, '0') end
+
+-- Nil if this store may take the write. The writes of one customer are mostly neighbours.
+local entry, entry_key
+local function refusal(role, epoch, is_new)
+    local inherits = role == 'INHERIT'
+    if inherits then
+        if owner_key ~= entry_key then entry, entry_key = call('HMGET', owner_key, 'home', 'epoch'), owner_key end
+        if not entry[1] and held_rule_epoch ~= rule_epoch then return 'RULE' end
     end
-    local held = load(customer, item)
-    return {'REFUSED', held.role, held.epoch, held.fence_epoch, held.fence_claim, held.closed, held.inherited, held.successor, home, home_epoch}
+    local owns = inherits and (entry[1] or terms.rule_home) == self and (entry[2] or rule_epoch) == terms.epoch
+        or (role == 'OWNER' or role == 'PREPARED') and epoch == terms.epoch
+    if owns and not (is_new and terms.only_if_known and call('EXISTS', list_key(customer())) == 0) then return nil end
+    local held = load(customer(), string.sub(key, #owner_key + 2))
+    return table.concat({'REFUSED', held.role, held.epoch, held.fence_epoch, held.fence_claim, held.closed, held.inherited, held.successor,
+        inherits and entry[1] or '', inherits and entry[2] or ''}, ' ')
+end
+
+-- A full Redis refuses a script only at its first write, and only if that one needs memory. So before a write that frees some, a command that changes
+-- nothing asks on behalf of the later ones.
+local fullness
+local function require_memory(frees)
+    if frees and not fullness then
+        fullness = redis.pcall('ZADD', 'fs:never', 'XX', '0', '')
+        continue_when_full()
+    elseif not frees and type(fullness) == 'table' then
+        error(fullness)
+    end
 end
 
 local function is_wrong_type(mutation, kind)
@@ -90,7 +96,7 @@ end
 local function field_sizes(pairs_list, replaces)
     local total = replaces and 0 or (present and held_size or 0)
     for i = 1, #pairs_list, 2 do
-        local old = (not replaces and present) and redis.call('HGET', FIELDS .. name, pairs_list[i]) or false
+        local old = (not replaces and present) and call('HGET', FIELDS .. name(), pairs_list[i]) or false
         total = total + #pairs_list[i + 1] + (old and -#old or #pairs_list[i])
     end
     return total
@@ -98,44 +104,40 @@ end
 
 -- Whether the hash would grow beyond the limit if these fields were set.
 local function has_too_many_fields(pairs_list, replaces)
-    local before = present and redis.call('HLEN', FIELDS .. name) or 0
+    local before = present and call('HLEN', FIELDS .. name()) or 0
     local most, count = math.max(MAX_FIELDS, before), (replaces and 0 or before) + #pairs_list / 2
     if count > most and present and not replaces then
-        for i = 1, #pairs_list, 2 do count = count - redis.call('HEXISTS', FIELDS .. name, pairs_list[i]) end
+        for i = 1, #pairs_list, 2 do count = count - call('HEXISTS', FIELDS .. name(), pairs_list[i]) end
     end
     return count > most
 end
 
 -- Does the write whose arguments begin at this place, and returns its answer.
-local function apply(given_terms, at, given_name)
-    terms, name, operation = given_terms, given_name, ARGV[at + 3]
-    local customer, item, new_value, key = ARGV[at + 1], ARGV[at + 2], ARGV[at + 4], ITEM .. name
+local function apply(given_terms, at)
+    terms, key, owner_key = given_terms, ARGV[at + 1], ARGV[at + 2]
     if terms.expiry == 'AFTER' then terms.expiry, terms.expires_at = 'AT', add(now, terms.expires_at) end
     local mutation, expiry, expires_at, condition, flag = terms.mutation, terms.expiry, terms.expires_at, terms.condition, terms.flag
-    local held = redis.call('HMGET', key, 'kind', 'version', 'expires', 'size', 'role', 'epoch')
+    local new_value = ARGV[at + 3]
+
+    local held = call('HMGET', key, 'kind', 'version', 'expires', 'size', 'role', 'epoch', 'tracked')
     local held_kind, held_expires, role = held[1] or nil, held[3] or '', held[5] or 'INHERIT'
-    local refused = refusal(customer, item, role, held[6] or '0')
+    local refused = refusal(role, held[6] or '0', not held_kind)
     if refused then return refused end
-    if terms.only_if_known and not held_kind and redis.call('EXISTS', list_key(customer)) == 0 then return {'UNKNOWN_CUSTOMER'} end
-    held_version, held_size = held[2] or '0', tonumber(held[4] or '0')
-    if held_version == '0' then held_version = version_floor() end
+    held_version, held_size = held[2] or floor or '0', tonumber(held[4] or '0')
     if role == 'PREPARED' then
         -- The epoch that the write carries proves the commit.
-        redis.call('HSET', key, 'role', 'OWNER')
+        call('HSET', key, 'role', 'OWNER')
     end
-
     present = held_kind and (held_expires == '' or compare(held_expires, now) > 0)
     expires = present and held_expires or ''
     local kind = present and held_kind or nil
-    local known = redis.call('HGET', OPERATIONS_OF .. name, operation)
-    if known then return repetition(known, kind) end
     if terms.if_version ~= '' and terms.if_version ~= held_version then return unchanged('NOT_PERFORMED') end
     if is_wrong_type(mutation, kind) then return unchanged('WRONG_TYPE') end
 
     local list = terms.fields > 0 and {} or NOTHING
-    for i = 1, terms.fields do list[i] = ARGV[at + 4 + i] end
+    for i = 1, terms.fields do list[i] = ARGV[at + 3 + i] end
     local value = ''
-    if kind == 'STRING' and (flag or mutation == 'ADD' or mutation == 'APPEND') then value = redis.call('HGET', key, 'value') end
+    if kind == 'STRING' and (flag or mutation == 'ADD' or mutation == 'APPEND') then value = call('HGET', key, 'value') end
     local previous = flag and (present and 'TEXT' or 'NONE') or nil
     local reply, amount, text = nil, nil, flag and value or nil
     -- What to do: 'string' and 'hash' replace the value, 'fields' changes some, 'expiry' none, 'delete' all of it.
@@ -186,7 +188,7 @@ local function apply(given_terms, at, given_name)
     elseif mutation == 'HASH_PUT' then
         local added = 0
         for i = 1, #list, 2 do
-            if not present or redis.call('HEXISTS', FIELDS .. name, list[i]) == 0 then added = added + 1 end
+            if not present or call('HEXISTS', FIELDS .. name(), list[i]) == 0 then added = added + 1 end
         end
         reply, amount = 'AMOUNT', tostring(added)
         if flag and added == 0 then return unchanged(reply, amount) end
@@ -194,7 +196,7 @@ local function apply(given_terms, at, given_name)
     elseif mutation == 'HASH_REMOVE' then
         size, removed = present and held_size or 0, {}
         for i = 1, #list do
-            local old = present and redis.call('HGET', FIELDS .. name, list[i]) or false
+            local old = present and call('HGET', FIELDS .. name(), list[i]) or false
             if old then
                 removed[#removed + 1] = list[i]
                 size = size - #old - #list[i]
@@ -202,9 +204,9 @@ local function apply(given_terms, at, given_name)
         end
         reply, amount = 'AMOUNT', tostring(#removed)
         if #removed == 0 then return unchanged(reply, amount) end
-        action = redis.call('HLEN', FIELDS .. name) == #removed and 'delete' or 'fields'
+        action = call('HLEN', FIELDS .. name()) == #removed and 'delete' or 'fields'
     elseif mutation == 'HASH_ADD' then
-        local total, failure = add(present and redis.call('HGET', FIELDS .. name, list[1]) or '0', terms.delta)
+        local total, failure = add(present and call('HGET', FIELDS .. name(), list[1]) or '0', terms.delta)
         if not total then return unchanged(failure) end
         set = {list[1], total}
         reply, amount, action, size = 'AMOUNT', total, 'fields', field_sizes({list[1], total}, false)
@@ -218,38 +220,48 @@ local function apply(given_terms, at, given_name)
     end
 
     -- From here on nothing may fail: a script is not rolled back.
-    -- Redis refuses a script when memory is used up only at its first write, and only if that one needs memory. So only a deletion begins by freeing some.
-    if #removed > 0 then continue_when_full() end
+    require_memory(action == 'delete' or action == 'expiry' or #removed > 0)
     local version = successor(held_version)
     if action == 'delete' then
         kind, size, expires = nil, 0, ''
-        redis.call('HDEL', key, 'kind', 'value', 'expires')
-        redis.call('HSET', key, 'version', version, 'size', '0')
+        call('HDEL', key, 'kind', 'value', 'expires')
+        call('HSET', key, 'version', version, 'size', '0')
     elseif action == 'string' and held_kind == 'STRING' and size == held_size then
         kind = 'STRING'
-        redis.call('HSET', key, 'version', version, 'value', after)
+        call('HSET', key, 'version', version, 'value', after)
     elseif action == 'string' then
         kind = 'STRING'
-        redis.call('HSET', key, 'version', version, 'size', string.format('%d', size), 'kind', kind, 'value', after)
+        call('HSET', key, 'version', version, 'size', string.format('%d', size), 'kind', kind, 'value', after)
     elseif action == 'expiry' then
-        redis.call('HSET', key, 'version', version)
+        call('HSET', key, 'version', version)
     else
         kind = 'HASH'
-        redis.call('HSET', key, 'version', version, 'size', string.format('%d', size), 'kind', kind)
-        if held_kind == 'STRING' then redis.call('HDEL', key, 'value') end
+        call('HSET', key, 'version', version, 'size', string.format('%d', size), 'kind', kind)
+        if held_kind == 'STRING' then call('HDEL', key, 'value') end
     end
     local keeps_fields = present and (action == 'fields' or action == 'expiry')
-    if held_kind == 'HASH' and not keeps_fields then redis.call('DEL', FIELDS .. name) end
-    if #set > 0 then call_in_parts('HSET', FIELDS .. name, set) end
-    if #removed > 0 and keeps_fields then call_in_parts('HDEL', FIELDS .. name, removed) end
+    if held_kind == 'HASH' and not keeps_fields then call('DEL', FIELDS .. name()) end
+    if #set > 0 then call_in_parts('HSET', FIELDS .. name(), set) end
+    if #removed > 0 and keeps_fields then call_in_parts('HDEL', FIELDS .. name(), removed) end
     if expires ~= held_expires and kind then
-        if expires == '' then redis.call('HDEL', key, 'expires') else redis.call('HSET', key, 'expires', expires) end
+        if expires == '' then call('HDEL', key, 'expires') else call('HSET', key, 'expires', expires) end
     end
     -- An item that has a value is on its customer's list already.
-    if not held_kind then redis.call('ZADD', list_key(customer), '0', item) end
+    if not held_kind then call('ZADD', list_key(customer()), '0', string.sub(key, #owner_key + 2)) end
     more_items, more_bytes = more_items + (kind and 1 or 0) - (held_kind and 1 or 0), more_bytes + size - held_size
-    remember_reply(reply, amount, text, version)
-    local last = #changes
-    changes[last + 1], changes[last + 2], changes[last + 3] = name, terms.epoch, version
-    return accepted(reply, amount, text, version)
+    has_effect, has_ending = true, has_ending or not kind or expires ~= held_expires
+
+    -- A record that has no count yet is from release 0.6, or has come by a move.
+    local tracked = held[7] or (held[2] and '1' or '0')
+    if tracked ~= '0' or logs_all or (terms.is_cacheable and not held[2]) then
+        local last = #changes
+        changes[last + 1], changes[last + 2], changes[last + 3] = name(), terms.epoch, version
+    end
+    if logs_all then
+        tracked = '1'
+    elseif held[7] ~= '0' then
+        tracked = tostring(math.max(0, tracked - 1))
+        call('HSET', key, 'tracked', tracked)
+    end
+    return accepted(reply, amount, text, version, tracked)
 end

@@ -1,12 +1,11 @@
 -- What all scripts share. Numbers travel as decimal text: Lua's own are exact only up to 2^53.
-local META, SIZE, LOG, SEQUENCE, OPERATIONS = 'fs:meta', 'fs:size', 'fs:log', 'fs:sequence', 'fs:operations'
-local ITEM, FIELDS, OPERATIONS_OF = 'fs:i:', 'fs:h:', 'fs:o:'
+local META, SIZE, LOG, SEQUENCE = 'fs:meta', 'fs:size', 'fs:log', 'fs:sequence'
+local ITEM, FIELDS, CUSTOMER = 'fs:i:', 'fs:h:', 'fs:c:'
 
 local function item_key(customer, item) return ITEM .. customer .. ':' .. item end
 local function fields_key(customer, item) return FIELDS .. customer .. ':' .. item end
-local function operations_key(customer, item) return OPERATIONS_OF .. customer .. ':' .. item end
 local function list_key(customer) return 'fs:l:' .. customer end
-local function customer_key(customer) return 'fs:c:' .. customer end
+local function customer_key(customer) return CUSTOMER .. customer end
 
 -- Lets the rest of the script run on a full Redis, which refuses only a script whose first write needs memory. This key never exists.
 local function continue_when_full() redis.call('DEL', 'fs:never') end
@@ -20,8 +19,8 @@ local function compare(a, b)
     return difference < 0 and -1 or 1
 end
 
--- A script is one step, so it reads the clock and the epoch of the rule once, however many writes it does.
-local script_millis, script_rule_epoch
+-- A script is one step, so it reads the clock once.
+local script_millis
 
 local function now_millis()
     if not script_millis then
@@ -74,25 +73,19 @@ local function content(customer, item, held)
     }
 end
 
--- The home that an item without a role of its own inherits; nil if the caller goes by another rule than the store.
-local function inherited_home(customer, rule_epoch, rule_home)
-    local entry = redis.call('HMGET', customer_key(customer), 'home', 'epoch')
-    if entry[1] then return entry[1], entry[2] end
-    script_rule_epoch = script_rule_epoch or redis.call('HGET', META, 'rule_epoch')
-    if script_rule_epoch ~= rule_epoch then return nil end
-    return rule_home, rule_epoch
-end
-
 -- The version of a key without a record; see core.store.ForgettingRules.
 local function version_floor() return redis.call('HGET', META, 'version_floor') or '0' end
+
+-- See partitions.OperationIds.
+local function serves_release_06() return tonumber(redis.call('HGET', META, 'schema') or '3') < 3 end
 
 -- A number of core.store.Horizon, and whether that refuses an epoch. The kind is moves or homes.
 local function horizon(kind) return redis.call('HGET', META, kind .. '_horizon') or '0' end
 local function is_past(kind, epoch) return compare(epoch, horizon(kind)) <= 0 end
 
--- Passes a list of any length to a command, from this place on. A part has an even length, so that pairs stay together.
-local function call_in_parts(command, key, list, first)
-    for from = first or 1, #list, 1000 do
+-- Passes a list of any length to a command. A part has an even length, so that pairs stay together.
+local function call_in_parts(command, key, list)
+    for from = 1, #list, 1000 do
         redis.call(command, key, unpack(list, from, math.min(from + 999, #list)))
     end
 end
@@ -110,39 +103,3 @@ local function log_as(sequence, kind, customer, item, epoch, version)
 end
 
 local function log(...) log_as(string.format('%.0f', redis.call('INCR', SEQUENCE)), ...) end
-
--- Ids and packed operations in turn, from this place on.
-local function remember(customer, item, operations, first)
-    call_in_parts('HSET', operations_key(customer, item), operations, first)
-    local owner, ages = customer .. ':' .. item, {}
-    for i = first, #operations, 2 do
-        ages[#ages + 1] = string.match(operations[i + 1], '^%d+')
-        ages[#ages + 1] = operations[i] .. owner
-    end
-    call_in_parts('ZADD', OPERATIONS, ages)
-end
-
--- Ids and packed operations of later versions than this, in turn.
-local function operations_after(customer, item, held, after)
-    if compare(held.version, after) <= 0 then return {} end
-    local all = redis.call('HGETALL', operations_key(customer, item))
-    if after == '0' then return all end
-    local later = {}
-    for i = 1, #all, 2 do
-        if compare(string.match(all[i + 1], '^%d+|(%d+)'), after) > 0 then
-            later[#later + 1] = all[i]
-            later[#later + 1] = all[i + 1]
-        end
-    end
-    return later
-end
-
--- Their ages stay until the next trim, which finds nothing left to forget.
-local function forget_operations_after(customer, item, held, after)
-    if after == '0' then
-        redis.call('UNLINK', operations_key(customer, item))
-        return
-    end
-    local later = operations_after(customer, item, held, after)
-    for i = 1, #later, 2 do redis.call('HDEL', operations_key(customer, item), later[i]) end
-end

@@ -1,10 +1,9 @@
 -- Role, what it inherits from, and data of each item asked for; judged by the caller.
--- ARGV: what else to do ('' or 'OPERATIONS' or 'SHADOW'), the version after which operations are wanted, how large a value may be that comes
--- along (else its kind is LARGE), then customer and item in turn.
-local mode, after, most = ARGV[1], ARGV[2], tonumber(ARGV[3])
+-- ARGV: what else to do ('' or 'SHADOW'), how large a value may be that comes along (else its kind is LARGE), then customer and item in turn.
+local mode, most = ARGV[1], tonumber(ARGV[2])
 local meta = redis.call('HMGET', META, 'rule_epoch', 'rule_partitions')
 local rows = {now_millis(), meta[1] or '', meta[2] or ''}
-for i = 4, #ARGV, 2 do
+for i = 3, #ARGV, 2 do
     local customer, item = ARGV[i], ARGV[i + 1]
     local key, held = item_key(customer, item), load(customer, item)
     local entry = redis.call('HMGET', customer_key(customer), 'home', 'epoch')
@@ -14,8 +13,7 @@ for i = 4, #ARGV, 2 do
     rows[#rows + 1] = {
         held.role, held.epoch, held.fence_epoch, held.fence_claim, held.closed, held.inherited, held.successor,
         entry[1] or '', entry[2] or '', held.version, parts[1], parts[2], parts[3], parts[4],
-        shadow[1] or '0', shadow[2] or '0',
-        mode == 'OPERATIONS' and operations_after(customer, item, held, after) or {}
+        shadow[1] or '0', shadow[2] or '0'
     }
 end
 return rows

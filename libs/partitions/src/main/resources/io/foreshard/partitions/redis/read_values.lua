@@ -1,16 +1,18 @@
 -- The reads of clients, which the caller judges. Every call and every column costs about as much as a whole GET, so this asks and answers only what a read
--- needs, in one flat list. ARGV has customer and item in turn, and then the bytes of values after which no further item is answered.
+-- needs, in one flat list. ARGV has the bytes of values after which no further item is answered, a digit for each item that says whether it is to be tracked
+-- (see core.store.Tracking), and then the keys of item and customer in turn.
 -- After the time and the rule, the answer has five columns for each item:
 --   1, 2  its own record as a list and nil, or else the home and epoch of its customer's entry, which are nil if there is none
 --   3, 4  its version or else the version floor, and its expiry; or nil
 --   5     its string, the list of its fields, or nil
+-- The last column lists the places of the items that are tracked as requested.
 local call = redis.call
 local meta = call('HMGET', META, 'rule_epoch', 'rule_partitions', 'version_floor')
-local columns, n = {now_millis(), meta[1] or '', meta[2] or ''}, 3
-local bytes_left = tonumber(ARGV[#ARGV])
-for i = 1, #ARGV - 1, 2 do
-    local customer, item = ARGV[i], ARGV[i + 1]
-    local key = item_key(customer, item)
+local columns, n, tracked = {now_millis(), meta[1] or '', meta[2] or ''}, 3, {}
+local bytes_left, wishes, WISHED = tonumber(ARGV[1]), ARGV[2], string.byte('1')
+local entry, entry_key
+for place = 1, #wishes do
+    local key, owner_key = ARGV[2 * place + 1], ARGV[2 * place + 2]
     local held = call('HMGET', key, 'role', 'kind', 'version', 'expires', 'value')
     local role, kind = held[1], held[2]
     if role and role ~= 'INHERIT' then
@@ -18,11 +20,16 @@ for i = 1, #ARGV - 1, 2 do
         columns[n + 1] = {role, own[1] or '0', own[2] or '0', own[3] or '0', own[4] or '0', own[5] or '0', own[6] or ''}
         columns[n + 2] = false
     else
-        local entry = call('HMGET', customer_key(customer), 'home', 'epoch')
+        if owner_key ~= entry_key then entry, entry_key = call('HMGET', owner_key, 'home', 'epoch'), owner_key end
         columns[n + 1], columns[n + 2] = entry[1], entry[2]
     end
     columns[n + 3], columns[n + 4] = held[3] or meta[3], held[4]
-    columns[n + 5] = (kind == 'STRING' and held[5]) or (kind == 'HASH' and call('HGETALL', fields_key(customer, item)))
+    columns[n + 5] = (kind == 'STRING' and held[5]) or (kind == 'HASH' and call('HGETALL', FIELDS .. string.sub(key, #ITEM + 1)))
+    -- A read must not fail because the store takes no writes.
+    if held[3] and string.byte(wishes, place) == WISHED
+        and (call('HGET', key, 'tracked') ~= '0' or type(redis.pcall('HSET', key, 'tracked', '16')) == 'number') then
+        tracked[#tracked + 1] = place - 1
+    end
     n = n + 5
     if kind == 'HASH' then
         -- The caller's driver holds each name and each value in an array of its own.
@@ -32,4 +39,5 @@ for i = 1, #ARGV - 1, 2 do
     end
     if bytes_left < 0 then break end
 end
+columns[n + 1] = tracked
 return columns

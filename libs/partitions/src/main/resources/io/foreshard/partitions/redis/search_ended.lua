@@ -20,7 +20,7 @@ local function look_at_item(key)
             redis.call('HSET', key, 'expires', held.expires)
         end
         local is_due = tonumber(held.expires) + forget_after <= tonumber(now_millis())
-        if is_due and redis.call('EXISTS', operations_key(customer, item)) == 0 then keys[#keys + 1] = customer .. ':' .. item end
+        if is_due then keys[#keys + 1] = customer .. ':' .. item end
     end
 end
 

@@ -34,7 +34,7 @@ local function forget_if_due(customer, item, held, is_marked)
     if entry[1] and entry[1] ~= meta[1] then return end
     local ended = held.expires ~= '' and held.expires or now
     local left = tonumber(ended) + forget_after - tonumber(now)
-    if left <= 0 and redis.call('EXISTS', operations_key(customer, item)) == 0 then
+    if left <= 0 then
         forget(customer, item, held, entry[2] or meta[2])
         return
     end

@@ -6,7 +6,6 @@ import static io.foreshard.core.store.StoreFixture.THERE;
 import static io.foreshard.core.store.StoreFixture.accepted;
 import static io.foreshard.core.store.StoreFixture.answer;
 import static io.foreshard.core.store.StoreFixture.done;
-import static io.foreshard.core.store.StoreFixture.operation;
 import static io.foreshard.core.store.StoreFixture.put;
 import static io.foreshard.core.store.StoreFixture.text;
 import static io.foreshard.core.store.StoreFixture.write;
@@ -20,10 +19,11 @@ import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.recovery.StoreProof;
 import io.foreshard.core.recovery.StoreStamp;
+import io.foreshard.core.store.BatchId;
 import io.foreshard.core.store.Fence;
 import io.foreshard.core.store.ItemSnapshot;
 import io.foreshard.core.store.Mutation;
-import io.foreshard.core.store.OperationId;
+import io.foreshard.core.store.PartitionStore.Write;
 import io.foreshard.core.store.StoreCommand;
 import io.foreshard.core.store.StoreException;
 import io.foreshard.core.store.StoreException.Code;
@@ -44,6 +44,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
@@ -127,16 +128,27 @@ class DurableCommitsIT {
     }
 
     @Test
-    void theRepetitionOfAWriteWaitsHoweverTheFirstWaitHasEnded() throws Exception {
+    void anInquiryWaitsHoweverTheFirstWaitHasEnded() throws Exception {
         for (String end : List.of("pg_cancel_backend", "pg_terminate_backend")) {
             for (Mutation mutation : List.of(put("2"), new Mutation.Add(1), new Mutation.Delete(false))) {
                 ItemId item = itemWith("1");
-                OperationId operation = operation();
-                assertUnknownAfter(end, () -> store.apply(item, 1, operation, mutation));
-                assertTrue(accepted(afterWaiting(() -> store.apply(item, 1, operation, mutation)))
-                        .repeated());
+                BatchId batch = store.beginBatch(UUID.randomUUID(), 1);
+                List<Write> writes = List.of(new Write(item, 1, mutation));
+                assertUnknownAfter(end, () -> store.apply(batch, writes));
+                accepted(afterWaiting(() -> store.inquire(batch, writes)).getFirst());
             }
         }
+    }
+
+    @Test
+    void aReadForACacheWaitsNeitherForTheStandbyNorForAWrite() throws SQLException {
+        ItemId idle = itemWith("old");
+        ItemId busy = itemWith("old");
+        standby.pause();
+        var _ = awaitWaiting(threads.submit(() -> write(store, busy, 1, put("new"))));
+
+        assertTrue(StoreFixture.track(store, idle, 1).isTracked());
+        assertEquals(answer(text("old"), 1), StoreFixture.track(store, busy, 1));
     }
 
     @Test
@@ -184,21 +196,23 @@ class DurableCommitsIT {
     }
 
     @Test
-    void afterTheCrashOfABackendARepetitionWaitsAndNoChangeIsSkipped() throws Exception {
+    void afterTheCrashOfABackendAnInquiryWaitsAndNoChangeIsSkipped() throws Exception {
         ItemId item = itemWith("old");
-        OperationId operation = operation();
+        BatchId batch = store.beginBatch(UUID.randomUUID(), 1);
+        List<Write> writes = List.of(new Write(item, 1, put("new")));
         standby.pause();
-        Future<?> first = threads.submit(() -> store.apply(item, 1, operation, put("new")));
+        Future<?> first = threads.submit(() -> store.apply(batch, writes));
         crash(awaitWaiting(first));
         assertUnknown(first);
-        assertTrue(accepted(afterWaiting(() -> store.apply(item, 1, operation, put("new"))))
-                .repeated());
+        accepted(afterWaiting(() -> store.inquire(batch, writes)).getFirst());
 
         primary.execute("SELECT pg_switch_wal();\n" + USE_IDS.formatted(50));
         long position = store.changesSince(0, 1_000).nextSequence();
         crash(query("SELECT pid FROM pg_stat_activity WHERE usename = 'services'")
                 .get(0));
-        ItemId later = itemWith("later");
+        ItemId later = itemWith("earlier");
+        StoreFixture.track(store, later, 1);
+        write(store, later, 1, put("later"));
         primary.execute(USE_IDS.formatted(100));
 
         assertEquals(

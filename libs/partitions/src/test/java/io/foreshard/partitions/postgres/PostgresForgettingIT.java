@@ -1,19 +1,14 @@
 package io.foreshard.partitions.postgres;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.store.Mutation;
-import io.foreshard.core.store.OwnerRules;
 import io.foreshard.core.store.PartitionStore;
 import io.foreshard.core.store.ReadOutcome;
 import io.foreshard.core.store.RemovalContractTest;
 import io.foreshard.core.store.StoreFixture;
-import io.foreshard.partitions.AsyncPartitionStore;
-import io.foreshard.partitions.ItemErasure;
 import io.foreshard.partitions.PartitionOptions;
 import io.foreshard.partitions.PartitionStores;
 import io.foreshard.servers.PostgresOptions;
@@ -38,8 +33,7 @@ class PostgresForgettingIT extends RemovalContractTest {
     private static PartitionStore open(PartitionId id, PostgresServer server) {
         PartitionStore store = PartitionStores.open(
                 PartitionOptions.of(id, PartitionOptions.Kind.POSTGRES, "127.0.0.1", server.port(), server.database())
-                        .withCredentials(Optional.of(server.user()), Optional.empty())
-                        .withRetryWindow(RETRY_WINDOW));
+                        .withCredentials(Optional.of(server.user()), Optional.empty()));
         store.initialize(RULE);
         return store;
     }
@@ -73,26 +67,6 @@ class PostgresForgettingIT extends RemovalContractTest {
         }
         forget();
         assertEquals(List.of(), here.listKnown(item.customerId()));
-    }
-
-    @Test
-    void anErasureRemovesWhatIsRememberedOfAKeyWithoutARecord() throws Exception {
-        ItemId item = itemAt(HERE);
-        StoreFixture.write(here, item, 1, StoreFixture.put("one"));
-        StoreFixture.write(here, item, 1, new Mutation.Delete(false));
-        forget();
-        StoreFixture.accepted(here.applyOne(
-                new PartitionStore.Write(item, 1, StoreFixture.operation(), new Mutation.Delete(false), false, true)));
-
-        ItemErasure erasure = ((AsyncPartitionStore) here).itemErasure();
-        Home closed = new Home(OwnerRules.CLOSED, attempt());
-        assertTrue(erasure.setHome(item.customerId(), closed));
-        assertEquals(1, erasure.eraseItems(item.customerId(), closed).replies());
-
-        try (Connection sql =
-                DriverManager.getConnection(hereServer.jdbcUrl(), hereServer.user(), hereServer.password())) {
-            assertEquals(Optional.of("0"), Statements.text(sql, "SELECT count(*) FROM foreshard.operation"));
-        }
     }
 
     @AfterAll

@@ -117,8 +117,8 @@ class PostgresPartitionStoreIT extends PartitionStoreContractTest
 
     private List<PartitionStore.Write> batch(int size) {
         return IntStream.range(0, size)
-                .mapToObj(
-                        i -> new PartitionStore.Write(itemAt(HERE), 1, StoreFixture.operation(), StoreFixture.put("v")))
+                .mapToObj(i -> new PartitionStore.Write(
+                        itemAt(HERE), 1, StoreFixture.put("v"), false, false, /* isCacheable= */ true))
                 .toList();
     }
 
@@ -145,7 +145,7 @@ class PostgresPartitionStoreIT extends PartitionStoreContractTest
     /** This shows that the contract reaches the functions for plain writes. */
     @Test
     void plainWritesDoWithoutTheGeneralFunction() {
-        execute(hereServer, DATABASE, List.of("REVOKE EXECUTE ON FUNCTION foreshard.apply_mutation FROM PUBLIC"));
+        execute(hereServer, DATABASE, List.of("REVOKE EXECUTE ON FUNCTION foreshard.apply_write FROM PUBLIC"));
         try {
             List<PartitionStore.Write> created = batch(16);
             ItemId item = created.get(0).item();
@@ -155,20 +155,7 @@ class PostgresPartitionStoreIT extends PartitionStoreContractTest
             assertEquals(StoreFixture.answer(StoreFixture.text("42"), 3), here.read(item, 1));
             assertThrows(StoreException.class, () -> StoreFixture.write(here, item, 1, new Mutation.Delete(false)));
         } finally {
-            execute(hereServer, DATABASE, List.of("GRANT EXECUTE ON FUNCTION foreshard.apply_mutation TO PUBLIC"));
-        }
-    }
-
-    /** Where functions are not public by default, the services' role has grants only for those that it has needed so far. */
-    @Test
-    void plainWritesNeedNoNewGrant() {
-        String right = "EXECUTE ON FUNCTION foreshard.apply_plain, foreshard.apply_set";
-        execute(hereServer, DATABASE, List.of("REVOKE " + right + " FROM PUBLIC"));
-        try (PartitionStore service = open(HERE, hereServer, "foreshard_services")) {
-            StoreFixture.write(service, itemAt(HERE), 1, StoreFixture.put("v"));
-            assertEquals(1, transactionsOf(service, batch(50)));
-        } finally {
-            execute(hereServer, DATABASE, List.of("GRANT " + right + " TO PUBLIC"));
+            execute(hereServer, DATABASE, List.of("GRANT EXECUTE ON FUNCTION foreshard.apply_write TO PUBLIC"));
         }
     }
 
@@ -187,6 +174,7 @@ class PostgresPartitionStoreIT extends PartitionStoreContractTest
                         "GRANT SELECT ON ALL TABLES IN SCHEMA foreshard TO reader"));
         try (PartitionStore store = open(HERE, hereServer, "reader")) {
             assertEquals(StoreFixture.answer(StoreFixture.text("v"), 1), store.read(item, 1));
+            assertEquals(StoreFixture.answer(StoreFixture.text("v"), 1), StoreFixture.track(store, item, 1));
         }
     }
 
@@ -208,6 +196,7 @@ class PostgresPartitionStoreIT extends PartitionStoreContractTest
                         here.changesSince(0, 1).server(),
                         copy.changesSince(0, 1).server());
                 long before = System.currentTimeMillis();
+                StoreFixture.track(copy, item, 1);
                 StoreFixture.write(copy, item, 1, StoreFixture.put("in the copy"));
                 ChangeLogPage page = copy.changesSince(0, 10);
                 assertEquals(302, page.entries().get(0).version());
@@ -225,7 +214,7 @@ class PostgresPartitionStoreIT extends PartitionStoreContractTest
                 Statement statement = admin.createStatement()) {
             admin.setAutoCommit(false);
             statement.execute("SELECT pg_current_xact_id()");
-            StoreFixture.write(here, itemAt(HERE), 1, StoreFixture.put("v"));
+            StoreFixture.createLogged(here, itemAt(HERE));
             TimeUnit.SECONDS.sleep(6);
             String process = "process " + admin.unwrap(PGConnection.class).getBackendPID() + " ";
             assertTrue(here.warnings().toString().contains(process), here.warnings() + " names " + process);

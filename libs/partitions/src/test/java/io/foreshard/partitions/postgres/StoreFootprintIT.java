@@ -2,7 +2,6 @@ package io.foreshard.partitions.postgres;
 
 import static io.foreshard.core.store.StoreFixture.THERE;
 import static io.foreshard.core.store.StoreFixture.done;
-import static io.foreshard.core.store.StoreFixture.operation;
 import static io.foreshard.core.store.StoreFixture.put;
 import static io.foreshard.core.store.StoreFixture.write;
 import static io.foreshard.partitions.postgres.StoreDatabases.TIMEOUT;
@@ -61,7 +60,9 @@ import org.junit.jupiter.api.TestInstance;
 class StoreFootprintIT {
 
     private static final int ITEMS = 4_000;
-    private static final String SCANS = "SELECT sum(seq_scan) FROM pg_stat_user_tables";
+    /** The receipts are a few rows for each sender, however many items there are. */
+    private static final String SCANS = "SELECT sum(seq_scan) FROM pg_stat_user_tables WHERE relname <> 'receipt'";
+
     private static final String ROWS =
             "SELECT (SELECT sum(seq_tup_read) FROM pg_stat_user_tables) + (SELECT sum(idx_tup_read) FROM pg_stat_user_indexes)";
 
@@ -85,7 +86,7 @@ class StoreFootprintIT {
 
     private static List<Write> batch(String prefix, int size, Mutation mutation) {
         return IntStream.range(0, size)
-                .mapToObj(i -> new Write(new ItemId(prefix + "-" + i, "item"), 1, operation(), mutation))
+                .mapToObj(i -> new Write(new ItemId(prefix + "-" + i, "item"), 1, mutation))
                 .toList();
     }
 
@@ -133,7 +134,7 @@ class StoreFootprintIT {
         erase(store, writes);
     }
 
-    /** The first item has had three writes and a freeze, and the others two writes. */
+    /** The first item has had a freeze. One receipt has the replies of all three. */
     private static void erase(PostgresPartitionStore store, List<Write> writes) {
         ItemId discarded = writes.get(2).item();
         assertTrue(store.records(Optional.empty())
@@ -147,7 +148,7 @@ class StoreFootprintIT {
             counts.add(List.of(erased.values(), erased.replies(), erased.fences()));
             assertEquals(Optional.empty(), store.inspect(write.item()).snapshot());
         }
-        assertEquals(List.of(List.of(1L, 3L, 1L), List.of(1L, 2L, 0L), List.of(0L, 0L, 0L)), counts);
+        assertEquals(List.of(List.of(1L, 1L, 1L), List.of(1L, 0L, 0L), List.of(0L, 0L, 0L)), counts);
     }
 
     @Test

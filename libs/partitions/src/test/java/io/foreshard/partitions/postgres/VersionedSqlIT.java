@@ -6,10 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.foreshard.core.DefaultRule;
+import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.recovery.StoreProof;
+import io.foreshard.core.store.Mutation;
 import io.foreshard.core.store.PartitionStore;
 import io.foreshard.core.store.StoreException;
+import io.foreshard.core.store.StoreFixture;
 import io.foreshard.partitions.AsyncPartitionStore;
 import io.foreshard.partitions.PartitionOptions;
 import io.foreshard.partitions.PartitionStores;
@@ -111,6 +114,25 @@ class VersionedSqlIT {
         assertEquals(77, number(SIZE));
         assertEquals(State.LATER, SQL.state(owner));
         assertEquals(State.CURRENT, later.state(owner));
+    }
+
+    /** An upgrade needs no new grant, also where functions are not public. */
+    @Test
+    void whoeverMayChangeItemsGetsTheNewTableAndFunctions() throws SQLException {
+        Statements.run(
+                owner,
+                "DROP TABLE foreshard.receipt; REVOKE EXECUTE ON ALL FUNCTIONS IN SCHEMA foreshard FROM PUBLIC, services;"
+                        + FORGET);
+
+        assertEquals(List.of(), startAs(OWNER));
+
+        try (AsyncPartitionStore store = openAs("services")) {
+            store.initialize(store.heldRule().orElseThrow());
+            assertEquals(
+                    1,
+                    StoreFixture.write(store, new ItemId("ada", "cart"), 1, new Mutation.Add(1))
+                            .version());
+        }
     }
 
     @Test

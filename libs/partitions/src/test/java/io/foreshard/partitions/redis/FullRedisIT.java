@@ -12,6 +12,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.foreshard.core.DefaultRule;
 import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
+import io.foreshard.core.store.BatchId;
 import io.foreshard.core.store.Bytes;
 import io.foreshard.core.store.ItemValue;
 import io.foreshard.core.store.Mutation;
@@ -27,8 +28,8 @@ import io.foreshard.servers.TemporaryFolder;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalLong;
 import java.util.Set;
+import java.util.UUID;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -46,8 +47,10 @@ class FullRedisIT {
     private final RedisServer server = RedisServer.start(folder.resolve("redis"), RedisOptions.relaxedStore());
     private final Jedis admin = new Jedis("127.0.0.1", server.port(), 60_000);
     private final RedisPartitionStore store = new RedisPartitionStore(
-            PartitionOptions.of(HERE, PartitionOptions.Kind.REDIS, "127.0.0.1", server.port(), "0")
-                    .withRetryWindow(Duration.ofMillis(1)));
+            PartitionOptions.of(HERE, PartitionOptions.Kind.REDIS, "127.0.0.1", server.port(), "0"));
+
+    private final UUID sender = UUID.randomUUID();
+    private long batches;
 
     @BeforeEach
     void initialize() {
@@ -64,15 +67,19 @@ class FullRedisIT {
 
     @Test
     void it_takes_writes_again_once_its_records_are_trimmed() {
-        long empty = usedBytes();
         overwrite();
+        store.trim(store.endOfChangeLog());
+        long empty = usedBytes();
+        for (int i = 0; i < 9; i++) {
+            overwrite();
+        }
         limitTo((empty + usedBytes()) / 2);
         assertFull();
 
         store.trim(store.endOfChangeLog());
 
         assertEquals(0, admin.xlen("fs:log"));
-        assertEquals(WRITES + 1, write(store, ITEM, 1, put("again")).version());
+        assertEquals(10L * (WRITES + 1) + 1, write(store, ITEM, 1, put("again")).version());
     }
 
     @Test
@@ -153,9 +160,8 @@ class FullRedisIT {
         ItemId other = new ItemId("ada", "other");
 
         List<WriteOutcome> outcomes = store.apply(List.of(
-                new PartitionStore.Write(ITEM, 1, StoreFixture.operation(), new Mutation.Delete(false)),
-                new PartitionStore.Write(
-                        other, 1, StoreFixture.operation(), put("v"), false, false, OptionalLong.empty(), true)));
+                new PartitionStore.Write(ITEM, 1, new Mutation.Delete(false)),
+                new PartitionStore.Write(other, 1, put("v"), false, /* follows= */ true, false)));
 
         assertEquals(
                 new Mutation.Reply.Done(),
@@ -165,11 +171,28 @@ class FullRedisIT {
                 ((WriteOutcome.Failed) outcomes.get(1)).failure().code());
     }
 
+    @Test
+    void it_answers_a_read_for_a_cache_and_an_inquiry() {
+        write(store, ITEM, 1, put("one"));
+        limitTo(1);
+        BatchId batch = store.beginBatch(UUID.randomUUID(), 1);
+
+        assertEquals(StoreFixture.answer(StoreFixture.text("one"), 1), StoreFixture.track(store, ITEM, 1));
+        assertEquals(List.of(), store.inquire(batch, List.of()));
+        assertThrows(
+                StoreException.class,
+                () -> store.apply(batch, List.of(new PartitionStore.Write(ITEM, 1, new Mutation.Delete(false)))));
+    }
+
     private void overwrite() {
+        write(store, ITEM, 1, put("first"));
+        admin.hset("fs:i:ada:cart", "tracked", Integer.toString(WRITES));
         for (int done = 0; done < WRITES; done += PartitionStore.MAX_WRITES) {
-            store.apply(IntStream.range(0, PartitionStore.MAX_WRITES)
-                            .mapToObj(i -> new PartitionStore.Write(ITEM, 1, StoreFixture.operation(), put("value")))
-                            .toList())
+            store.apply(
+                            store.beginBatch(sender, ++batches),
+                            IntStream.range(0, PartitionStore.MAX_WRITES)
+                                    .mapToObj(i -> new PartitionStore.Write(ITEM, 1, put("value")))
+                                    .toList())
                     .forEach(StoreFixture::accepted);
         }
     }

@@ -87,7 +87,7 @@ class RedisChangeLogIT {
         List<PartitionStore.Write> batch = new ArrayList<>();
         for (int i = 0; i < size; i++) {
             ItemId item = new ItemId("c\u00ff" + written.size(), "a:b");
-            batch.add(new PartitionStore.Write(item, 1, StoreFixture.operation(), StoreFixture.put("v")));
+            batch.add(new PartitionStore.Write(item, 1, StoreFixture.put("v"), false, false, /* isCacheable= */ true));
             written.add(new ChangeLogPage.Entry(written.size() + 1, ChangeLogPage.Kind.WRITE, item, 1, 1));
         }
         store.apply(batch).forEach(StoreFixture::accepted);

@@ -29,8 +29,7 @@ class RedisForgettingIT extends RemovalContractTest {
 
     private static PartitionStore open(PartitionId id, RedisServer server) {
         PartitionStore store = PartitionStores.open(
-                PartitionOptions.of(id, PartitionOptions.Kind.REDIS, "127.0.0.1", server.port(), "0")
-                        .withRetryWindow(RETRY_WINDOW));
+                PartitionOptions.of(id, PartitionOptions.Kind.REDIS, "127.0.0.1", server.port(), "0"));
         store.initialize(RULE);
         return store;
     }

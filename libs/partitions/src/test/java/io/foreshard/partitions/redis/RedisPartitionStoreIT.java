@@ -102,7 +102,7 @@ class RedisPartitionStoreIT extends PartitionStoreContractTest
 
     /** Each call in a script costs about as much as a plain SET. */
     @Test
-    void anOverwriteMakesFiveCallsAndItsBatchSixMore() {
+    void anOverwriteMakesThreeCallsAndItsBatchSevenMore() {
         int size = 16;
         List<ItemId> items = Stream.generate(() -> itemAt(HERE)).limit(size).toList();
         items.forEach(item -> StoreFixture.write(here, item, 1, StoreFixture.put("one")));
@@ -110,8 +110,7 @@ class RedisPartitionStoreIT extends PartitionStoreContractTest
             admin.configResetStat();
 
             here.apply(items.stream()
-                            .map(item -> new PartitionStore.Write(
-                                    item, 1, StoreFixture.operation(), StoreFixture.put("two")))
+                            .map(item -> new PartitionStore.Write(item, 1, StoreFixture.put("two")))
                             .toList())
                     .forEach(StoreFixture::accepted);
 
@@ -120,13 +119,24 @@ class RedisPartitionStoreIT extends PartitionStoreContractTest
                     .results()
                     .collect(Collectors.toMap(line -> line.group(1), line -> Integer.parseInt(line.group(2))));
             calls.keySet().removeAll(Set.of("config", "ping"));
-            // A write reads its item, its customer and its operation, and stores its value and its reply.
-            // The batch reads the time and the rule, indexes the operations, numbers and logs the changes,
-            // and asks for a primary.
+            // A write reads its item and its customer, and stores its value.
+            // The batch reads the time, the rule and the schema, replaces its receipt, and asks for a primary.
             assertEquals(
                     Map.of(
-                            "evalsha", 1, "hmget", 2 * size, "hget", size + 1, "hset", 2 * size, "xadd", 1, "time", 1,
-                            "zadd", 1, "incrby", 1, "del", 1),
+                            "evalsha",
+                            1,
+                            "hmget",
+                            2 * size + 1,
+                            "hget",
+                            2,
+                            "hset",
+                            size + 1,
+                            "time",
+                            1,
+                            "pexpireat",
+                            1,
+                            "del",
+                            1),
                     calls);
         }
     }
@@ -175,7 +185,7 @@ class RedisPartitionStoreIT extends PartitionStoreContractTest
                 assertEquals(StoreException.Code.OVERLOADED, full.code());
                 ItemId other = itemAt(HERE);
                 List<WriteOutcome> outcomes = here.apply(Stream.of(other, itemAt(HERE), other)
-                        .map(to -> new PartitionStore.Write(to, 1, StoreFixture.operation(), StoreFixture.put("two")))
+                        .map(to -> new PartitionStore.Write(to, 1, StoreFixture.put("two")))
                         .toList());
                 for (WriteOutcome outcome : outcomes) {
                     WriteOutcome.Failed failed = assertInstanceOf(WriteOutcome.Failed.class, outcome);
@@ -244,9 +254,9 @@ class RedisPartitionStoreIT extends PartitionStoreContractTest
                 new ItemValue.HashValue(fields), new Mutation.Expiry.Never(), Mutation.Condition.ALWAYS, false);
         Mutation expiring = StoreFixture.put("one", new Mutation.Expiry.After(3_600_000));
         Mutation delete = new Mutation.Delete(false);
-        Set<String> ofHash = Set.of("version", "size", "kind");
-        Set<String> ofString = Set.of("version", "size", "kind", "value", "expires");
-        Set<String> ofTombstone = Set.of("version", "size");
+        Set<String> ofHash = Set.of("version", "size", "tracked", "kind");
+        Set<String> ofString = Set.of("version", "size", "tracked", "kind", "value", "expires");
+        Set<String> ofTombstone = Set.of("version", "size", "tracked");
         assertStoredAfter(item, expiring, ofString, 0);
         assertStoredAfter(item, hash, ofHash, 200);
         assertStoredAfter(item, expiring, ofString, 0);
@@ -264,7 +274,7 @@ class RedisPartitionStoreIT extends PartitionStoreContractTest
     }
 
     private static PartitionStore.Write batched(ItemId item, Mutation mutation) {
-        return new PartitionStore.Write(item, 1, StoreFixture.operation(), mutation);
+        return new PartitionStore.Write(item, 1, mutation);
     }
 
     @Test

@@ -7,10 +7,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.foreshard.core.DefaultRule;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
+import io.foreshard.core.store.BatchId;
 import io.foreshard.core.store.Mutation;
 import io.foreshard.core.store.PartitionStore;
 import io.foreshard.core.store.StoreException;
 import io.foreshard.core.store.StoreFixture;
+import io.foreshard.core.store.WriteOutcome;
 import io.foreshard.partitions.AsyncPartitionStore;
 import io.foreshard.partitions.PartitionOptions;
 import io.foreshard.partitions.PartitionStores;
@@ -22,6 +24,7 @@ import io.foreshard.servers.TemporaryFolder;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.UUID;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -53,8 +56,11 @@ class RedisSwitchoverIT {
         AsyncPartitionStore reader = open();
         AsyncPartitionStore inspector = open();
         AsyncPartitionStore follower = open();
-        PartitionStore.Write repeated = increment();
-        var _ = batcher.apply(List.of(repeated, increment()));
+        List<PartitionStore.Write> both = List.of(increment(), increment());
+        BatchId applied = batcher.beginBatch(UUID.randomUUID(), 1);
+        BatchId lost = batcher.beginBatch(UUID.randomUUID(), 1);
+        List<WriteOutcome> answers = batcher.apply(applied, both);
+        StoreFixture.track(reader, ITEM, 1);
         assertEquals(StoreFixture.text("2"), read(reader));
         assertEquals(2, inspector.holdingAsync(ITEM).join().version());
         long endBefore = follower.endOfChangeLog();
@@ -62,11 +68,13 @@ class RedisSwitchoverIT {
         switchover.demote();
         switchover.moveAddress();
 
-        assertTrue(RedisFailures.isReplica(assertThrows(StoreException.class, () -> writer.applyOne(increment()))));
-        assertTrue(RedisFailures.isReplica(
-                assertThrows(StoreException.class, () -> batcher.apply(List.of(repeated, increment())))));
+        assertTrue(
+                RedisFailures.isReplica(assertThrows(StoreException.class, () -> writer.apply(List.of(increment())))));
+        assertTrue(RedisFailures.isReplica(assertThrows(StoreException.class, () -> batcher.apply(both))));
         StoreFixture.write(writer, ITEM, 1, new Mutation.Add(1));
-        batcher.apply(List.of(repeated, increment())).forEach(StoreFixture::accepted);
+        assertEquals(answers, batcher.inquire(applied, both));
+        assertEquals(new WriteOutcome.Missing(), batcher.inquire(lost, both).getFirst());
+        StoreFixture.accepted(batcher.apply(List.of(increment())).getFirst());
         assertEquals(StoreFixture.text("4"), read(reader));
         assertEquals(4, inspector.holdingAsync(ITEM).join().version());
         assertEquals(endBefore + 2, follower.endOfChangeLog());
@@ -116,7 +124,7 @@ class RedisSwitchoverIT {
     }
 
     private static PartitionStore.Write increment() {
-        return new PartitionStore.Write(ITEM, 1, StoreFixture.operation(), new Mutation.Add(1));
+        return new PartitionStore.Write(ITEM, 1, new Mutation.Add(1));
     }
 
     private static Object read(PartitionStore store) {

@@ -202,7 +202,7 @@ public final class Export implements AutoCloseable {
     }
 
     private CompletableFuture<PartitionStore.Held> inspect(ItemId item, PartitionId partition) {
-        return requireNonNull(stores.get(partition)).inspectAsync(item, PartitionStore.NO_OPERATIONS);
+        return requireNonNull(stores.get(partition)).inspectAsync(item);
     }
 
     /** Of a very long key only a digest is stored. A sidecar also knows it by the identity of its item. */

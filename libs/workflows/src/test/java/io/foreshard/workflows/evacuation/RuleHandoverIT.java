@@ -174,8 +174,7 @@ class RuleHandoverIT {
     /** Writes at the epoch that the store itself expects, as a client may learn it from a refusal. */
     private static boolean accepts(PartitionStore store, ItemId item) {
         long epoch = store.inspect(item).effective().epoch();
-        return store.apply(item, epoch, StoreFixture.operation(), StoreFixture.put("x"))
-                instanceof WriteOutcome.Accepted;
+        return store.apply(item, epoch, StoreFixture.put("x")) instanceof WriteOutcome.Accepted;
     }
 
     static boolean accepts(TwoShops shops, PartitionId at, int customer) {

@@ -20,7 +20,6 @@ import io.foreshard.core.PartitionId;
 import io.foreshard.core.recovery.StoreProof;
 import io.foreshard.core.recovery.StoreStamp;
 import io.foreshard.core.store.Mutation;
-import io.foreshard.core.store.OperationId;
 import io.foreshard.core.store.PartitionStore;
 import io.foreshard.core.store.WriteOutcome;
 import io.foreshard.partitions.AsyncPartitionStore;
@@ -42,7 +41,6 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.UUID;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
@@ -115,8 +113,7 @@ class AuditIT {
 
     private boolean write(PartitionStore store, List<ItemId> items) {
         List<PartitionStore.Write> writes = items.stream()
-                .map(item -> new PartitionStore.Write(
-                        item, home.epoch(), OperationId.of(UUID.randomUUID()), new Mutation.Add(1)))
+                .map(item -> new PartitionStore.Write(item, home.epoch(), new Mutation.Add(1)))
                 .toList();
         return store.apply(writes).stream().allMatch(WriteOutcome.Accepted.class::isInstance);
     }

@@ -119,7 +119,6 @@ class RetirementIT {
         ItemId revived = movedAndDeleted(byRule);
         ItemId ended = movedAndDeleted(byRule);
         world.write(revived, COUNT);
-        world.endRetryWindows();
 
         assertEquals(
                 List.of(ended),
@@ -313,7 +312,6 @@ class RetirementIT {
         world.write(key, COUNT);
         world.move(key);
         world.write(key, DELETE);
-        world.endRetryWindows();
         return key;
     }
 
@@ -370,7 +368,6 @@ class RetirementIT {
     }
 
     private void passes(int count) throws InterruptedException {
-        world.endRetryWindows();
         for (int i = 0; i < count; i++) {
             pass(new RetirementPass.Ages(Duration.ZERO, Long.MAX_VALUE, Long.MAX_VALUE));
         }

@@ -19,7 +19,6 @@ import io.foreshard.core.recovery.Correction;
 import io.foreshard.core.store.Fence;
 import io.foreshard.core.store.ItemSnapshot;
 import io.foreshard.core.store.Mutation;
-import io.foreshard.core.store.OperationId;
 import io.foreshard.core.store.StoreCommand;
 import io.foreshard.core.store.WriteOutcome;
 import io.foreshard.partitions.AsyncPartitionStore;
@@ -41,7 +40,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.UUID;
 import redis.clients.jedis.Jedis;
 
 /** etcd, a PostgreSQL and a Redis, whose stores remember an operation for a millisecond. */
@@ -98,8 +96,7 @@ final class TwoStores implements AutoCloseable {
 
     PartitionOptions options(PartitionId id) {
         return ConfiguredPartitions.optionsUnverified(
-                        configuration, partition(id), partition(id).region())
-                .withRetryWindow(Duration.ofMillis(1));
+                configuration, partition(id), partition(id).region());
     }
 
     AsyncPartitionStore store(PartitionId id) {
@@ -119,8 +116,7 @@ final class TwoStores implements AutoCloseable {
     /** Writes at the home that the map names, and returns the version. */
     long write(ItemId key, Mutation mutation) {
         Home home = map.locate(key).home();
-        WriteOutcome outcome =
-                store(home.partition()).apply(key, home.epoch(), OperationId.of(UUID.randomUUID()), mutation);
+        WriteOutcome outcome = store(home.partition()).apply(key, home.epoch(), mutation);
         return assertInstanceOf(WriteOutcome.Accepted.class, outcome).version();
     }
 
@@ -143,11 +139,6 @@ final class TwoStores implements AutoCloseable {
 
     private static void obey(AsyncPartitionStore store, ItemId key, StoreCommand command) {
         assertTrue(store.execute(key, command).done(), command::toString);
-    }
-
-    void endRetryWindows() throws InterruptedException {
-        Thread.sleep(10);
-        stores.values().forEach(store -> store.trim(0));
     }
 
     /** Returns a step that takes the store's records back to their present state. */

@@ -1,0 +1,22 @@
+-- Release 0.6 stores an id with each write: see partitions.OperationIds. Both functions return null once its table is gone.
+
+CREATE OR REPLACE FUNCTION foreshard.has_operation_ids(p_customer bytea, p_item bytea) RETURNS boolean LANGUAGE plpgsql AS $$
+BEGIN
+    RETURN EXISTS (SELECT FROM foreshard.operation o WHERE o.customer = p_customer AND o.item = p_item);
+EXCEPTION WHEN undefined_table THEN
+    RETURN NULL;
+END
+$$;
+
+-- Removes some ids that are older than this. Returns 2 if more are due, 1 if younger ones are left, and 0 if none is.
+CREATE OR REPLACE FUNCTION foreshard.trim_operation_ids(p_age bigint) RETURNS integer LANGUAGE plpgsql AS $$
+DECLARE
+    v_before bigint := foreshard.now_millis() - p_age;
+BEGIN
+    DELETE FROM foreshard.operation WHERE ctid = ANY (ARRAY(
+        SELECT o.ctid FROM foreshard.operation o WHERE o.applied_at < v_before ORDER BY o.applied_at LIMIT 10000 FOR UPDATE SKIP LOCKED));
+    RETURN CASE WHEN FOUND THEN 2 ELSE (EXISTS (SELECT FROM foreshard.operation o WHERE o.customer > ''))::integer END;
+EXCEPTION WHEN undefined_table THEN
+    RETURN NULL;
+END
+$$;
