@@ -4,6 +4,8 @@ import io.foreshard.sidecar.command.Plan;
 import io.foreshard.sidecar.items.Key;
 import io.foreshard.sidecar.resp.Reply;
 import io.foreshard.sidecar.routing.Delivery;
+import io.foreshard.sidecar.server.PendingCommand.Route;
+import io.foreshard.sidecar.server.PendingCommand.Stage;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -91,7 +93,7 @@ final class CommandOrder {
     }
 
     private void release(PendingCommand pending) {
-        if (--pending.blockers == 0 && !pending.started) {
+        if (--pending.blockers == 0 && pending.stage == Stage.WAITING) {
             ready.add(pending);
         }
     }
@@ -137,10 +139,10 @@ final class CommandOrder {
         List<PendingCommand> run = KeyRun.from(first);
         for (PendingCommand pending : run) {
             pending.sentNanos = first.sentNanos;
-            pending.started = true;
-            pending.shared = run.size() > 1;
+            pending.stage = Stage.STARTED;
+            pending.route = run.size() > 1 ? Route.IN_RUN : pending.route;
         }
-        if (first.plan instanceof Plan.Write && !first.shared && !first.isHeldBack()) {
+        if (first.plan instanceof Plan.Write && run.size() == 1 && !first.isHeldBack()) {
             first.turns.forEach(turns -> turns.open(round));
             first.turns.forEach(turns -> letJoin(turns.next()));
         }
@@ -164,7 +166,7 @@ final class CommandOrder {
 
     /** Lets a plain write start in this round too, if it waits for nothing but plain writes that have. */
     private void letJoin(@Nullable PendingCommand write) {
-        if (write == null || !(write.plan instanceof Plan.Write) || write.started) {
+        if (write == null || !(write.plan instanceof Plan.Write) || write.stage != Stage.WAITING) {
             return;
         }
         List<CustomerTurns> open = new ArrayList<>(1);
@@ -174,7 +176,7 @@ final class CommandOrder {
             }
         }
         if (open.size() == write.blockers) {
-            write.overlaps = true;
+            write.route = Route.ALONE;
             open.forEach(turns -> release(turns.admit()));
         }
     }
@@ -183,9 +185,8 @@ final class CommandOrder {
     void separate(List<PendingCommand> run) {
         for (PendingCommand pending : run) {
             if (pending.reply == null) {
-                pending.started = false;
-                pending.shared = false;
-                pending.startsAlone = true;
+                pending.stage = Stage.WAITING;
+                pending.route = Route.ALONE;
                 if (pending.blockers == 0) {
                     ready.add(pending);
                 }
@@ -195,7 +196,8 @@ final class CommandOrder {
 
     /** Starts a read once more that has not been {@link #completed}. */
     void repeat(PendingCommand read) {
-        read.startsAlone = true;
+        read.stage = Stage.STARTED;
+        read.route = Route.REPEATED;
         ready.add(read);
     }
 
@@ -261,7 +263,7 @@ final class CommandOrder {
         boolean hasMissed = refused.isBoundedRead() || refused.inheritedMiss;
         Reply refusal = refused.reply;
         if (later != null
-                && !later.started
+                && later.stage == Stage.WAITING
                 && later.keys.size() == 1
                 && (hasMissed || !later.isBoundedRead())
                 && later.startedNanos - refused.sentNanos <= 0) {

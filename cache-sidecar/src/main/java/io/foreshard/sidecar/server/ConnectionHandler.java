@@ -12,7 +12,7 @@ import io.foreshard.sidecar.items.Tier;
 import io.foreshard.sidecar.resp.ProtocolException;
 import io.foreshard.sidecar.resp.Reply;
 import io.foreshard.sidecar.resp.RequestLimits;
-import io.foreshard.sidecar.routing.WriteSequence;
+import io.foreshard.sidecar.server.PendingCommand.Stage;
 import io.foreshard.sidecar.transport.EventLoops;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
@@ -39,6 +39,14 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
     /** What all connections of a server share. */
     record Shared(RespServer.Services services, ServerMemory memory, RequestLimits limits, int pipelineDepth) {}
 
+    private enum Life {
+        OPEN,
+        /** It answers what has arrived, and reads no more. */
+        FINISHING,
+        /** It has its last command, or its client has gone. */
+        ENDING
+    }
+
     private final RespServer.Services services;
     private final Shared shared;
     private final Channel channel;
@@ -50,24 +58,19 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
     private final Pipeline pipeline;
     private final PipelineClock clock;
     private final DeadlineWatch deadlines;
+    private final CommandStarter starter;
+    private final CoalescedTask settling;
     private final Refusals refusals;
     private @Nullable PendingCommand waiting; // for its turn; nothing after it is started before
-    private boolean paused; // after a login; the pending command is its answer
-    private boolean starting;
-    private boolean ending;
-    private boolean finishing;
-    private boolean settling;
-    private boolean authenticated;
-    private boolean received;
+    private Life life = Life.OPEN;
+    private long reads;
 
     ConnectionHandler(Shared shared, Channel channel, ClientSession session) {
         this.services = shared.services();
         this.shared = shared;
         this.channel = channel;
         this.session = session;
-        this.authenticated = session.user().isPresent();
-        this.requests = new RequestBuffer(
-                channel, shared.memory(), authenticated ? shared.limits() : RequestLimits.UNAUTHENTICATED);
+        this.requests = new RequestBuffer(channel, shared.memory(), limits());
         this.admission = new CommandAdmission(shared.memory(), channel.eventLoop(), this::proceed);
         this.replyBuffer = new ReplyBuffer(channel, session, services, shared.memory());
         this.pipelineMemory = new PipelineMemory(shared.memory());
@@ -79,17 +82,24 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
                 services.runner(),
                 clock.graceNanos(),
                 (pending, reply) -> complete(pending, reply, null));
-        this.refusals = new Refusals(channel.eventLoop(), services.timeout(), this::settle);
+        this.starter = new CommandStarter(channel, pipeline, services.runner(), deadlines, this::complete);
+        // Replies that come in the same turn of the event loop are written together.
+        this.settling = new CoalescedTask(channel.eventLoop(), this::proceed);
+        this.refusals = new Refusals(channel.eventLoop(), services.timeout(), settling::request);
+    }
+
+    private RequestLimits limits() {
+        return session.user().isPresent() ? shared.limits() : RequestLimits.UNAUTHENTICATED;
     }
 
     @Override
     public void channelRead(ChannelHandlerContext context, Object message) {
         ByteBuf arrived = (ByteBuf) message;
-        if (ending) {
+        if (life == Life.ENDING) {
             arrived.release();
             return;
         }
-        received = true;
+        reads++;
         int bufferBytes = shared.memory().bufferBytes();
         boolean mayHaveMore = !arrived.isWritable() || arrived.readableBytes() >= LARGE_READ_BYTES;
         requests.add(arrived, bufferBytes);
@@ -147,7 +157,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
         }
         requests.trim();
         account();
-        startReady(); // only now, so that commands which have arrived together can share round trips
+        starter.startReady(); // only now, so that commands which have arrived together can share round trips
         readOn();
     }
 
@@ -157,10 +167,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
             return false;
         }
         Plan plan = services.commands().plan(request, session, nowMillis);
-        if (!authenticated && session.user().isPresent()) {
-            authenticated = true;
-            requests.limit(shared.limits());
-        }
+        requests.limit(limits());
         String command = services.commands().nameOf(request);
         Duration pause = session.takeLoginPause();
         if (!pause.isZero()) {
@@ -193,12 +200,14 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
     /** Delays a command. The connection is not read meanwhile, so a client cannot guess passwords faster by pipelining them. */
     private void startAfter(Duration pause, PendingCommand pending) {
         waiting = pending;
-        paused = true;
+        pending.stage = Stage.DELAYED;
         EventLoops.schedule(channel.eventLoop(), this::resume, pause.toNanos(), TimeUnit.NANOSECONDS);
     }
 
     private void resume() {
-        paused = false;
+        if (waiting != null) {
+            waiting.stage = Stage.WAITING;
+        }
         clock.restart();
         proceed();
     }
@@ -243,12 +252,12 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
         } else if (!isAdmitted(pending)) {
             awaitAdmission(pending);
         } else if (pending.plan instanceof Plan.Disconnect) {
-            ending = true;
+            life = Life.ENDING;
             Disconnects.afterHttp(channel);
         } else if (pending.plan instanceof Plan.Answer answer) {
-            ending |= answer.last();
+            life = answer.last() ? Life.ENDING : life;
             pending.reply = answer.reply();
-            answer(pending, !ending && pending.foundNoRoom() && refusals.addForAll(pending));
+            answer(pending, life != Life.ENDING && pending.foundNoRoom() && refusals.addForAll(pending));
         } else {
             pipeline.add(pending);
         }
@@ -256,7 +265,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
 
     private void answer(PendingCommand pending, boolean stopsWrites) {
         holdIfNeeded(pending, stopsWrites);
-        if (pipeline.isEmpty() && !pending.isHeld) {
+        if (pipeline.isEmpty() && pending.stage != Stage.HELD) {
             replyBuffer.write(pending, System.nanoTime());
         } else {
             pipeline.add(pending);
@@ -281,69 +290,6 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
                 || admission.admit(pending, requests.unparsedBytes());
     }
 
-    /** A command that is done immediately may let others start: they come next in this loop, not within it. */
-    private void startReady() {
-        if (starting) {
-            return;
-        }
-        starting = true;
-        try {
-            while (pipeline.hasReady()) {
-                startRound();
-                deadlines.watch();
-            }
-        } finally {
-            starting = false;
-        }
-    }
-
-    /** The plain writes of a round are sent only at its end, so that they can share batches. */
-    private void startRound() {
-        WriteSequence writes = services.runner().newSequence();
-        for (List<PendingCommand> run = pipeline.pollReady(); !run.isEmpty(); run = pipeline.pollReady()) {
-            if (run.size() == 1) {
-                carryOut(run.get(0), writes);
-            } else {
-                carryOut(run);
-            }
-        }
-        writes.start(!pipeline.hasSeveralWrites());
-    }
-
-    private void carryOut(PendingCommand pending, WriteSequence writes) {
-        if (pending.inheritedRefusal == null && deadlines.isTooLate(pending)) {
-            complete(pending, DeadlineWatch.NOT_STARTED, null);
-            return;
-        }
-        services.runner().run(pending, writes, (reply, hit) -> {
-            if (channel.eventLoop().inEventLoop()) {
-                complete(pending, reply, hit);
-            } else {
-                channel.eventLoop().execute(() -> complete(pending, reply, hit));
-            }
-        });
-    }
-
-    private void carryOut(List<PendingCommand> run) {
-        var _ = services.runner()
-                .run(run)
-                .thenAcceptAsync(
-                        replies -> {
-                            if (replies.isEmpty()) {
-                                pipeline.separate(run);
-                                startReady();
-                            }
-                            for (int i = 0; i < replies.size(); i++) {
-                                complete(run.get(i), replies.get(i), null);
-                            }
-                        },
-                        channel.eventLoop())
-                .exceptionally(failure -> {
-                    channel.pipeline().fireExceptionCaught(failure);
-                    return null;
-                });
-    }
-
     private void complete(PendingCommand pending, Reply reply, @Nullable ReadResult hit) {
         if (pending.reply != null) {
             return; // its time has ended before
@@ -357,39 +303,28 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
         pending.lookups = List.of();
         pipeline.completed(pending);
         holdIfNeeded(pending, refusals.add(pending));
-        startReady();
-        settle();
+        starter.startReady();
+        settling.request();
     }
 
     /** Gives the rest of a pipeline time to arrive, because {@link PipelineRetryRule} has to see it, and {@link Refusals} has to tell it from a repetition. */
     private void holdIfNeeded(PendingCommand pending, boolean stopsWrites) {
         if (PipelineRetryRule.invitesRetry(pending) || (stopsWrites && refusals.mayHaveBacklog())) {
-            pending.isHeld = true;
+            pending.stage = Stage.HELD;
             Runnable release = () -> {
-                pending.isHeld = false;
-                settle();
+                pending.stage = Stage.RELEASED;
+                settling.request();
             };
             EventLoops.schedule(channel.eventLoop(), release, PipelineRetryRule.GRACE.toNanos(), TimeUnit.NANOSECONDS);
-        }
-    }
-
-    /** Replies that come in the same turn of the event loop are written together. */
-    private void settle() {
-        if (!settling) {
-            settling = true;
-            channel.eventLoop().execute(() -> {
-                settling = false;
-                proceed();
-            });
         }
     }
 
     /** Writes the replies that are due, and starts what waited for them. */
     private void drain() {
         replyBuffer.writeDue(pipeline, pipelineMemory, !requests.isEmpty() || waiting != null);
-        startReady();
+        starter.startReady();
         PendingCommand next = waiting;
-        if (next != null && !paused && channel.isWritable()) {
+        if (next != null && next.stage != Stage.DELAYED && channel.isWritable()) {
             waiting = null;
             start(next);
         }
@@ -410,7 +345,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
     }
 
     private boolean mayContinue() {
-        return !ending && waiting == null && !pipeline.isFull() && channel.isWritable();
+        return life != Life.ENDING && waiting == null && !pipeline.isFull() && channel.isWritable();
     }
 
     private void readOn() {
@@ -425,18 +360,19 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
             clock.paused(System.nanoTime(), waiting == null);
         }
         refusals.worked(ready && requests.isEmpty());
-        if (finishing && ready && pipeline.isEmpty()) {
-            ending = true;
+        boolean readsOn = ready && life == Life.OPEN;
+        if (life == Life.FINISHING && ready && pipeline.isEmpty()) {
+            life = Life.ENDING;
             replyBuffer.end();
-        } else if (config.isAutoRead() != (ready && !finishing)) {
-            config.setAutoRead(ready && !finishing);
+        } else if (config.isAutoRead() != readsOn) {
+            config.setAutoRead(readsOn);
         }
     }
 
     /** Answers what has arrived, accepts no more, and then ends the connection. */
     void finish() {
-        if (!finishing && !ending) {
-            finishing = true;
+        if (life == Life.OPEN) {
+            life = Life.FINISHING;
             work();
             replyBuffer.flush();
         }
@@ -444,19 +380,19 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
 
     /** Charges what has arrived and not started. Without room for that, commands are refused, and the connection ends only if nothing else helps. */
     private void account() {
-        if (!ending && !hasRoom()) {
+        if (life != Life.ENDING && !hasRoom()) {
             refusals.widen();
             requests.dropLargeRequest();
             session.abortTransaction(Replies.NO_ROOM);
             if (!hasRoom() && waiting != null) {
                 waiting = PipelineMemory.lightened(waiting, session);
-                settle();
+                settling.request();
             }
             if (!hasRoom()) {
                 end(Replies.NO_ROOM);
             }
         }
-        if (ending) {
+        if (life == Life.ENDING) {
             requests.release();
             session.abortTransaction(Replies.NO_ROOM);
         } else if (pipeline.isEmpty() && waiting == null && requests.isEmpty()) {
@@ -472,11 +408,9 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
         return requests.charge(session.queuedBytes() + waitingBytes + refusals.bytes(), !mayContinue());
     }
 
-    /** Whether anything has arrived since the last call. */
-    boolean hasReceived() {
-        boolean since = received;
-        received = false;
-        return since;
+    /** Returns how often something has arrived. */
+    long reads() {
+        return reads;
     }
 
     /** Whether its client waits for a reply. */
@@ -491,7 +425,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
 
     @Override
     public void handlerRemoved(ChannelHandlerContext context) {
-        ending = true;
+        life = Life.ENDING;
         waiting = null;
         session.abortTransaction(Replies.NO_ROOM);
         requests.release();

@@ -84,7 +84,7 @@ final class DeadlineWatch {
 
     /** The router knows better why a command has failed, so it gets a moment to report that. */
     private void check(PendingCommand pending, long overdueNanos) {
-        if (!pending.started || pending.reply != null || pending.isPostponed) {
+        if (pending.stage != PendingCommand.Stage.STARTED || pending.reply != null) {
             return;
         }
         if (overdueNanos >= graceNanos) {

@@ -22,6 +22,7 @@ final class IdleTimeout implements Runnable {
     private final ConnectionHandler connection;
     private final SidecarSettings.RespLimits limits;
     private long quietSinceNanos = System.nanoTime();
+    private long reads;
     private long unsent;
 
     IdleTimeout(Channel channel, ConnectionHandler connection, SidecarSettings.RespLimits limits) {
@@ -45,7 +46,9 @@ final class IdleTimeout implements Runnable {
         long unsentBefore = unsent;
         unsent = channel.bytesBeforeWritable();
         boolean blocked = unsent > 0;
-        if (connection.hasReceived() || (blocked && unsent != unsentBefore) || (!blocked && connection.isWorking())) {
+        long readsBefore = reads;
+        reads = connection.reads();
+        if (reads != readsBefore || (blocked && unsent != unsentBefore) || (!blocked && connection.isWorking())) {
             quietSinceNanos = now;
         }
         Duration limit = blocked || connection.isIncomplete() ? limits.stallTime() : limits.idleTime();

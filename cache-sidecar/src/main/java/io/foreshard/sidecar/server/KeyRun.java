@@ -1,6 +1,7 @@
 package io.foreshard.sidecar.server;
 
 import io.foreshard.sidecar.command.Plan;
+import io.foreshard.sidecar.server.PendingCommand.Route;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -27,7 +28,7 @@ final class KeyRun {
 
     /** Returns the commands that start together with one whose turn has come, itself first. */
     static List<PendingCommand> from(PendingCommand first) {
-        if (first.next == null || first.overlaps || first.isHeldBack() || first.startsAlone) {
+        if (first.next == null || first.route != Route.OPEN || first.isHeldBack()) {
             return List.of(first);
         }
         List<PendingCommand> chain = new ArrayList<>(List.of(first));

@@ -19,6 +19,33 @@ import org.jspecify.annotations.Nullable;
 /** One command of a connection, from its plan to its reply. Belongs to the event loop. */
 final class PendingCommand {
 
+    /** How far a command has come. */
+    enum Stage {
+        /** It is the answer to a login, and waits out the pause that slows guessing down. */
+        DELAYED,
+        /** It has not been sent anywhere. An answer that needs no work stays here. */
+        WAITING,
+        STARTED,
+        /** It is a read whose value found no room, and waits to be started again. */
+        POSTPONED,
+        /** Its reply is kept back for a moment, so that the rest of its pipeline can arrive. */
+        HELD,
+        /** Its reply has been kept back, and may be written now. */
+        RELEASED
+    }
+
+    /** How a command goes to its home. */
+    enum Route {
+        /** It may begin a {@link KeyRun}. */
+        OPEN,
+        /** It has started as a part of such a run. */
+        IN_RUN,
+        /** It begins no run, because its run has met a conflict, or because it starts while the write before it is under way. */
+        ALONE,
+        /** It is a postponed read that has been started again. Its reply is due by then, and so needs no room. */
+        REPEATED
+    }
+
     final String command;
 
     /** As the client sent it. */
@@ -52,20 +79,12 @@ final class PendingCommand {
     /** The commands on its keys, and the turns, that it waits for. */
     int blockers;
 
-    boolean started;
+    Stage stage = Stage.WAITING;
+    Route route = Route.OPEN;
 
     /** The next command on its key, if both may share a {@link KeyRun}. */
     @Nullable
     PendingCommand next;
-
-    /** Whether it has started as a part of such a run. */
-    boolean shared;
-
-    /** Whether its run has met a conflict, so that it goes to the home by itself. */
-    boolean startsAlone;
-
-    /** Whether it is a write that starts while the write before it is under way. */
-    boolean overlaps;
 
     /** The earlier writes of its customers that may still arrive, and have to be cancelled before it. */
     List<Delivery> doubts = List.of();
@@ -89,9 +108,6 @@ final class PendingCommand {
     /** Whether it may begin a pipeline that its client would repeat. The client then had all earlier replies when it sent this command. */
     boolean opensPipeline;
 
-    /** Whether its reply is kept back for a moment, so that the rest of its pipeline can arrive. */
-    boolean isHeld;
-
     /** The budget of commands that has admitted it, until it has left that. */
     @Nullable
     FairBudget budget;
@@ -104,12 +120,6 @@ final class PendingCommand {
 
     /** What it has taken from the budget of replies. */
     long replyBytes;
-
-    /** Whether it is a read whose value found no room, and that waits to be started again. */
-    boolean isPostponed;
-
-    /** Whether it has been started again. Its reply is due by then, and so needs no room. */
-    boolean isRepeated;
 
     /** Those that wait until it is done. */
     List<PendingCommand> afterEnd = List.of();
@@ -183,7 +193,13 @@ final class PendingCommand {
     PendingCommand replacedBy(Plan other, ClientSession session) {
         PendingCommand substitute = new PendingCommand(command, new byte[0][], other, session, startedNanos, deadline);
         substitute.opensPipeline = opensPipeline;
+        substitute.stage = stage;
         return substitute;
+    }
+
+    /** Returns whether it has no reply, and does not wait for its client to take earlier ones. */
+    boolean isInWork() {
+        return reply == null && stage != Stage.POSTPONED;
     }
 
     /** Returns whether its plan can change an item. */

@@ -2,6 +2,8 @@ package io.foreshard.sidecar.server;
 
 import io.foreshard.sidecar.command.Plan;
 import io.foreshard.sidecar.items.Key;
+import io.foreshard.sidecar.server.PendingCommand.Route;
+import io.foreshard.sidecar.server.PendingCommand.Stage;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -81,7 +83,7 @@ final class Pipeline {
 
     /** Returns the commands that have no reply and do not wait for the client, in their order. */
     Stream<PendingCommand> inWork() {
-        return commands.stream().filter(pending -> pending.reply == null && !pending.isPostponed);
+        return commands.stream().filter(PendingCommand::isInWork);
     }
 
     boolean isOldest(PendingCommand pending) {
@@ -118,20 +120,18 @@ final class Pipeline {
         return pending.plan instanceof Plan.Read
                 && pending.keys.size() == 1
                 && !CommandOrder.isAwaited(pending)
-                && !(closed || pending.shared || pending.isRepeated);
+                && !(closed || pending.route == Route.IN_RUN || pending.route == Route.REPEATED);
     }
 
     private void postpone(PendingCommand pending) {
         pending.reply = null;
-        pending.isPostponed = true;
+        pending.stage = Stage.POSTPONED;
         postponed++;
     }
 
     /** Starts a postponed read when its reply is due, and the connection loads nothing else. */
     private void repeatIfAlone(PendingCommand head) {
-        if (head.isPostponed && commands.stream().allMatch(pending -> pending.reply != null || pending.isPostponed)) {
-            head.isPostponed = false;
-            head.isRepeated = true;
+        if (head.stage == Stage.POSTPONED && commands.stream().noneMatch(PendingCommand::isInWork)) {
             postponed--;
             order.repeat(head);
         }
@@ -165,7 +165,7 @@ final class Pipeline {
             repeatIfAlone(head);
             return null;
         }
-        if (head.isHeld) {
+        if (head.stage == Stage.HELD) {
             return null;
         }
         if (PipelineRetryRule.invitesRetry(head)) {

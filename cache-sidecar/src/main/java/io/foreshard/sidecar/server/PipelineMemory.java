@@ -8,6 +8,7 @@ import io.foreshard.sidecar.items.Key;
 import io.foreshard.sidecar.memory.ByteBudget;
 import io.foreshard.sidecar.resp.Reply;
 import io.foreshard.sidecar.resp.ReplySize;
+import io.foreshard.sidecar.server.PendingCommand.Route;
 import java.util.Collection;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -158,8 +159,8 @@ final class PipelineMemory {
             replyBytes = Math.max(replyBytes, pending.hit.copy().valueWeight());
         }
         // The reply of a repeated read is written immediately.
-        boolean needsRoom =
-                ByteBudget.counted(replyBytes) > 0 && !isCertain(pending, replyBytes) && !pending.isRepeated;
+        boolean isRepeated = pending.route == Route.REPEATED;
+        boolean needsRoom = ByteBudget.counted(replyBytes) > 0 && !isCertain(pending, replyBytes) && !isRepeated;
         if (needsRoom && !chargeReply(pending, reply, replyBytes)) {
             pending.reply = substituteFor(pending);
             pending.hit = null;
@@ -168,9 +169,9 @@ final class PipelineMemory {
         if (weight <= MAX_FINISHED_BYTES) {
             leaveBudget(pending);
             memory.finished().giveBack(pending.finishedBytes);
-            pending.finishedBytes = weight + (needsRoom || pending.isRepeated ? 0 : replyBytes);
+            pending.finishedBytes = weight + (needsRoom || isRepeated ? 0 : replyBytes);
             memory.finished().force(pending.finishedBytes);
-        } else if (pending.budget != null && !pending.isRepeated) {
+        } else if (pending.budget != null && !isRepeated) {
             largeFinished++;
         }
     }
@@ -178,9 +179,9 @@ final class PipelineMemory {
     /** Consecutive reads of one key share their value, which stays in memory until the last of them is written. */
     private boolean chargeReply(PendingCommand pending, Reply reply, long bytes) {
         PendingCommand before = latestCharged;
-        if (pending.shared
+        if (pending.route == Route.IN_RUN
                 && before != null
-                && before.shared
+                && before.route == Route.IN_RUN
                 && before.reply != null
                 && ReplySize.shareTheirValue(before.reply, reply)) {
             pending.replyBytes = before.replyBytes;
@@ -222,8 +223,6 @@ final class PipelineMemory {
     /** Releases the commands of a client that has gone. Those in work, and those that wait for them, are released when they end. */
     void close(Collection<PendingCommand> commands) {
         closed = true;
-        commands.stream()
-                .filter(pending -> pending.reply != null || pending.isPostponed)
-                .forEach(this::release);
+        commands.stream().filter(pending -> !pending.isInWork()).forEach(this::release);
     }
 }
