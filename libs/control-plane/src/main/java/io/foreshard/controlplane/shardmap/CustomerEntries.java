@@ -1,5 +1,8 @@
 package io.foreshard.controlplane.shardmap;
 
+import java.util.Set;
+import java.util.HashSet;
+import java.util.Objects;
 import io.etcd.jetcd.KeyValue;
 import io.etcd.jetcd.op.Op;
 import io.foreshard.controlplane.client.EtcdClient;
@@ -14,14 +17,19 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/**
- * What the map holds of one customer. Immutable.
- *
- * @param own the customer's entry
- * @param items the items' entries, by item id
- * @param loadedAt revision at which all of it was read; events up to it are in it
- */
-record CustomerEntries(Optional<MapEntry> own, Map<String, MapEntry> items, long loadedAt) {
+/** What the map holds of one customer. It changes in place, because a customer's move brings one change for each of its keys. Thread-safe. */
+final class CustomerEntries {
+
+    private final long loadedAt;
+    private Optional<MapEntry> own = Optional.empty();
+
+    /** By item id. */
+    private final Map<String, MapEntry> items = new HashMap<>(0);
+
+    /** @param loadedAt the revision at which everything is read that {@link #put} will bring */
+    CustomerEntries(long loadedAt) {
+        this.loadedAt = loadedAt;
+    }
 
     /** Reads them at one revision: in one round trip, unless the items take pages. */
     static CompletableFuture<CustomerEntries> read(EtcdClient client, MapCodec codec, String customerId) {
@@ -36,15 +44,17 @@ record CustomerEntries(Optional<MapEntry> own, Map<String, MapEntry> items, long
     }
 
     private static CustomerEntries entries(MapCodec codec, PagedRange.Content content, Optional<KeyValue> own) {
-        Map<String, MapEntry> items = new HashMap<>();
-        for (KeyValue stored : content.entries()) {
-            ShardMapChange.OfItem item = (ShardMapChange.OfItem) codec.change(stored, false);
-            item.entry().ifPresent(entry -> items.put(item.item().itemId(), entry));
-        }
-        return new CustomerEntries(own.map(MapCodec::entry), Map.copyOf(items), content.revision());
+        CustomerEntries entries = new CustomerEntries(content.revision());
+        own.ifPresent(stored -> entries.put(codec.change(stored, false)));
+        content.entries().forEach(stored -> entries.put(codec.change(stored, false)));
+        return entries;
     }
 
-    Located locate(ItemId item, DefaultRule rule, long revision) {
+    long loadedAt() {
+        return loadedAt;
+    }
+
+    synchronized Located locate(ItemId item, DefaultRule rule, long revision) {
         MapEntry entry = items.get(item.itemId());
         if (entry != null) {
             return new Located(entry.home(), Located.Level.ITEM, entry.modRevision(), revision);
@@ -54,28 +64,44 @@ record CustomerEntries(Optional<MapEntry> own, Map<String, MapEntry> items, long
                 .orElseGet(() -> new Located(rule.homeOf(item), Located.Level.RULE, 0, revision));
     }
 
-    /** The same after a change of this customer, unless the change is in it already. */
-    CustomerEntries after(ShardMapChange change) {
-        if (change.revision() <= loadedAt) {
-            return this;
-        }
-        if (change instanceof ShardMapChange.OfCustomer customer) {
-            return new CustomerEntries(customer.entry(), items, loadedAt);
-        }
-        if (change instanceof ShardMapChange.OfItem item) {
-            Map<String, MapEntry> changed = new HashMap<>(items);
-            changed.remove(item.item().itemId());
-            item.entry().ifPresent(entry -> changed.put(item.item().itemId(), entry));
-            return new CustomerEntries(own, Map.copyOf(changed), loadedAt);
+    /** Takes in a change of this customer, unless it was read already, and returns this. */
+    CustomerEntries apply(ShardMapChange change) {
+        if (change.revision() > loadedAt) {
+            put(change);
         }
         return this;
     }
 
-    boolean isEmpty() {
+    synchronized void put(ShardMapChange change) {
+        if (change instanceof ShardMapChange.OfCustomer customer) {
+            own = customer.entry();
+        } else if (change instanceof ShardMapChange.OfItem item) {
+            items.compute(item.item().itemId(), (id, before) -> item.entry().orElse(null));
+        }
+    }
+
+    /** Returns the changes that lead to the later entries, which no other thread may know yet. */
+    synchronized List<ShardMapChange> changesTo(CustomerEntries later, String customerId) {
+        List<ShardMapChange> found = new ArrayList<>();
+        if (!own.equals(later.own)) {
+            found.add(new ShardMapChange.OfCustomer(customerId, later.own, later.loadedAt));
+        }
+        Set<String> ids = new HashSet<>(items.keySet());
+        ids.addAll(later.items.keySet());
+        for (String id : ids) {
+            MapEntry entry = later.items.get(id);
+            if (!Objects.equals(items.get(id), entry)) {
+                found.add(new ShardMapChange.OfItem(new ItemId(customerId, id), Optional.ofNullable(entry), later.loadedAt));
+            }
+        }
+        return found;
+    }
+
+    synchronized boolean isEmpty() {
         return own.isEmpty() && items.isEmpty();
     }
 
-    int weight() {
+    synchronized int weight() {
         return 1 + items.size();
     }
 }

@@ -152,14 +152,11 @@ final class MapBucket implements PrefixWatch.Follower, AutoCloseable {
         if (read.loadedAt() + 1 < watchedFrom) {
             return Optional.empty();
         }
-        CustomerEntries entries = read;
-        for (ShardMapChange change : load.meanwhile()) {
-            entries = entries.after(change);
-        }
+        load.meanwhile().forEach(read::apply);
         seen(read.loadedAt());
-        customers.put(customerId, entries);
+        customers.put(customerId, read);
         loads.remove(customerId, load);
-        return Optional.of(entries);
+        return Optional.of(read);
     }
 
     @Override
@@ -192,7 +189,7 @@ final class MapBucket implements PrefixWatch.Follower, AutoCloseable {
         if (load != null) {
             load.meanwhile().add(change);
         }
-        customers.asMap().computeIfPresent(customerId, (id, entries) -> entries.after(change));
+        customers.asMap().computeIfPresent(customerId, (id, entries) -> entries.apply(change));
     }
 
     private static String customerOf(ShardMapChange change) {
@@ -208,13 +205,12 @@ final class MapBucket implements PrefixWatch.Follower, AutoCloseable {
             Set<String> held = held();
             Map<String, CustomerEntries> listed = listed(content, held);
             for (String customerId : held) {
-                CustomerEntries now = listed.getOrDefault(
-                        customerId, new CustomerEntries(Optional.empty(), Map.of(), content.revision()));
+                CustomerEntries now = listed.getOrDefault(customerId, new CustomerEntries(content.revision()));
                 customers.asMap().computeIfPresent(customerId, (id, known) -> {
                     if (known.loadedAt() > content.revision()) {
                         return known;
                     }
-                    differences.addAll(differences(id, known, now));
+                    differences.addAll(known.changesTo(now, id));
                     return now;
                 });
             }
@@ -244,15 +240,12 @@ final class MapBucket implements PrefixWatch.Follower, AutoCloseable {
                 ShardMapChange change = codec.change(stored, false);
                 String customerId = customerOf(change);
                 if (held.contains(customerId)) {
-                    CustomerEntries before =
-                            byCustomer.getOrDefault(customerId, new CustomerEntries(Optional.empty(), Map.of(), 0));
-                    byCustomer.put(customerId, before.after(change));
+                    byCustomer.computeIfAbsent(customerId, id -> new CustomerEntries(content.revision())).put(change);
                 }
             } catch (RuntimeException e) {
                 LOG.warn("entry of the shard map left out: {}", e.getMessage());
             }
         }
-        byCustomer.replaceAll((id, entries) -> new CustomerEntries(entries.own(), entries.items(), content.revision()));
         return byCustomer;
     }
 
@@ -260,23 +253,6 @@ final class MapBucket implements PrefixWatch.Follower, AutoCloseable {
         return customers.asMap().keySet().stream()
                 .filter(customerId -> EtcdKeys.bucket(customerId) == number)
                 .collect(Collectors.toSet());
-    }
-
-    private static List<ShardMapChange> differences(String customerId, CustomerEntries before, CustomerEntries now) {
-        List<ShardMapChange> found = new ArrayList<>();
-        if (!before.own().equals(now.own())) {
-            found.add(new ShardMapChange.OfCustomer(customerId, now.own(), now.loadedAt()));
-        }
-        Set<String> items = new HashSet<>(before.items().keySet());
-        items.addAll(now.items().keySet());
-        for (String item : items) {
-            @Nullable MapEntry entry = now.items().get(item);
-            if (!Objects.equals(before.items().get(item), entry)) {
-                found.add(new ShardMapChange.OfItem(
-                        new ItemId(customerId, item), Optional.ofNullable(entry), now.loadedAt()));
-            }
-        }
-        return found;
     }
 
     @Override
