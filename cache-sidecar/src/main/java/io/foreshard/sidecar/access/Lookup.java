@@ -32,6 +32,9 @@ public final class Lookup extends CompletableFuture<ReadResult> {
     /** Whether only the home may answer. */
     boolean isStrict;
 
+    /** Whether the type and size of the value are enough. */
+    boolean isOutline;
+
     /** Whether it counts as a use of the item in this region. A prefetch and a peek do not. */
     boolean isDemand;
 

@@ -5,6 +5,7 @@ import io.foreshard.configuration.StaleBounds;
 import io.foreshard.core.Home;
 import io.foreshard.core.access.Routing;
 import io.foreshard.core.access.Staleness;
+import io.foreshard.core.store.ReadPurpose;
 import io.foreshard.partitions.redis.ReadCounts;
 import io.foreshard.runtime.Callbacks;
 import io.foreshard.schemas.codec.CopyHeader;
@@ -122,6 +123,16 @@ public final class ReadPath {
     /** Reads with the same guarantees, but confirms no shadow and leads to no prefetch or standing copy. */
     public List<Lookup> peek(List<Key> keys, boolean strict) {
         return ask(lookupsOf(keys), strict);
+    }
+
+    /** Reads strictly for a command that needs no values, so a copy may hold an outline. */
+    public List<Lookup> outline(List<Key> keys, boolean isDemand) {
+        List<Lookup> lookups = lookupsOf(keys);
+        for (Lookup lookup : lookups) {
+            lookup.isDemand = isDemand;
+            lookup.isOutline = true;
+        }
+        return ask(lookups, /* strict= */ true);
     }
 
     /** Counts an access that only the home could answer at the key's shadow, if it has one. */
@@ -385,7 +396,7 @@ public final class ReadPath {
 
     /** Reads from the homes, with one round trip to each. */
     private void askHomes(List<Lookup> lookups) {
-        var answers = homes.read(lookups, lookup -> lookup.key, ReadPath::isForCache, regionalLookups::locate);
+        var answers = homes.read(lookups, lookup -> lookup.key, ReadPath::purposeOf, regionalLookups::locate);
         for (int i = 0; i < answers.size(); i++) {
             Lookup lookup = lookups.get(i);
             Callbacks.whenDone(guard.read(lookup.key, answers.get(i)), (copy, failure) -> {
@@ -446,6 +457,13 @@ public final class ReadPath {
     /** A copy that no read asks for would only spread sessions over the regions. */
     private static boolean isForCache(Lookup lookup) {
         return !lookup.isStrict || lookup.key.caching() == Caching.BY_DEFAULT;
+    }
+
+    private static ReadPurpose purposeOf(Lookup lookup) {
+        if (isForCache(lookup)) {
+            return ReadPurpose.CACHE;
+        }
+        return lookup.isOutline ? ReadPurpose.OUTLINE : ReadPurpose.VALUE;
     }
 
     private ItemCopy keep(Lookup lookup, ItemCopy read) {

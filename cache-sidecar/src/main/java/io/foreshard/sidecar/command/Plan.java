@@ -46,10 +46,18 @@ public sealed interface Plan {
     /** No answer: the connection is closed. */
     record Disconnect() implements Plan {}
 
-    /** Reads each key; a key may occur twice. */
-    record Read(List<Key> keys, ReadAnswer answer, long heldBytes) implements Plan {
+    /**
+     * Reads each key; a key may occur twice.
+     *
+     * @param needsValues false if the answer can do with their types and sizes
+     */
+    record Read(List<Key> keys, ReadAnswer answer, long heldBytes, boolean needsValues) implements Plan {
         public Read(List<Key> keys, ReadAnswer answer) {
-            this(keys, answer, 0);
+            this(keys, answer, 0, true);
+        }
+
+        static Read ofOutlines(List<Key> keys, ReadAnswer answer) {
+            return new Read(keys, answer, 0, false);
         }
 
         public Read {

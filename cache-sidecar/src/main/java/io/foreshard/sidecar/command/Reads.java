@@ -1,6 +1,5 @@
 package io.foreshard.sidecar.command;
 
-import io.foreshard.core.store.Bytes;
 import io.foreshard.core.store.ItemValue;
 import io.foreshard.sidecar.items.ItemCopy;
 import io.foreshard.sidecar.resp.Reply;
@@ -23,6 +22,10 @@ final class Reads {
         return new Plan.Read(List.of(arguments.key(1)), (copies, now) -> answer.of(copies.get(0), now));
     }
 
+    private static Plan outline(Arguments arguments, One answer) throws CommandException {
+        return Plan.Read.ofOutlines(List.of(arguments.key(1)), (copies, now) -> answer.of(copies.get(0), now));
+    }
+
     static Plan get(Arguments arguments) throws CommandException {
         return new Plan.Read(List.of(arguments.key(1)), (copies, now) -> string(copies.get(0), now));
     }
@@ -36,10 +39,12 @@ final class Reads {
     }
 
     static Plan strlen(Arguments arguments) throws CommandException {
-        return one(arguments, (copy, now) -> {
-            Reply string = string(copy, now);
-            Bytes bytes = copy.stringAt(now);
-            return string instanceof Reply.Failure ? string : new Reply.Amount(bytes == null ? 0 : bytes.length());
+        return outline(arguments, (copy, now) -> {
+            ItemValue value = copy.valueAt(now);
+            if (value == null) {
+                return new Reply.Amount(0);
+            }
+            return value.type() == ItemValue.Type.STRING ? new Reply.Amount(value.size()) : Replies.WRONG_TYPE;
         });
     }
 
@@ -50,7 +55,7 @@ final class Reads {
     }
 
     static Plan exists(Arguments arguments) throws CommandException {
-        return new Plan.Read(
+        return Plan.Read.ofOutlines(
                 arguments.keysFrom(1),
                 (copies, now) -> new Reply.Amount(copies.stream()
                         .filter(copy -> copy.valueAt(now) != null)
@@ -58,14 +63,14 @@ final class Reads {
     }
 
     static Plan ttl(Arguments arguments) throws CommandException {
-        return one(arguments, (copy, now) -> {
+        return outline(arguments, (copy, now) -> {
             long millis = timeToLive(copy, now);
             return new Reply.Amount(millis < 0 ? millis : (millis + 500) / 1000);
         });
     }
 
     static Plan pttl(Arguments arguments) throws CommandException {
-        return one(arguments, (copy, now) -> new Reply.Amount(timeToLive(copy, now)));
+        return outline(arguments, (copy, now) -> new Reply.Amount(timeToLive(copy, now)));
     }
 
     /** Redis's numbers: -2 without an item, -1 without an expiry. */
@@ -77,7 +82,7 @@ final class Reads {
     }
 
     static Plan type(Arguments arguments) throws CommandException {
-        return one(arguments, (copy, now) -> new Reply.Simple(typeName(copy.valueAt(now))));
+        return outline(arguments, (copy, now) -> new Reply.Simple(typeName(copy.valueAt(now))));
     }
 
     static String typeName(@Nullable ItemValue value) {

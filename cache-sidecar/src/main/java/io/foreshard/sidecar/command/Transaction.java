@@ -147,7 +147,8 @@ final class Transaction {
                     }
                     return new Reply.Array(replies);
                 },
-                bytes);
+                bytes,
+                /* needsValues= */ true);
     }
 
     private Reply runOn(Draft draft) {

@@ -63,7 +63,7 @@ final class TransactionCommands {
         if (!isFirst) {
             return new Plan.Answer(Reply.OK);
         }
-        return new Plan.Read(List.of(watch.key()), (copies, now) -> {
+        return Plan.Read.ofOutlines(List.of(watch.key()), (copies, now) -> {
             watch.saw(copies.get(0));
             return Reply.OK;
         });

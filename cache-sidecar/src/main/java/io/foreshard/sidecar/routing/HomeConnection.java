@@ -154,7 +154,7 @@ final class HomeConnection implements AutoCloseable {
         try {
             List<PartitionStore.Located> located = batch.stream()
                     .map(read -> new PartitionStore.Located(
-                            read.key().item(), read.home().epoch(), read.isForCache))
+                            read.key().item(), read.home().epoch(), read.purpose))
                     .toList();
             List<ReadOutcome> outcomes =
                     reachability.request(() -> store.readUpTo(located, HeapShare.ONE_READ.bytes()));

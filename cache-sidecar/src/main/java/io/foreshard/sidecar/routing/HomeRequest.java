@@ -3,6 +3,7 @@ package io.foreshard.sidecar.routing;
 import io.foreshard.core.Home;
 import io.foreshard.core.access.Routing;
 import io.foreshard.core.store.BatchId;
+import io.foreshard.core.store.ReadPurpose;
 import io.foreshard.core.store.RememberedReplies;
 import io.foreshard.core.store.StoreException;
 import io.foreshard.core.store.WriteOutcome;
@@ -52,12 +53,11 @@ abstract class HomeRequest<R> {
         @Nullable
         CompletableFuture<Void> othersEnded;
 
-        /** Whether a cache is to keep the answer, for which the home has to track the item. */
-        final boolean isForCache;
+        final ReadPurpose purpose;
 
-        Read(Key key, boolean isForCache) {
+        Read(Key key, ReadPurpose purpose) {
             super(key);
-            this.isForCache = isForCache;
+            this.purpose = purpose;
         }
 
         @Override

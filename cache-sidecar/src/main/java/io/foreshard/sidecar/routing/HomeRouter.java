@@ -11,6 +11,7 @@ import io.foreshard.core.store.Mutation;
 import io.foreshard.core.store.OwnerRules;
 import io.foreshard.core.store.PartitionStore;
 import io.foreshard.core.store.ReadOutcome;
+import io.foreshard.core.store.ReadPurpose;
 import io.foreshard.core.store.Refusal;
 import io.foreshard.core.store.StoreClock;
 import io.foreshard.core.store.StoreException;
@@ -97,12 +98,12 @@ public final class HomeRouter implements AutoCloseable {
 
     /** Reads from the homes in parallel, with one round trip to each. The results are in the order of the keys. */
     public List<CompletableFuture<ItemCopy>> read(List<Key> keys) {
-        return read(keys, key -> key, _ -> false, key -> locate(key.item()));
+        return read(keys, key -> key, _ -> ReadPurpose.VALUE, key -> locate(key.item()));
     }
 
     /** Reads a copy that a cache is to keep. */
     public CompletableFuture<ItemCopy> readForCache(Key key) {
-        return read(List.of(key), same -> same, _ -> true, _ -> locate(key.item()))
+        return read(List.of(key), same -> same, _ -> ReadPurpose.CACHE, _ -> locate(key.item()))
                 .getFirst();
     }
 
@@ -110,13 +111,13 @@ public final class HomeRouter implements AutoCloseable {
     public <T> List<CompletableFuture<ItemCopy>> read(
             List<T> wanted,
             Function<T, Key> keyOf,
-            Predicate<T> isForCache,
+            Function<T, ReadPurpose> purposeOf,
             Function<T, CompletableFuture<Home>> locate) {
         List<CompletableFuture<ItemCopy>> results = new ArrayList<>(wanted.size());
         Map<PartitionId, List<HomeRequest.Read>> groups = new HashMap<>();
         CompletableFuture<Void> allEnded = wanted.size() > 1 ? new CompletableFuture<>() : null;
         for (T one : wanted) {
-            HomeRequest.Read read = new HomeRequest.Read(keyOf.apply(one), isForCache.test(one));
+            HomeRequest.Read read = new HomeRequest.Read(keyOf.apply(one), purposeOf.apply(one));
             read.othersEnded = allEnded;
             results.add(read.result());
             CompletableFuture<Home> located = locate.apply(one);

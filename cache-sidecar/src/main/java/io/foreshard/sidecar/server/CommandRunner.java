@@ -156,7 +156,8 @@ public final class CommandRunner {
     }
 
     private CompletableFuture<List<Reply>> readOnce(List<PendingCommand> run) {
-        List<Lookup> found = lookUp(run.get(0).keys, run.get(0).strict, run.get(0));
+        List<Lookup> found =
+                lookUp(run.get(0), run.stream().anyMatch(pending -> ((Plan.Read) pending.plan).needsValues()));
         run.get(0).lookups = found;
         return found.get(0)
                 .thenApply(served -> run.stream()
@@ -233,7 +234,7 @@ public final class CommandRunner {
     }
 
     private void read(Plan.Read plan, PendingCommand pending, Receiver receiver) {
-        List<Lookup> results = lookUp(plan.keys(), pending.strict, pending);
+        List<Lookup> results = lookUp(pending, plan.needsValues());
         pending.lookups = results;
         Callbacks.whenDone(all(results), (done, failure) -> {
             if (failure != null) {
@@ -330,6 +331,12 @@ public final class CommandRunner {
             reads.countStrictRead(tier);
         }
         logRead(new ReadResult(GetAmongWrites.copyOf(read, clock.millis()), tier, CopyHeader.NONE), pending);
+    }
+
+    private List<Lookup> lookUp(PendingCommand pending, boolean needsValues) {
+        return pending.strict && !needsValues
+                ? reads.outline(pending.keys, pending.isDemand)
+                : lookUp(pending.keys, pending.strict, pending);
     }
 
     private List<Lookup> lookUp(List<Key> keys, boolean strict, PendingCommand pending) {

@@ -482,11 +482,21 @@ public final class ModelPartitionStore implements PartitionStore {
         ModelItem held = item(located.item());
         return rules.refusalOfRead(id, held.effective(), located.epoch())
                 .<ReadOutcome>map(ReadOutcome.Refused::new)
-                .orElseGet(() -> held.read(
-                        clock.millis(),
-                        OptionalLong.empty(),
-                        horizon.versionFloor(),
-                        located.tracks() && held.track()));
+                .orElseGet(() -> asRequested(
+                        located,
+                        held.read(
+                                clock.millis(),
+                                OptionalLong.empty(),
+                                horizon.versionFloor(),
+                                located.tracks() && held.track())));
+    }
+
+    private static ReadOutcome asRequested(Located located, ReadOutcome outcome) {
+        if (located.loadsValue() || !(outcome instanceof ReadOutcome.Answered whole)) {
+            return outcome;
+        }
+        Optional<ItemValue> outline = whole.value().map(value -> new ItemValue.Outline(value.type(), value.size()));
+        return new ReadOutcome.Answered(outline, whole.version(), whole.expiresAtMillis(), whole.asOfMillis());
     }
 
     private static Listed listed(ModelItem held) {

@@ -6,6 +6,7 @@ import io.foreshard.core.store.BatchId;
 import io.foreshard.core.store.CommandOutcome;
 import io.foreshard.core.store.PartitionStore;
 import io.foreshard.core.store.ReadOutcome;
+import io.foreshard.core.store.ReadPurpose;
 import io.foreshard.core.store.ReceiptRules;
 import io.foreshard.core.store.Refusal;
 import io.foreshard.core.store.StoreCommand;
@@ -131,7 +132,8 @@ final class StoreServer extends Actor {
 
     /** @param tracks whether the reader asks for that, which it does not get while a write is in flight */
     ReadOutcome read(ItemId item, long epoch, boolean tracks) {
-        var located = new PartitionStore.Located(item, epoch, tracks && gate(item).inFlight == 0);
+        var located = new PartitionStore.Located(
+                item, epoch, tracks && gate(item).inFlight == 0 ? ReadPurpose.CACHE : ReadPurpose.VALUE);
         ReadOutcome outcome = store.read(List.of(located)).getFirst();
         invariants.read(this, item, epoch, outcome);
         return outcome;

@@ -1,8 +1,5 @@
 package io.foreshard.controlplane.shardmap;
 
-import java.util.Set;
-import java.util.HashSet;
-import java.util.Objects;
 import io.etcd.jetcd.KeyValue;
 import io.etcd.jetcd.op.Op;
 import io.foreshard.controlplane.client.EtcdClient;
@@ -12,9 +9,12 @@ import io.foreshard.core.DefaultRule;
 import io.foreshard.core.ItemId;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /** What the map holds of one customer. It changes in place, because a customer's move brings one change for each of its keys. Thread-safe. */
@@ -91,7 +91,8 @@ final class CustomerEntries {
         for (String id : ids) {
             MapEntry entry = later.items.get(id);
             if (!Objects.equals(items.get(id), entry)) {
-                found.add(new ShardMapChange.OfItem(new ItemId(customerId, id), Optional.ofNullable(entry), later.loadedAt));
+                found.add(new ShardMapChange.OfItem(
+                        new ItemId(customerId, id), Optional.ofNullable(entry), later.loadedAt));
             }
         }
         return found;

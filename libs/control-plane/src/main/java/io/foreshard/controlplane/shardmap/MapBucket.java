@@ -8,15 +8,12 @@ import io.foreshard.controlplane.client.EtcdClient;
 import io.foreshard.controlplane.client.EtcdKeys;
 import io.foreshard.controlplane.client.PagedRange;
 import io.foreshard.controlplane.client.PrefixWatch;
-import io.foreshard.core.ItemId;
 import io.foreshard.runtime.Callbacks;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -240,7 +237,9 @@ final class MapBucket implements PrefixWatch.Follower, AutoCloseable {
                 ShardMapChange change = codec.change(stored, false);
                 String customerId = customerOf(change);
                 if (held.contains(customerId)) {
-                    byCustomer.computeIfAbsent(customerId, id -> new CustomerEntries(content.revision())).put(change);
+                    byCustomer
+                            .computeIfAbsent(customerId, id -> new CustomerEntries(content.revision()))
+                            .put(change);
                 }
             } catch (RuntimeException e) {
                 LOG.warn("entry of the shard map left out: {}", e.getMessage());

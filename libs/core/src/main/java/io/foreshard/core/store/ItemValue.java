@@ -67,6 +67,14 @@ public sealed interface ItemValue {
         }
     }
 
+    /** What a read for {@link ReadPurpose#OUTLINE} tells of a value. It is never stored or cached. */
+    record Outline(Type type, long size) implements ItemValue {
+        @Override
+        public long weight() {
+            return 0;
+        }
+    }
+
     /** A Redis string: any bytes, possibly none. */
     record StringValue(Bytes bytes) implements ItemValue {
         @Override

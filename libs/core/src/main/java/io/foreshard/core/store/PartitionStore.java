@@ -299,14 +299,18 @@ public interface PartitionStore extends AutoCloseable {
         }
     }
 
-    /**
-     * An item and the epoch at which the caller believes this store to own it.
-     *
-     * @param tracks whether a cache is to keep the answer, so that the store should log the item's next change: see {@link Tracking}
-     */
-    record Located(ItemId item, long epoch, boolean tracks) {
+    /** An item and the epoch at which the caller believes this store to own it. */
+    record Located(ItemId item, long epoch, ReadPurpose purpose) {
         public Located(ItemId item, long epoch) {
-            this(item, epoch, false);
+            this(item, epoch, ReadPurpose.VALUE);
+        }
+
+        public boolean tracks() {
+            return purpose == ReadPurpose.CACHE;
+        }
+
+        public boolean loadsValue() {
+            return purpose != ReadPurpose.OUTLINE;
         }
     }
 

@@ -118,7 +118,7 @@ public interface StoreFixture {
 
     /** Reads for a cache, so that the store logs the item's next writes. */
     static ReadOutcome.Answered track(PartitionStore store, ItemId item, long epoch) {
-        return answered(store.read(List.of(new PartitionStore.Located(item, epoch, /* tracks= */ true)))
+        return answered(store.read(List.of(new PartitionStore.Located(item, epoch, ReadPurpose.CACHE)))
                 .get(0));
     }
 

@@ -125,6 +125,39 @@ interface WriteContract extends StoreFixture {
     }
 
     @Test
+    default void anOutlineHasTheTypeAndSizeOfAValueThatWasMovedAndGivenAnExpiry() {
+        ItemId string = itemAt(HERE);
+        ItemId hash = itemAt(HERE);
+        write(here(), string, 1, put("seven b"));
+        write(here(), hash, 1, new Mutation.HashPut(Map.of(Bytes.utf8("name"), Bytes.utf8("ada")), false));
+        long epoch = attempt();
+        move(here(), there(), string, new Fence(epoch, 1));
+        move(here(), there(), hash, new Fence(epoch, 1));
+        var expire = new Mutation.Expire(new Expiry.After(200_000), false);
+        write(there(), string, epoch, expire);
+        write(there(), hash, epoch, expire);
+        Located ofString = new Located(string, epoch, ReadPurpose.OUTLINE);
+
+        List<ReadOutcome> outcomes = there().read(List.of(
+                ofString,
+                new Located(hash, epoch, ReadPurpose.OUTLINE),
+                new Located(itemAt(THERE), 1, ReadPurpose.OUTLINE),
+                new Located(string, epoch)));
+
+        assertEquals(
+                List.of(
+                        Optional.of(new ItemValue.Outline(ItemValue.Type.STRING, 7)),
+                        Optional.of(new ItemValue.Outline(ItemValue.Type.HASH, 7)),
+                        Optional.empty(),
+                        Optional.of(text("seven b"))),
+                outcomes.stream().map(outcome -> answered(outcome).value()).toList());
+        assertEquals(
+                answered(outcomes.get(3)).expiresAtMillis(),
+                answered(outcomes.get(0)).expiresAtMillis());
+        assertEquals(outcomes.subList(0, 1), there().read(List.of(ofString)));
+    }
+
+    @Test
     default void readsOfABatchAreJudgedOneByOneInTheOrderAsked() {
         ItemId mine = itemAt(HERE);
         ItemId theirs = itemAt(THERE);

@@ -42,7 +42,10 @@ final class PostgresReads {
         boolean one = items.size() == 1;
         List<ItemId> tracked =
                 items.stream().filter(Located::tracks).map(Located::item).toList();
-        String sql = one ? PostgresStatements.READ_ONE : PostgresStatements.READ_MANY;
+        String ofOne = items.stream().allMatch(Located::loadsValue)
+                ? PostgresStatements.READ_ONE
+                : PostgresStatements.OUTLINE_ONE;
+        String sql = one ? ofOne : PostgresStatements.READ_MANY;
         try (PreparedStatement query =
                 connection.prepareStatement(tracked.isEmpty() ? sql : PostgresStatements.TRACK + sql)) {
             Parameters set = new Parameters(query);
@@ -56,6 +59,7 @@ final class PostgresReads {
                 set.add(customer, ItemKeys.bytes(item.itemId()), customer);
             } else {
                 set.items(items, Located::item);
+                set.flags(items, Located::loadsValue);
                 set.add(maxBytes);
             }
             long sentNanos = System.nanoTime();
@@ -87,7 +91,7 @@ final class PostgresReads {
             query.setBytes(2, ItemKeys.bytes(item.itemId()));
             try (ResultSet row = query.executeQuery()) {
                 return row.next()
-                        ? answered(row, OptionalLong.of(row.getLong("shadow_as_of")), false)
+                        ? answered(row, PostgresRows.content(row), OptionalLong.of(row.getLong("shadow_as_of")), false)
                         : new ReadOutcome.Refused(new Refusal.AskMap());
             }
         }
@@ -115,12 +119,14 @@ final class PostgresReads {
                 ? new ReadOutcome.Refused(refusal.get())
                 : answered(
                         row,
+                        located.loadsValue() ? PostgresRows.content(row) : PostgresRows.outline(row),
                         OptionalLong.empty(),
                         located.tracks() && row.getInt("tracked") > 0 && row.getLong("version") > 0);
     }
 
-    private static ReadOutcome answered(ResultSet row, OptionalLong asOfMillis, boolean isTracked) throws SQLException {
-        ItemContent current = PostgresRows.content(row).at(row.getLong("now"));
+    private static ReadOutcome answered(ResultSet row, ItemContent content, OptionalLong asOfMillis, boolean isTracked)
+            throws SQLException {
+        ItemContent current = content.at(row.getLong("now"));
         return new ReadOutcome.Answered(
                 current.value(), row.getLong("version_or_floor"), current.expiresAtMillis(), asOfMillis, isTracked);
     }

@@ -52,6 +52,15 @@ public final class PostgresRows {
         return new ItemContent(Optional.of(value), optionalLong(row, "expires_at"));
     }
 
+    static ItemContent outline(ResultSet row) throws SQLException {
+        String kind = row.getString("kind");
+        if (kind == null) {
+            return ItemContent.ABSENT;
+        }
+        ItemValue outline = new ItemValue.Outline(ItemValue.Type.valueOf(kind), row.getLong("size"));
+        return new ItemContent(Optional.of(outline), optionalLong(row, "expires_at"));
+    }
+
     static OptionalLong optionalLong(ResultSet row, String column) throws SQLException {
         long value = row.getLong(column);
         return row.wasNull() ? OptionalLong.empty() : OptionalLong.of(value);

@@ -7,25 +7,21 @@ final class PostgresStatements {
             + " c.home AS customer_home, c.epoch AS customer_epoch, i.version, i.expires_at,"
             + " i.role, i.epoch, i.fence_epoch, i.fence_claim, i.closed, i.inherited, i.successor, i.shadow_reads,";
 
-    private static final String ITEM_COLUMNS =
-            OWNER_COLUMNS + " i.kind, i.value, i.fields, i.tracked, coalesce(nullif(i.version, 0),"
-                    + " (SELECT f.fence_epoch FROM foreshard.item f WHERE f.customer = '' AND f.item = '')) AS version_or_floor";
-
     /** OFFSET 0 forces a look-up for each key. A plain join that was planned for an empty table would read its whole index. */
     private static final String RECORDS_OF_KEYS = " LEFT JOIN foreshard.partition p ON p.singleton"
             + " LEFT JOIN LATERAL (SELECT * FROM foreshard.item i WHERE i.customer = k.customer AND i.item = k.item OFFSET 0) i ON true"
             + " LEFT JOIN LATERAL (SELECT * FROM foreshard.customer_owner c WHERE c.customer = k.customer OFFSET 0) c ON true";
 
     /** Role, what it inherits from, and data in one snapshot. */
-    static final String READ_ONE = "SELECT" + ITEM_COLUMNS + " FROM foreshard.partition p"
-            + " LEFT JOIN foreshard.item i ON i.customer = ? AND i.item = ?"
-            + " LEFT JOIN foreshard.customer_owner c ON c.customer = ? WHERE p.singleton";
+    static final String READ_ONE = readOne("true");
+
+    static final String OUTLINE_ONE = readOne("false");
 
     /** The same for many items, as long as the values before each have at most a number of bytes. A hash counts fourfold, since it travels as hexadecimal JSON. */
-    static final String READ_MANY = "SELECT * FROM (SELECT" + ITEM_COLUMNS
-            + ", k.position, coalesce(sum(i.size::int * CASE i.kind WHEN 'HASH' THEN 4 ELSE 1 END)"
+    static final String READ_MANY = "SELECT * FROM (SELECT" + itemColumns("k.loads")
+            + ", k.position, coalesce(sum(i.size::int * CASE WHEN NOT k.loads THEN 0 WHEN i.kind = 'HASH' THEN 4 ELSE 1 END)"
             + " OVER (ORDER BY k.position ROWS BETWEEN UNBOUNDED PRECEDING AND 1 PRECEDING), 0) AS bytes_before"
-            + " FROM unnest(?::bytea[], ?::bytea[]) WITH ORDINALITY AS k(customer, item, position)"
+            + " FROM unnest(?::bytea[], ?::bytea[], ?::boolean[]) WITH ORDINALITY AS k(customer, item, loads, position)"
             + RECORDS_OF_KEYS
             + ") found WHERE bytes_before <= ? ORDER BY position";
 
@@ -112,4 +108,17 @@ final class PostgresStatements {
             + " WHERE kind IS NOT NULL AND (expires_at IS NULL OR expires_at > (SELECT foreshard.now_millis()))";
 
     private PostgresStatements() {}
+
+    /** @param loads the condition under which the value is fetched */
+    private static String itemColumns(String loads) {
+        return OWNER_COLUMNS + " i.kind, i.size, CASE WHEN " + loads + " THEN i.value END AS value,"
+                + " CASE WHEN " + loads + " THEN i.fields END AS fields, i.tracked, coalesce(nullif(i.version, 0),"
+                + " (SELECT f.fence_epoch FROM foreshard.item f WHERE f.customer = '' AND f.item = '')) AS version_or_floor";
+    }
+
+    private static String readOne(String loads) {
+        return "SELECT" + itemColumns(loads) + " FROM foreshard.partition p"
+                + " LEFT JOIN foreshard.item i ON i.customer = ? AND i.item = ?"
+                + " LEFT JOIN foreshard.customer_owner c ON c.customer = ? WHERE p.singleton";
+    }
 }

@@ -113,7 +113,7 @@ record RedisAnswers(PartitionOptions options) {
             outcomes.add(
                     refusal.isPresent()
                             ? new ReadOutcome.Refused(refusal.get())
-                            : value(answer, first + VALUE_VERSION, nowMillis, tracked.get(outcomes.size())));
+                            : value(answer, first + VALUE_VERSION, located, nowMillis, tracked.get(outcomes.size())));
             first += VALUE_COLUMNS;
         }
         return List.copyOf(outcomes);
@@ -128,12 +128,15 @@ record RedisAnswers(PartitionOptions options) {
     }
 
     /** Reads version, expiry and value from this column on. */
-    private static ReadOutcome value(RedisRows answer, int first, long nowMillis, boolean isTracked) {
+    private static ReadOutcome value(RedisRows answer, int first, Located located, long nowMillis, boolean isTracked) {
         long version = answer.isNil(first) ? 0 : answer.number(first);
         OptionalLong expiry = answer.isNil(first + 1) ? OptionalLong.empty() : answer.optionalLong(first + 1);
         ItemContent current = answer.isNil(first + 2)
                 ? ItemContent.ABSENT
-                : new ItemContent(Optional.of(answer.value(first + 2)), expiry).at(nowMillis);
+                : new ItemContent(
+                                Optional.of(located.loadsValue() ? answer.value(first + 2) : answer.outline(first + 2)),
+                                expiry)
+                        .at(nowMillis);
         return new ReadOutcome.Answered(
                 current.value(), version, current.expiresAtMillis(), OptionalLong.empty(), isTracked);
     }

@@ -185,9 +185,9 @@ public final class RedisPartitionStore implements AsyncPartitionStore {
             throw new IllegalArgumentException(items.size() + " reads in one call: at most " + MAX_READS);
         }
         var _ = rule.get();
-        StringBuilder wishes = new StringBuilder(items.size());
-        items.forEach(located -> wishes.append(located.tracks() ? '1' : '0'));
-        ScriptArguments arguments = new ScriptArguments().number(maxBytes).text(wishes.toString());
+        StringBuilder purposes = new StringBuilder(items.size());
+        items.forEach(located -> purposes.append(located.purpose().name().charAt(0)));
+        ScriptArguments arguments = new ScriptArguments().number(maxBytes).text(purposes.toString());
         items.forEach(located -> arguments.keys(located.item()));
         long sentNanos = System.nanoTime();
         RedisRows rows = connections.read(RedisScripts.READ_VALUES, arguments);

@@ -56,6 +56,11 @@ record RedisRows(List<?> columns) {
         return isList(column) ? new HashValue(list(column).fields()) : new StringValue(bytes(column));
     }
 
+    ItemValue outline(int column) {
+        String[] parts = text(column).split(" ", 2);
+        return new ItemValue.Outline(ItemValue.Type.valueOf(parts[0]), Long.parseLong(parts[1]));
+    }
+
     OptionalLong optionalLong(int column) {
         return text(column).isEmpty() ? OptionalLong.empty() : OptionalLong.of(number(column));
     }

@@ -143,6 +143,7 @@ DECLARE
     v_size bigint;
     v_fields bigint;
     v_too_large boolean;
+    v_keeps_value boolean;
     c_max_fields CONSTANT bigint := 250000;
 BEGIN
     changed := false;
@@ -181,11 +182,14 @@ BEGIN
         RETURN;
     END IF;
 
+    -- A large value is read and written again as soon as it passes through a function's result, so it is handed over only where it is needed.
     v_new := foreshard.mutate(
         p_mutation, p_kind, p_value, p_fields, p_expiry, p_expires_at, p_condition, p_flag, p_delta, p_names[1], p_names,
-        p_now, CASE WHEN v_present THEN v_held.kind END, CASE WHEN v_present THEN v_held.value END, CASE WHEN v_present THEN v_held.fields END, v_expires_at);
-    v_size := CASE v_new.kind
-        WHEN 'STRING' THEN length(v_new.value) WHEN 'HASH' THEN foreshard.fields_size(v_new.fields) ELSE 0 END;
+        p_now, CASE WHEN v_present THEN v_held.kind END, CASE WHEN v_present AND (p_flag OR p_mutation IN ('ADD', 'APPEND')) THEN v_held.value END,
+        CASE WHEN v_present AND p_mutation IN ('HASH_PUT', 'HASH_REMOVE', 'HASH_ADD') THEN v_held.fields END, v_expires_at);
+    v_keeps_value := p_mutation = 'EXPIRE' AND v_new.kind IS NOT NULL;
+    v_size := CASE WHEN v_keeps_value OR NOT v_new.changed THEN v_held.size
+        WHEN v_new.kind = 'STRING' THEN length(v_new.value) WHEN v_new.kind = 'HASH' THEN foreshard.fields_size(v_new.fields) ELSE 0 END;
     v_too_large := v_new.changed AND v_size > p_size_limit;
     -- All fields but one take a byte, so those of a smaller hash need not be counted.
     IF v_new.changed AND NOT v_too_large AND v_new.kind = 'HASH' AND v_size >= c_max_fields THEN
@@ -206,7 +210,8 @@ BEGIN
         v_tracked := greatest(v_held.tracked - 1, p_logs_all::integer);
         IF v_exists THEN
             UPDATE foreshard.item i
-            SET kind = v_new.kind, value = v_new.value, fields = v_new.fields, size = v_size, version = v_version, expires_at = v_expires_at, tracked = v_tracked
+            SET kind = v_new.kind, value = CASE WHEN v_keeps_value THEN i.value ELSE v_new.value END,
+                fields = CASE WHEN v_keeps_value THEN i.fields ELSE v_new.fields END, size = v_size, version = v_version, expires_at = v_expires_at, tracked = v_tracked
             WHERE i.customer = p_customer AND i.item = p_item;
         ELSE
             INSERT INTO foreshard.item (customer, item, kind, value, fields, size, version, expires_at, tracked)

@@ -1,19 +1,20 @@
 -- The reads of clients, which the caller judges. Every call and every column costs about as much as a whole GET, so this asks and answers only what a read
--- needs, in one flat list. ARGV has the bytes of values after which no further item is answered, a digit for each item that says whether it is to be tracked
--- (see core.store.Tracking), and then the keys of item and customer in turn.
+-- needs, in one flat list. ARGV has the bytes of values after which no further item is answered, the first letter of each item's core.store.ReadPurpose,
+-- and then the keys of item and customer in turn.
 -- After the time and the rule, the answer has five columns for each item:
 --   1, 2  its own record as a list and nil, or else the home and epoch of its customer's entry, which are nil if there is none
 --   3, 4  its version or else the version floor, and its expiry; or nil
---   5     its string, the list of its fields, or nil
+--   5     its string, the list of its fields, its kind and size if an outline is requested, or nil
 -- The last column lists the places of the items that are tracked as requested.
 local call = redis.call
 local meta = call('HMGET', META, 'rule_epoch', 'rule_partitions', 'version_floor')
 local columns, n, tracked = {now_millis(), meta[1] or '', meta[2] or ''}, 3, {}
-local bytes_left, wishes, WISHED = tonumber(ARGV[1]), ARGV[2], string.byte('1')
+local bytes_left, purposes, CACHE, OUTLINE = tonumber(ARGV[1]), ARGV[2], string.byte('CO', 1, 2)
 local entry, entry_key
-for place = 1, #wishes do
+for place = 1, #purposes do
     local key, owner_key = ARGV[2 * place + 1], ARGV[2 * place + 2]
-    local held = call('HMGET', key, 'role', 'kind', 'version', 'expires', 'value')
+    local purpose = string.byte(purposes, place)
+    local held = call('HMGET', key, 'role', 'kind', 'version', 'expires', purpose == OUTLINE and 'size' or 'value')
     local role, kind = held[1], held[2]
     if role and role ~= 'INHERIT' then
         local own = call('HMGET', key, 'epoch', 'fence_epoch', 'fence_claim', 'closed', 'inherited', 'successor')
@@ -24,14 +25,18 @@ for place = 1, #wishes do
         columns[n + 1], columns[n + 2] = entry[1], entry[2]
     end
     columns[n + 3], columns[n + 4] = held[3] or meta[3], held[4]
-    columns[n + 5] = (kind == 'STRING' and held[5]) or (kind == 'HASH' and call('HGETALL', FIELDS .. string.sub(key, #ITEM + 1)))
+    if purpose == OUTLINE then
+        columns[n + 5] = kind and kind .. ' ' .. held[5]
+    else
+        columns[n + 5] = (kind == 'STRING' and held[5]) or (kind == 'HASH' and call('HGETALL', FIELDS .. string.sub(key, #ITEM + 1)))
+    end
     -- A read must not fail because the store takes no writes.
-    if held[3] and string.byte(wishes, place) == WISHED
+    if held[3] and purpose == CACHE
         and (call('HGET', key, 'tracked') ~= '0' or type(redis.pcall('HSET', key, 'tracked', '16')) == 'number') then
         tracked[#tracked + 1] = place - 1
     end
     n = n + 5
-    if kind == 'HASH' then
+    if kind == 'HASH' and purpose ~= OUTLINE then
         -- The caller's driver holds each name and each value in an array of its own.
         for _, part in ipairs(columns[n]) do bytes_left = bytes_left - #part - 24 end
     elseif columns[n] then

@@ -17,6 +17,7 @@ import io.foreshard.core.recovery.StoreProof;
 import io.foreshard.core.recovery.StoreStamp;
 import io.foreshard.core.store.Bytes;
 import io.foreshard.core.store.Fence;
+import io.foreshard.core.store.ItemValue;
 import io.foreshard.core.store.Mutation;
 import io.foreshard.core.store.OwnerRecord;
 import io.foreshard.core.store.PartitionStore;
@@ -43,6 +44,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -111,6 +113,30 @@ class StoreFootprintIT {
             assertEquals(scans, statistic(store, SCANS));
             long read = statistic(store, ROWS) - rows;
             assertTrue(read < ITEMS / 10, read + " rows were read");
+        }
+    }
+
+    @Test
+    void aNewExpiryDoesNotWriteALargeValueAgain() {
+        byte[] incompressible = new byte[500_000];
+        new Random(7).nextBytes(incompressible);
+        ItemId item = new ItemId("ada", "photo");
+        var value = new ItemValue.StringValue(Bytes.wrap(incompressible));
+        String chunks = "SELECT sum(n_tup_ins) FROM pg_stat_all_tables WHERE schemaname = 'pg_toast'";
+        try (var store = open(databases.create("expiry").withMaximumConnections(1), nanos::get)) {
+            StoreFixture.write(
+                    store,
+                    item,
+                    1,
+                    new Mutation.Put(value, new Mutation.Expiry.Never(), Mutation.Condition.ALWAYS, false));
+            long written = statistic(store, chunks);
+
+            StoreFixture.write(store, item, 1, new Mutation.Expire(new Mutation.Expiry.After(200_000), false));
+
+            assertEquals(written, statistic(store, chunks));
+            assertEquals(
+                    Optional.of(value),
+                    StoreFixture.answered(store.read(item, 1)).value());
         }
     }
 
