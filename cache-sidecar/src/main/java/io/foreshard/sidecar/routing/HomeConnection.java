@@ -17,6 +17,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -150,7 +151,7 @@ final class HomeConnection implements AutoCloseable {
         }
         long askedAtMillis = homes.nowMillis();
         long askedAtNanos = System.nanoTime();
-        long charged = 0;
+        LongAdder charged = new LongAdder();
         try {
             List<PartitionStore.Located> located = batch.stream()
                     .map(read -> new PartitionStore.Located(
@@ -162,9 +163,11 @@ final class HomeConnection implements AutoCloseable {
                 throw new IllegalStateException("it has answered none of " + batch.size() + " reads");
             }
             long asOfMillis = store.clock().notAhead(askedAtMillis, askedAtNanos);
-            for (int i = 0; i < outcomes.size(); i++) {
-                charged += answer(batch.get(i), outcomes.get(i), asOfMillis);
-            }
+            AnswerBatch.run(() -> {
+                for (int i = 0; i < outcomes.size(); i++) {
+                    charged.add(answer(batch.get(i), outcomes.get(i), asOfMillis));
+                }
+            });
             // The latest go first, so that another client's small read does not wait for all of a pipeline's large
             // values.
             batch.subList(outcomes.size(), batch.size()).forEach(unread::addFirst);
@@ -174,7 +177,7 @@ final class HomeConnection implements AutoCloseable {
         } catch (RuntimeException e) {
             batch.forEach(read -> homes.onDefect(read, e));
         }
-        return charged;
+        return charged.sum();
     }
 
     private long answer(HomeRequest.Read read, ReadOutcome outcome, long asOfMillis) {

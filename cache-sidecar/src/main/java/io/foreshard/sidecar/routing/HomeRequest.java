@@ -67,7 +67,7 @@ abstract class HomeRequest<R> {
 
         @Override
         Optional<HomeRequest<ItemCopy>> repetition() {
-            return Optional.of(new Read(key(), isForCache));
+            return Optional.of(new Read(key(), purpose));
         }
     }
 

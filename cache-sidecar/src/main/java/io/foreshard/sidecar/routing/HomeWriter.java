@@ -102,11 +102,7 @@ final class HomeWriter {
     private void send(BatchId batch, List<Part> parts) {
         try {
             List<WriteOutcome> outcomes = outcomesOf(batch, parts);
-            int first = 0;
-            for (Part part : parts) {
-                end(part, outcomes.subList(first, first + part.steps().size()));
-                first += part.steps().size();
-            }
+            AnswerBatch.run(() -> end(parts, outcomes));
         } catch (StoreException e) {
             warn(e);
             parts.forEach(part -> fail(part, e, parts.size() > 1));
@@ -140,6 +136,14 @@ final class HomeWriter {
         return parts.stream()
                 .map(Part::request)
                 .anyMatch(write -> !write.result().isDone() && !write.isLate());
+    }
+
+    private void end(List<Part> parts, List<WriteOutcome> outcomes) {
+        int first = 0;
+        for (Part part : parts) {
+            end(part, outcomes.subList(first, first + part.steps().size()));
+            first += part.steps().size();
+        }
     }
 
     private void end(Part part, List<WriteOutcome> outcomes) {

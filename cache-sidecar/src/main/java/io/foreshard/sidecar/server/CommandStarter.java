@@ -2,8 +2,11 @@ package io.foreshard.sidecar.server;
 
 import io.foreshard.sidecar.items.ReadResult;
 import io.foreshard.sidecar.resp.Reply;
+import io.foreshard.sidecar.routing.AnswerBatch;
 import io.foreshard.sidecar.routing.WriteSequence;
 import io.netty.channel.Channel;
+import io.netty.channel.EventLoop;
+import io.netty.channel.SingleThreadEventLoop;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -68,10 +71,14 @@ final class CommandStarter {
             return;
         }
         runner.run(pending, writes, (reply, hit) -> {
-            if (channel.eventLoop().inEventLoop()) {
-                completion.complete(pending, reply, hit);
+            EventLoop loop = channel.eventLoop();
+            Runnable complete = () -> completion.complete(pending, reply, hit);
+            if (loop.inEventLoop()) {
+                complete.run();
+            } else if (loop instanceof SingleThreadEventLoop queue && AnswerBatch.wakesLater(loop)) {
+                queue.lazyExecute(complete);
             } else {
-                channel.eventLoop().execute(() -> completion.complete(pending, reply, hit));
+                loop.execute(complete);
             }
         });
     }

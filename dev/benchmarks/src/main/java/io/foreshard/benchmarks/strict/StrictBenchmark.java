@@ -68,8 +68,8 @@ public final class StrictBenchmark extends BenchmarkCommand {
     @Option(
             names = "--warm-up-seconds",
             description =
-                    "how long the writes of many connections run between the compilers' work and the measurement; a store trims what a write "
-                            + "has left after a minute; default ${DEFAULT-VALUE}")
+                    "how long the writes of many connections run between the compilers' work and the measurement; release 0.6 trims what a "
+                            + "write has left after a minute; default ${DEFAULT-VALUE}")
     private int warmUpSeconds = 70;
 
     @Option(

@@ -23,6 +23,8 @@ final class CustomerEntries {
     private final long loadedAt;
     private Optional<MapEntry> own = Optional.empty();
 
+    private long usedAtNanos = System.nanoTime();
+
     /** By item id. */
     private final Map<String, MapEntry> items = new HashMap<>(0);
 
@@ -96,6 +98,13 @@ final class CustomerEntries {
             }
         }
         return found;
+    }
+
+    /** Returns true at most once in this time. */
+    synchronized boolean isUseNew(long nowNanos, long sameUseNanos) {
+        boolean isNew = nowNanos - usedAtNanos >= sameUseNanos;
+        usedAtNanos = isNew ? nowNanos : usedAtNanos;
+        return isNew;
     }
 
     synchronized boolean isEmpty() {

@@ -18,6 +18,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
@@ -39,6 +40,7 @@ public final class ShardMapReader implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(ShardMapReader.class);
     private static final Duration CONTACT_EVERY = Duration.ofSeconds(1);
+    private static final Duration SAME_USE = Duration.ofSeconds(1);
     private static final Duration FOREVER = Duration.ofNanos(Long.MAX_VALUE);
 
     /**
@@ -49,6 +51,7 @@ public final class ShardMapReader implements AutoCloseable {
     private final EtcdClient client;
     private final Semaphore loadPermits = new Semaphore(MAX_LOADS);
     private final Cache<String, CustomerEntries> customers;
+    private final long sameUseNanos;
     private final AtomicReferenceArray<@Nullable MapBucket> buckets = new AtomicReferenceArray<>(EtcdKeys.BUCKETS);
     private final List<Consumer<ShardMapChange>> listeners = new CopyOnWriteArrayList<>();
     private final AwaitedHomes awaited = new AwaitedHomes();
@@ -70,6 +73,7 @@ public final class ShardMapReader implements AutoCloseable {
     /** @param keptWithoutEntries how long after its last use a customer is held of which the map has nothing, such as an ended session */
     public ShardMapReader(EtcdClient client, long maxEntries, Duration keptWithoutEntries) {
         this.client = client;
+        this.sameUseNanos = Math.min(SAME_USE.toNanos(), TimeUnit.NANOSECONDS.convert(keptWithoutEntries) / 16);
         this.customers = Caffeine.newBuilder()
                 .maximumWeight(maxEntries)
                 .weigher((String id, CustomerEntries entries) -> entries.weight())
@@ -92,10 +96,18 @@ public final class ShardMapReader implements AutoCloseable {
     /** The same if it is known without asking. */
     public Optional<Located> peek(ItemId item) {
         DefaultRule now = rule;
-        CustomerEntries entries = customers.getIfPresent(item.customerId());
+        CustomerEntries entries = held(item.customerId());
         return now == null || entries == null
                 ? Optional.empty()
                 : Optional.of(entries.locate(item, now, bucket(item).seenRevision()));
+    }
+
+    /** Noting a use costs the cache more than the look-up, so it learns of a busy customer only now and then. */
+    private @Nullable CustomerEntries held(String customerId) {
+        CustomerEntries entries = customers.policy().getIfPresentQuietly(customerId);
+        return entries != null && entries.isUseNew(System.nanoTime(), sameUseNanos)
+                ? customers.getIfPresent(customerId)
+                : entries;
     }
 
     /**

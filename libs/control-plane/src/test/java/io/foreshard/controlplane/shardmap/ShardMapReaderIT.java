@@ -205,7 +205,7 @@ class ShardMapReaderIT {
             synchronized (bucket) {
                 loaded = assertTimeoutPreemptively(SOON, () -> bucket.load(ITEM.customerId()));
             }
-            assertEquals(Map.of(), now(loaded).items());
+            assertTrue(now(loaded).isEmpty());
         }
     }
 

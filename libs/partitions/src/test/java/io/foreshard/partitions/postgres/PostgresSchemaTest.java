@@ -18,5 +18,6 @@ class PostgresSchemaTest {
     @Test
     void aStepThatDatabasesHaveTakenStaysAsItIs() {
         assertEquals(893218940, PostgresSchema.SQL.steps().get(0).hashCode(), "put the change into a new step");
+        assertEquals(1753250021, PostgresSchema.SQL.steps().get(1).hashCode(), "put the change into a new step");
     }
 }

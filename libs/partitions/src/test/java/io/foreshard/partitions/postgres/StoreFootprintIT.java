@@ -117,7 +117,7 @@ class StoreFootprintIT {
     }
 
     @Test
-    void aNewExpiryDoesNotWriteALargeValueAgain() {
+    void aNewExpiryDoesNotWriteALargeValueAgain() throws SQLException {
         byte[] incompressible = new byte[500_000];
         new Random(7).nextBytes(incompressible);
         ItemId item = new ItemId("ada", "photo");
