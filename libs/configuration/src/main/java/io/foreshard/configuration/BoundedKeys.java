@@ -12,7 +12,7 @@ import java.util.Optional;
 
 /**
  * Knows which keys the user has allowed to be stale: with {@code sidecar.boundedKeys}, with the word {@code bounded} of a key rule, or with
- * {@code staleIfError}. Every change of every key is published whatever this says, so sidecars with different values work together. Immutable.
+ * {@code staleIfError}. A home publishes the changes of each key that any sidecar has read for its cache, so sidecars with different values work together. Immutable.
  */
 public final class BoundedKeys {
 
