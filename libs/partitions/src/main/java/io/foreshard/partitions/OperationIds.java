@@ -61,7 +61,7 @@ public final class OperationIds {
                         Thread::startVirtualThread);
     }
 
-    /** Removes the ids whose retry window is over. */
+    /** Removes the ids whose retry window is over. It always asks, because a restored backup can bring some back. */
     public void trim() {
         var _ = removeOlderThan(options.retryWindow());
     }
@@ -83,7 +83,7 @@ public final class OperationIds {
     private Left removeOlderThan(Duration age) {
         Left left = Left.MORE_DUE;
         while (left == Left.MORE_DUE) {
-            left = areGone ? Left.NONE : noted(calls.removeSomeIds(age)).orElse(Left.NONE);
+            left = noted(calls.removeSomeIds(age)).orElse(Left.NONE);
         }
         return left;
     }

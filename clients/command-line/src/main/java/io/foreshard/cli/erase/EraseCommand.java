@@ -109,10 +109,20 @@ public final class EraseCommand extends DeploymentCommand {
 
     private Optional<String> missedKeys(Servers servers) {
         try {
-            return KeyStep.doubtAbout(customer, servers.etcd()).map(VisibleText::of);
-        } catch (ControlPlaneException e) {
+            return KeyStep.doubtAbout(customer, servers.etcd())
+                    .or(() -> operationIdsLeft(servers))
+                    .map(VisibleText::of);
+        } catch (ControlPlaneException | StoreException e) {
             throw new CommandFailure("nothing was changed: " + e.getMessage(), e);
         }
+    }
+
+    /** A backup of release 0.6 brings them back, with the names of keys and replies. */
+    private Optional<String> operationIdsLeft(Servers servers) {
+        return deployment.configuration().partitions().keySet().stream()
+                .filter(id -> !servers.store(id).operationIds().areGone())
+                .findFirst()
+                .map(id -> "partition " + id + " may hold operation ids of release 0.6; run foreshard init");
     }
 
     private static ErasurePlan plan(ErasureRun erasure) {

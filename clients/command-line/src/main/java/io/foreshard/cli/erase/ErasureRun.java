@@ -94,7 +94,8 @@ final class ErasureRun {
         record.etcd(erasure.removeKeys());
         record.changeLogs(outcome, trimChangeLogs(outcome));
         if (plan.scope().items().isPresent()) {
-            // A sidecar repeats a write for this long, and the store no longer remembers having done it.
+            // A sidecar goes on trying a write for this long, and one from before the erasure must not create a key
+            // after it.
             TimeUnit.NANOSECONDS.sleep(
                     emptyAtNanos + configuration.sidecar().requestTimeout().toNanos() - System.nanoTime());
         }

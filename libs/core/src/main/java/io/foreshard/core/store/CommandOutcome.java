@@ -8,7 +8,7 @@ import java.util.Optional;
  * @param done whether it is so now, by this command or an earlier one; false if it was refused and nothing changed
  * @param record the owner record afterwards
  * @param version of the copy held afterwards, 0 if it holds none; the final version when it is frozen
- * @param finalCopy what FREEZE answers when it is done: the copy that no write will change any more, with the operations asked for; absent
+ * @param finalCopy what FREEZE answers when it is done: the copy that no write will change any more; absent
  *     if none is held, perhaps if it is of the version that the target is known to hold, and for every other command
  * @param why what was in the way, if it was not the owner record
  */

@@ -3,11 +3,13 @@ package io.foreshard.partitions.redis;
 import io.foreshard.partitions.Trimming;
 import java.time.Duration;
 
-/** Removes old entries of the change log. Thread-safe. */
+/** Removes old entries of the change log, and the receipts of senders that have gone. Thread-safe. */
 final class RedisTrimming implements Trimming {
 
     /** A capped log may keep one entry per this many bytes of free memory. An entry takes about a quarter of that. */
     private static final int FREE_BYTES_PER_ENTRY = 256;
+
+    private static final int RECEIPTS_PER_CALL = 1_000;
 
     private final RedisConnections connections;
 
@@ -16,7 +18,12 @@ final class RedisTrimming implements Trimming {
     }
 
     void trim(long belowSequence) {
-        var _ = connections.write(RedisScripts.TRIM, new ScriptArguments().number(Math.max(0, belowSequence)));
+        long removed = RECEIPTS_PER_CALL;
+        while (removed == RECEIPTS_PER_CALL) {
+            ScriptArguments arguments =
+                    new ScriptArguments().number(Math.max(0, belowSequence)).number(RECEIPTS_PER_CALL);
+            removed = (Long) connections.write(RedisScripts.TRIM, arguments);
+        }
     }
 
     @Override

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Optional;
 import redis.clients.jedis.exceptions.JedisDataException;
 
-/** Sends each batch of writes to one call of their script. A sender's receipt is a hash that expires. Thread-safe; calls block. */
+/** Sends each batch of writes to one call of their script. A sender's receipt is a hash. Thread-safe; calls block. */
 record RedisWrites(PartitionOptions options, RedisConnections connections, Runnable readClock)
         implements WriteSender.Calls {
     static final String RECEIPTS = "fs:r:";
@@ -25,7 +25,9 @@ record RedisWrites(PartitionOptions options, RedisConnections connections, Runna
                 connections.writeOnce(RedisScripts.APPLY, RedisArguments.apply(options.id(), rule, envelope, writes)));
         if (answer.size() == 1) {
             throw options.failure(
-                    StoreException.Code.OUTCOME_UNKNOWN, "has a receipt of this batch, or of a later one", null);
+                    StoreException.Code.OUTCOME_UNKNOWN,
+                    "has a receipt of this batch or of a later one, or could not finish it",
+                    null);
         }
         return answer.size() == 0
                 ? Optional.empty()

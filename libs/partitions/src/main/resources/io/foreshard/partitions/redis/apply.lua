@@ -2,10 +2,10 @@
 -- item are not done. Neither is a write done that follows one which was not accepted.
 -- The arguments of the whole batch come first; see mutation.lua. Each write then has four: its terms, the keys of its item and its customer, and its string.
 -- The names and values of its fields follow, as many as its terms say.
--- Returns the lines and the strings that partitions.codec.AnswerLines describes, nothing if the batch is too late, or 'OLD' if its number is not new.
+-- Returns the lines and the strings that partitions.codec.AnswerLines describes, nothing if the batch is too late, or 'UNKNOWN' if only an inquiry can tell.
 local deadline, receipt, number, kept_until = ARGV[4], ARGV[5], ARGV[6], ARGV[7]
 if compare(now, deadline) > 0 then return {} end
-if compare(number, call('HGET', receipt, 'number') or '0') <= 0 then return {'OLD'} end
+if compare(number, call('HGET', receipt, 'number') or '0') <= 0 then return {'UNKNOWN'} end
 
 local lines, stopped, terms_by_text, at, last, n = {}, {}, {}, 8, #ARGV, 0
 local is_accepted, ACCEPTED = true, string.byte('+')
@@ -26,9 +26,11 @@ while at <= last do
 end
 
 local answers = table.concat(lines, '\n')
-if has_effect then
-    finish_batch()
+local function keep()
     call('HSET', receipt, 'number', number, 'answers', answers, 'texts', table.concat(kept_texts), 'customers', '\255' .. table.concat(customers, '\255') .. '\255')
-    call('PEXPIREAT', receipt, kept_until)
+    call('ZADD', RECEIPTS, kept_until, receipt)
+    finish_batch()
 end
+-- The writes are done by now, and an error would say that they are not.
+if has_effect and not pcall(keep) then return {'UNKNOWN'} end
 return {answers, table.concat(texts)}

@@ -6,6 +6,6 @@ if compare(number, held[1] or '0') > 0 then
     -- The first write frees memory, so a Redis that is full runs this script too.
     redis.call('DEL', receipt)
     redis.call('HSET', receipt, 'number', number)
-    redis.call('PEXPIREAT', receipt, kept_until)
+    redis.call('ZADD', RECEIPTS, kept_until, receipt)
 end
 return {now_millis(), incarnation, held[1], held[2], held[3]}

@@ -1,5 +1,7 @@
 -- What all scripts share. Numbers travel as decimal text: Lua's own are exact only up to 2^53.
 local META, SIZE, LOG, SEQUENCE = 'fs:meta', 'fs:size', 'fs:log', 'fs:sequence'
+-- The keys of the receipts, by the time until which they are kept. They have no time to live, which would let a full Redis evict them.
+local RECEIPTS = 'fs:receipts'
 local ITEM, FIELDS, CUSTOMER = 'fs:i:', 'fs:h:', 'fs:c:'
 
 local function item_key(customer, item) return ITEM .. customer .. ':' .. item end

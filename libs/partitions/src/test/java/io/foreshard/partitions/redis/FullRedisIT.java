@@ -83,6 +83,53 @@ class FullRedisIT {
     }
 
     @Test
+    void it_evicts_no_receipt_under_a_policy_for_keys_with_a_time_to_live() {
+        admin.configSet("maxmemory-policy", "volatile-lru");
+        BatchId batch = store.beginBatch(sender, 1);
+        List<PartitionStore.Write> increment = List.of(new PartitionStore.Write(ITEM, 1, new Mutation.Add(1)));
+        var _ = store.apply(batch, increment);
+        limitTo(1);
+        assertFull();
+
+        assertEquals(
+                new Mutation.Reply.Amount(1),
+                StoreFixture.accepted(store.inquire(batch, increment).getFirst())
+                        .reply());
+    }
+
+    @Test
+    void it_removes_the_receipts_whose_time_is_over() {
+        write(store, ITEM, 1, put("young"));
+        for (int i = 0; i < 2_500; i++) {
+            admin.hset("fs:r:gone" + i, "number", "1");
+            admin.zadd("fs:receipts", 1, "fs:r:gone" + i);
+        }
+        limitTo(1);
+
+        store.trim(0);
+
+        assertEquals(1, admin.keys("fs:r:*").size());
+        assertEquals(admin.keys("fs:r:*"), Set.copyOf(admin.zrange("fs:receipts", 0, -1)));
+    }
+
+    @Test
+    void a_write_whose_script_fails_afterwards_is_not_reported_as_undone() {
+        admin.aclSetUser("default", "-xadd");
+        StoreFixture.write(store, ITEM, 1, new Mutation.Add(1));
+        StoreFixture.track(store, ITEM, 1);
+        BatchId batch = store.beginBatch(sender, 1);
+        List<PartitionStore.Write> increment = List.of(new PartitionStore.Write(ITEM, 1, new Mutation.Add(1)));
+
+        StoreException failure = assertThrows(StoreException.class, () -> store.apply(batch, increment));
+
+        assertEquals(StoreException.Code.OUTCOME_UNKNOWN, failure.code());
+        assertEquals(
+                new Mutation.Reply.Amount(2),
+                StoreFixture.accepted(store.inquire(batch, increment).getFirst())
+                        .reply());
+    }
+
+    @Test
     void it_drops_its_whole_log_even_if_it_hides_its_memory() {
         overwrite();
         limitTo(1);

@@ -10,7 +10,7 @@
  *   <li>It closes the stores, at an epoch above that of every home and migration that the customer has had. No store creates a key any more, or obeys an
  *       earlier migration, assignment or handover.
  *   <li>It deletes the data in all stores, but keeps their fencing tokens. Each store logs a freeze of each key, which makes all caches drop it. A sidecar
- *       may repeat a write for {@code sidecar.requestTimeout}, and the store no longer remembers having done it. The command therefore waits that long
+ *       goes on trying a write from before the erasure for {@code sidecar.requestTimeout}. The command therefore waits that long
  *       before it clears the regions' caches and the topic {@code shard-map}, and sends its query to the jobs.
  *   <li>It opens the customer at one home with the next epoch, first in all stores and then in the map. All stores are empty, so that home is the only
  *       owner. Epochs have only grown, so every store redirects a client with an old map.
