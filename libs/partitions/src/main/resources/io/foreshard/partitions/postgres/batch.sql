@@ -41,7 +41,24 @@ BEGIN
         FOREACH v_lock IN ARRAY p_customer_locks || p_rule_lock LOOP
             v_is_locked := v_is_locked AND pg_try_advisory_xact_lock_shared(v_lock);
         END LOOP;
+    END IF;
 
+    -- The statement for many writes takes longer to start than this one takes in all. It does the most frequent single write: a SET over an untracked record.
+    IF p_plain = '{1}' AND cardinality(p_items) = 1 AND p_mutations[1] = 'PUT' AND p_expiries[1] IN ('NEVER', 'AFTER') AND NOT v_logs_all THEN
+        UPDATE foreshard.item i
+        SET kind = 'STRING', value = p_values[1], fields = NULL, size = length(p_values[1]), version = i.version + 1,
+            expires_at = CASE p_expiries[1] WHEN 'AFTER' THEN v_now + p_expiry_millis[1] END
+        WHERE i.customer = p_customers[1] AND i.item = p_items[1] AND i.version > 0 AND i.tracked = 0 AND CASE i.role
+            WHEN 'OWNER' THEN i.epoch = p_epochs[1]
+            WHEN 'INHERIT' THEN v_is_locked AND coalesce(
+                (SELECT c.home = p_self AND c.epoch = p_epochs[1] FROM foreshard.customer_owner c WHERE c.customer = p_customers[1]),
+                p_rule_homes[1] = p_self AND p_epochs[1] = (SELECT p.rule_epoch FROM foreshard.partition p WHERE p.singleton AND p.rule_epoch = p_rule_epoch))
+            END
+        RETURNING ARRAY[concat('+DONE ', i.version, ' 0 ', i.expires_at, ' ')] INTO v_lines;
+        v_has_effect := FOUND;
+    END IF;
+
+    IF cardinality(p_plain) > 0 AND NOT v_has_effect THEN
         -- This statement takes its snapshot after the locks. OFFSET 0 keeps the look-up by key, whatever the statistics say.
         WITH certain AS MATERIALIZED (
             SELECT n,
