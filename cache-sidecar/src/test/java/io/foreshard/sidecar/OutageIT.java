@@ -268,7 +268,8 @@ class OutageIT {
     private void ageReceipts() throws SQLException {
         try (Connection sql = connectToPostgres();
                 Statement statement = sql.createStatement()) {
-            assertTrue(statement.executeUpdate("UPDATE foreshard.receipt SET kept_until = 0 WHERE number > 0") > 0);
+            assertTrue(
+                    statement.executeUpdate("UPDATE foreshard.batch_receipt SET kept_until = 0 WHERE number > 0") > 0);
         }
     }
 
@@ -282,7 +283,7 @@ class OutageIT {
         try (Connection sql = connectToPostgres();
                 Statement statement = sql.createStatement();
                 ResultSet row = statement.executeQuery("""
-                        SELECT (SELECT count(*) FROM foreshard.change_log), (SELECT count(*) FROM foreshard.receipt WHERE number > 0),
+                        SELECT (SELECT count(*) FROM foreshard.change_log), (SELECT count(*) FROM foreshard.batch_receipt WHERE number > 0),
                             (SELECT count(value) FROM foreshard.item WHERE customer <> '')""")) {
             assertTrue(row.next());
             return new Records(row.getLong(1), row.getLong(2), row.getLong(3));

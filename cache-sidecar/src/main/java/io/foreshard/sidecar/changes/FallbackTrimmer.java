@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
  * sidecars agree in the store itself which of them does this. Runs on one thread, but any may ask {@link #hasTurn}.
  *
  * <p>Once the heartbeats are missing, each round asks the store for the turn. The turn is the key {@code fs:turn} in Redis, and a row of
- * {@code foreshard.receipt} in PostgreSQL. The sidecar that holds it also erases expired values.
+ * {@code foreshard.batch_receipt} in PostgreSQL. The sidecar that holds it also erases expired values.
  *
  * <p>A cache must not trust a log that has lost entries. The step that drops them therefore also leaves an entry of the kind {@code GAP}, which no
  * publisher can read past. When etcd and Kafka are back, any sidecar of the region sends heartbeats that name another server, and then removes that entry.

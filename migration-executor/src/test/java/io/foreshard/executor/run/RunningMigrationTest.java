@@ -39,6 +39,8 @@ import io.foreshard.core.store.PartitionStore;
 import io.foreshard.core.store.Role;
 import io.foreshard.partitions.AsyncPartitionStore;
 import io.foreshard.partitions.CutoverWorker;
+import io.foreshard.partitions.OperationIds;
+import io.foreshard.partitions.PartitionOptions;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -148,6 +150,10 @@ class RunningMigrationTest {
     private static AsyncPartitionStore store(PartitionId id, Worker worker) {
         return Reflection.newProxy(AsyncPartitionStore.class, (proxy, method, arguments) -> switch (method.getName()) {
             case "id" -> id;
+            case "operationIds" ->
+                new OperationIds(
+                        PartitionOptions.of(id, PartitionOptions.Kind.REDIS, "127.0.0.1", 1, "0"),
+                        Reflection.newProxy(OperationIds.Calls.class, (_, _, _) -> Optional.empty()));
             case "reserveWorker" -> Optional.of(worker);
             default -> new CompletableFuture<>();
         });

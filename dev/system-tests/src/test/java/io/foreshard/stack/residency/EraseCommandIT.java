@@ -107,7 +107,7 @@ final class EraseCommandIT {
                         .sql("eu-1", "SELECT customer FROM foreshard_tables.old_row")
                         .containsAll(List.of("zoe", "bob")));
         List<String> bobBefore = deployment.search().find("bob-secret").stream()
-                .filter(line -> !line.contains("foreshard.receipt") && !line.contains("fs:r:"))
+                .filter(line -> !line.contains("foreshard.batch_receipt") && !line.contains("fs:r:"))
                 .toList();
 
         JsonNode record =

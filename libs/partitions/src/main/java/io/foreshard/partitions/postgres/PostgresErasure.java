@@ -28,7 +28,7 @@ record PostgresErasure(PartitionOptions options, PostgresPool pool) implements I
             "SELECT item FROM foreshard.item WHERE customer = ? AND item > ? ORDER BY item LIMIT ?";
 
     private static final String ERASE_REPLIES =
-            "UPDATE foreshard.receipt SET answers = '', texts = NULL, customers = NULL"
+            "UPDATE foreshard.batch_receipt SET answers = '', texts = NULL, customers = NULL"
                     + " WHERE ?::bytea = ANY (customers) AND (" + HAS_HOME + ")";
 
     /** It logs every item that was named, so that a repetition after a lost answer, which finds none of them, still returns the end of the erasure's entries. */

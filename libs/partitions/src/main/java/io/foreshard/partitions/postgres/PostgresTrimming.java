@@ -23,12 +23,13 @@ final class PostgresTrimming implements Trimming {
             + " WHERE sequence >= pg_snapshot_xmax(pg_current_snapshot())::text::bigint << 20";
 
     /** There is one row for each sender, so the table needs no index for this. */
-    private static final String TRIM_RECEIPTS = "DELETE FROM foreshard.receipt WHERE ctid = ANY (ARRAY(SELECT r.ctid"
-            + " FROM foreshard.receipt r WHERE r.kept_until <= (SELECT foreshard.now_millis()) LIMIT ? FOR UPDATE SKIP LOCKED))";
+    private static final String TRIM_RECEIPTS =
+            "DELETE FROM foreshard.batch_receipt WHERE ctid = ANY (ARRAY(SELECT r.ctid"
+                    + " FROM foreshard.batch_receipt r WHERE r.kept_until <= (SELECT foreshard.now_millis()) LIMIT ? FOR UPDATE SKIP LOCKED))";
 
     /** The turn is the receipt of a sender that cannot exist. It needs no table of its own, and is forgotten like any other receipt. */
     private static final String TAKE_TURN = """
-            INSERT INTO foreshard.receipt AS r (sender, number, answers, kept_until)
+            INSERT INTO foreshard.batch_receipt AS r (sender, number, answers, kept_until)
             VALUES ('00000000-0000-0000-0000-000000000000', 0, ?, foreshard.now_millis() + ?)
             ON CONFLICT (sender) DO UPDATE SET kept_until = excluded.kept_until, answers = excluded.answers
             WHERE r.answers = excluded.answers OR abs(excluded.kept_until - r.kept_until) > ?""";

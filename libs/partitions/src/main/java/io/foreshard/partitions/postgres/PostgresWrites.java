@@ -38,7 +38,7 @@ record PostgresWrites(PartitionOptions options, PostgresPool pool, Supplier<Stri
 
     /** It always writes, so that its commit waits for the standby: the batch may be committed without being there. */
     private static final String INQUIRE = """
-            INSERT INTO foreshard.receipt AS r (sender, number, kept_until) VALUES (?, ?, ?)
+            INSERT INTO foreshard.batch_receipt AS r (sender, number, kept_until) VALUES (?, ?, ?)
             ON CONFLICT (sender) DO UPDATE SET number = greatest(r.number, excluded.number), kept_until = greatest(r.kept_until, excluded.kept_until),
                 answers = CASE WHEN r.number >= excluded.number THEN r.answers END, texts = CASE WHEN r.number >= excluded.number THEN r.texts END,
                 customers = CASE WHEN r.number >= excluded.number THEN r.customers END

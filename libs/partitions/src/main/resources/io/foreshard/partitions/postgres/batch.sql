@@ -135,7 +135,7 @@ BEGIN
     END IF;
     IF v_has_effect THEN
         -- The row's lock decides between this batch and an inquiry, which therefore never waits for the locks of items.
-        INSERT INTO foreshard.receipt AS r VALUES (p_sender, p_number, p_kept_until, apply_batch.answers, v_kept_texts, v_customers)
+        INSERT INTO foreshard.batch_receipt AS r VALUES (p_sender, p_number, p_kept_until, apply_batch.answers, v_kept_texts, v_customers)
         ON CONFLICT (sender) DO UPDATE
         SET number = excluded.number, kept_until = excluded.kept_until, answers = excluded.answers, texts = excluded.texts, customers = excluded.customers
         WHERE r.number < excluded.number;

@@ -1,6 +1,6 @@
 -- The receipt of each sender's latest batch: see core.store.ReceiptRules. It has no index but its key, so that a sender's updates stay on one page.
 -- answers: a line for each write; null if an inquiry has cancelled the batch, and empty after an erasure. customers: those whose data is in the answers.
-CREATE TABLE IF NOT EXISTS foreshard.receipt (
+CREATE TABLE IF NOT EXISTS foreshard.batch_receipt (
     sender     uuid PRIMARY KEY,
     number     bigint NOT NULL,
     kept_until bigint NOT NULL,

@@ -60,7 +60,7 @@ class PlainWritesIT {
     private static final List<String> CONTENTS = List.of(
             "SELECT (customer, item, kind, value, fields, size, version, expires_at / " + FAR_MILLIS
                     + ", role, epoch, tracked)::text FROM foreshard.item ORDER BY 1",
-            "SELECT (number, (SELECT array_agg(c ORDER BY c) FROM unnest(customers) c))::text FROM foreshard.receipt",
+            "SELECT (number, (SELECT array_agg(c ORDER BY c) FROM unnest(customers) c))::text FROM foreshard.batch_receipt",
             "SELECT (kind, customer, item, epoch, version)::text FROM foreshard.change_log ORDER BY sequence");
 
     private static final String WITHOUT_PLAIN_WRITES =

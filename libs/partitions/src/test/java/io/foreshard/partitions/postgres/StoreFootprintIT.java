@@ -63,7 +63,8 @@ class StoreFootprintIT {
 
     private static final int ITEMS = 4_000;
     /** The receipts are a few rows for each sender, however many items there are. */
-    private static final String SCANS = "SELECT sum(seq_scan) FROM pg_stat_user_tables WHERE relname <> 'receipt'";
+    private static final String SCANS =
+            "SELECT sum(seq_scan) FROM pg_stat_user_tables WHERE relname <> 'batch_receipt'";
 
     private static final String ROWS =
             "SELECT (SELECT sum(seq_tup_read) FROM pg_stat_user_tables) + (SELECT sum(idx_tup_read) FROM pg_stat_user_indexes)";

@@ -121,7 +121,7 @@ class VersionedSqlIT {
     void whoeverMayChangeItemsGetsTheNewTableAndFunctions() throws SQLException {
         Statements.run(
                 owner,
-                "DROP TABLE foreshard.receipt; REVOKE EXECUTE ON ALL FUNCTIONS IN SCHEMA foreshard FROM PUBLIC, services;"
+                "DROP TABLE foreshard.batch_receipt; REVOKE EXECUTE ON ALL FUNCTIONS IN SCHEMA foreshard FROM PUBLIC, services;"
                         + FORGET);
 
         assertEquals(List.of(), startAs(OWNER));

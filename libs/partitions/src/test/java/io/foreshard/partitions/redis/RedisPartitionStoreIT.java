@@ -133,7 +133,7 @@ class RedisPartitionStoreIT extends PartitionStoreContractTest
                             size + 1,
                             "time",
                             1,
-                            "pexpireat",
+                            "zadd",
                             1,
                             "del",
                             1),

@@ -10,7 +10,7 @@ class InstallationStepsTest {
     @Test
     void changedFunctionsHaveANewRevision() {
         assertEquals(
-                "11 0e0f470f0313a549",
+                "12 b57b6726615016a3",
                 InstallationSteps.SQL.revision() + " " + InstallationSteps.SQL.checksum(),
                 "raise InstallationSteps.REVISION, and then record both here");
     }
