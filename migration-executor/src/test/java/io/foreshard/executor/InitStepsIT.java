@@ -61,7 +61,7 @@ class InitStepsIT extends InitFixture {
         assertEquals(StepRecord.LATEST, new StepRecord(etcd).reached());
         assertEquals(Optional.of(rule), client.map().rule(), "the rule keeps its epoch");
         assertEquals(2, versionOfRule(), "releases up to 0.5 read only version 1");
-        assertEquals("2", redis.hget("fs:meta", "schema"));
+        assertEquals("3", redis.hget("fs:meta", "schema"), "no earlier release runs, so the last step is taken too");
         assertTrue(etcd.find(keys.forgetting()).isPresent(), "release 0.6 goes by this key");
         assertEquals(List.of(), init());
     }

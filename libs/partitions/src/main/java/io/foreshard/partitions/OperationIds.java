@@ -22,7 +22,7 @@ public final class OperationIds {
     private final Calls calls;
     private volatile boolean areGone;
 
-    /** What a store holds after it has removed some ids. The stores answer with these ordinals. */
+    /** What a store holds after it has removed some ids. The stores answer with these names. */
     public enum Left {
         NONE,
         YOUNGER,

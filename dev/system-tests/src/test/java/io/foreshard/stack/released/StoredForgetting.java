@@ -1,5 +1,6 @@
 package io.foreshard.stack.released;
 
+import io.foreshard.core.store.ItemSnapshot;
 import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -124,15 +125,20 @@ final class StoredForgetting {
                 long version = change.path("version").asLong();
                 deployment.await("the change " + change, () -> versions.getOrDefault(item, 0L) == version);
             }
-            try (Jedis sidecar = deployment.connect()) {
-                ended.forEach(
-                        key -> assertEquals("OK", sidecar.set(key.path("key").asText(), "again")));
-                for (JsonNode key : ended) {
-                    String item = key.path("item").asText();
-                    long earlier = key.path("versionAbove").asLong();
-                    deployment.await("a higher version of " + key, () -> versions.getOrDefault(item, 0L) > earlier);
-                    assertEquals("again", sidecar.getDel(key.path("key").asText()));
-                }
+        }
+        try (Jedis sidecar = deployment.connect();
+                DirectStores stores = DirectStores.open(deployment.configuration())) {
+            for (JsonNode key : ended) {
+                assertEquals("OK", sidecar.set(key.path("key").asText(), "again"));
+                ItemId item = ItemId.parse(key.path("item").asText());
+                long version = stores.byPartition().values().stream()
+                        .flatMap(store -> store.inspect(item).snapshot().stream())
+                        .filter(copy -> copy.value().isPresent())
+                        .mapToLong(ItemSnapshot::version)
+                        .min()
+                        .orElseThrow();
+                assertTrue(version > key.path("versionAbove").asLong(), key + " has version " + version);
+                assertEquals("again", sidecar.getDel(key.path("key").asText()));
             }
         }
     }

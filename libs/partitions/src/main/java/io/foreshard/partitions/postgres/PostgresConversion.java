@@ -54,8 +54,7 @@ record PostgresConversion(PartitionOptions options, PostgresPool pool) implement
         return pool.writeDirectly(connection -> Statements.one(
                 connection,
                 "SELECT foreshard.trim_operation_ids(?)",
-                row -> Optional.ofNullable(row.getObject(1, Integer.class))
-                        .map(left -> OperationIds.Left.values()[left]),
+                row -> Optional.ofNullable(row.getString(1)).map(OperationIds.Left::valueOf),
                 olderThan.toMillis()));
     }
 

@@ -1,5 +1,6 @@
 package io.foreshard.partitions.redis;
 
+import java.nio.charset.StandardCharsets;
 import io.foreshard.core.ItemId;
 import io.foreshard.partitions.OperationIds;
 import io.foreshard.partitions.StoreConversion;
@@ -43,9 +44,9 @@ record RedisConversion(RedisConnections connections) implements StoreConversion,
 
     @Override
     public Optional<OperationIds.Left> removeSomeIds(Duration olderThan) {
-        return Optional.ofNullable((Long) connections.write(
+        return Optional.ofNullable((byte[]) connections.write(
                         RedisScripts.TRIM_OPERATION_IDS, new ScriptArguments().number(olderThan.toMillis())))
-                .map(left -> OperationIds.Left.values()[left.intValue()]);
+                .map(left -> OperationIds.Left.valueOf(new String(left, StandardCharsets.UTF_8)));
     }
 
     @Override

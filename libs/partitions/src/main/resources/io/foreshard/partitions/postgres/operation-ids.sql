@@ -8,14 +8,14 @@ EXCEPTION WHEN undefined_table THEN
 END
 $$;
 
--- Removes some ids that are older than this. Returns 2 if more are due, 1 if younger ones are left, and 0 if none is.
-CREATE OR REPLACE FUNCTION foreshard.trim_operation_ids(p_age bigint) RETURNS integer LANGUAGE plpgsql AS $$
+-- Removes some ids that are older than this. Returns a name of OperationIds.Left.
+CREATE OR REPLACE FUNCTION foreshard.trim_operation_ids(p_age bigint) RETURNS text LANGUAGE plpgsql AS $$
 DECLARE
     v_before bigint := foreshard.now_millis() - p_age;
 BEGIN
     DELETE FROM foreshard.operation WHERE ctid = ANY (ARRAY(
         SELECT o.ctid FROM foreshard.operation o WHERE o.applied_at < v_before ORDER BY o.applied_at LIMIT 10000 FOR UPDATE SKIP LOCKED));
-    RETURN CASE WHEN FOUND THEN 2 ELSE (EXISTS (SELECT FROM foreshard.operation o WHERE o.customer > ''))::integer END;
+    RETURN CASE WHEN FOUND THEN 'MORE_DUE' WHEN EXISTS (SELECT FROM foreshard.operation o WHERE o.customer > '') THEN 'YOUNGER' ELSE 'NONE' END;
 EXCEPTION WHEN undefined_table THEN
     RETURN NULL;
 END

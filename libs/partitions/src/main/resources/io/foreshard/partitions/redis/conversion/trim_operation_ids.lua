@@ -1,11 +1,11 @@
 -- Removes some of the operation ids of release 0.6 that are older than this: see partitions.OperationIds.
--- Returns 2 if more are due, 1 if younger ones are left, 0 if none is, and nil if that release can no longer use the store.
+-- Returns a name of OperationIds.Left, or nil if that release can no longer use the store.
 if not serves_release_06() then return false end
 continue_when_full()
 local old = redis.call('ZRANGEBYSCORE', 'fs:operations', '-inf', string.format('(%.0f', now_millis() - ARGV[1]), 'LIMIT', 0, 2000)
 for _, member in ipairs(old) do
     redis.call('HDEL', 'fs:o:' .. string.sub(member, 33), string.sub(member, 1, 32))
 end
-if #old == 0 then return redis.call('EXISTS', 'fs:operations') end
+if #old == 0 then return redis.call('EXISTS', 'fs:operations') == 1 and 'YOUNGER' or 'NONE' end
 redis.call('ZREMRANGEBYRANK', 'fs:operations', 0, #old - 1)
-return 2
+return 'MORE_DUE'
