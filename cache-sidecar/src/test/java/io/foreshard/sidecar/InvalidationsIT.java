@@ -146,13 +146,16 @@ class InvalidationsIT {
         }
     }
 
+    /** The read has the home track the key, so that it logs the write. */
     private static void awaitFollower(SidecarProcess sidecar) throws Exception {
         Key key = Key.of(new ItemId("warm", "up"));
         long before = sidecar.plane().local().token(key);
         await(
                 "the follower",
                 SOON,
-                () -> eu.incr("warm:up") > 0 && sidecar.plane().local().token(key) > before);
+                () -> eu.get("warm:up") != null
+                        && eu.incr("warm:up") > 0
+                        && sidecar.plane().local().token(key) > before);
     }
 
     /** Each invalidation of an entry reads its head once. Strict connections begin no standing copies, which would read it too. */

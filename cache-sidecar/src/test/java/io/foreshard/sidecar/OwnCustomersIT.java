@@ -205,6 +205,9 @@ class OwnCustomersIT {
             throws Exception {
         world.etcd.pause();
         world.usStore.pause();
+        // Only the former home, which has got this write, could tell whether it came before the move.
+        assertError("UNKNOWN", client.call("INCR", "seen:a"));
+        assertEquals("$1\r\n1\r\n", client.call("GET", "seen:a"));
         assertEquals(":2\r\n", client.call("INCR", "seen:a"));
         assertServed(client);
     }

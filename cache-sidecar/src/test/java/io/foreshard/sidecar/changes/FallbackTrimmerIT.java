@@ -8,6 +8,7 @@ import io.foreshard.core.DefaultRule;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.store.Mutation;
+import io.foreshard.core.store.PartitionStore;
 import io.foreshard.partitions.PartitionOptions;
 import io.foreshard.partitions.redis.RedisPartitionStore;
 import io.foreshard.servers.RedisServer;
@@ -15,6 +16,7 @@ import io.foreshard.servers.TemporaryFolder;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Duration;
 import java.util.List;
+import java.util.UUID;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -82,7 +84,9 @@ class FallbackTrimmerIT {
 
     private double droppedAfter(int seconds, int writes) {
         for (int i = 0; i < writes; i++) {
-            store.apply(new ItemId("ada", "visits"), 1, new Mutation.Add(1));
+            ItemId cached = new ItemId("ada", UUID.randomUUID().toString());
+            var _ = store.apply(List.of(
+                    new PartitionStore.Write(cached, 1, new Mutation.Add(1), false, false, /* isCacheable= */ true)));
         }
         now = now.plusSeconds(seconds);
         var dropped = registry.get("foreshard.sidecar.changes.dropped").counter();

@@ -1,6 +1,5 @@
 package io.foreshard.stack.released;
 
-import io.foreshard.core.store.ItemSnapshot;
 import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -14,6 +13,7 @@ import io.foreshard.core.PartitionId;
 import io.foreshard.core.retirement.RetirementHead;
 import io.foreshard.core.store.ForgettingRules;
 import io.foreshard.core.store.Horizon;
+import io.foreshard.core.store.ItemSnapshot;
 import io.foreshard.core.store.OwnerRecord;
 import io.foreshard.core.store.PartitionStore;
 import io.foreshard.core.store.Role;

@@ -307,8 +307,8 @@ final class ErasureStepsIT {
         assertEquals(List.of(), left.find("shard-map i:anna"));
         assertEquals(List.of("cache-us fsc:annabel:cart"), left.places("fsc:anna"));
         for (String line : List.of(
-                "us-redis +values: 2, stored replies: 3, records of keys: 1",
-                "us-1 +values: 1, stored replies: 1, rows of shop: 1",
+                "us-redis +values: 2, stored replies: 1, records of keys: 1",
+                "us-1 +values: 1, rows of shop: 1",
                 "us-redis +the names of the keys in the change log: ")) {
             assertTrue(Pattern.compile(line).matcher(record).find(), line + " in " + record);
         }

@@ -1,9 +1,9 @@
 package io.foreshard.partitions.redis;
 
-import java.nio.charset.StandardCharsets;
 import io.foreshard.core.ItemId;
 import io.foreshard.partitions.OperationIds;
 import io.foreshard.partitions.StoreConversion;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Optional;
 
