@@ -97,9 +97,11 @@ class CustomerOrderIT {
     private Object hold(Callable<Object> call) throws Exception {
         held.release();
         opened.await();
-        Object answer = call.call();
-        delivered.release();
-        return answer;
+        try {
+            return call.call();
+        } finally {
+            delivered.release(); // A store answers a cancelled batch with an error.
+        }
     }
 
     /** Sends the commands in one go, and returns their number. */
