@@ -1,5 +1,6 @@
 package io.foreshard.simulation;
 
+import static java.util.Map.entry;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -23,17 +24,20 @@ class ProtocolSimulationTest {
     private static final long SEEDS_PER_BUG = 10_000;
 
     /** The first seeds that show the rarest bugs. They only save time: after a change of the simulation, the search continues from there. */
-    private static final Map<Bug, Long> FIRST_SEEDS = Map.of(
-            Bug.CLOSED_HOME_FORGETS, 1918L,
-            Bug.LATE_FORGETTING_OBEYED, 922L,
-            Bug.FROZEN_ITEM_STILL_INHERITS, 787L,
-            Bug.LATE_DISOWN_OBEYED, 728L,
-            Bug.FENCE_REMOVED_ABOVE_HORIZON, 532L,
-            Bug.REPAIR_IGNORES_OLD_COPIES, 417L,
-            Bug.REFUSED_ASSIGNMENT_PINS_NOTHING, 358L,
-            Bug.CLAIM_FROM_BEFORE_AUDIT_COUNTS, 357L,
-            Bug.FIRST_HOME_WITHOUT_AGREEMENT, 322L,
-            Bug.FORGETTING_LOGS_NOTHING, 214L);
+    private static final Map<Bug, Long> FIRST_SEEDS = Map.ofEntries(
+            entry(Bug.UNTRACKED_COPY_TRUSTED, 2826L),
+            entry(Bug.FENCE_REMOVED_ABOVE_HORIZON, 2507L),
+            entry(Bug.CLOSED_HOME_FORGETS, 1918L),
+            entry(Bug.LATE_FORGETTING_OBEYED, 922L),
+            entry(Bug.POOL_REPEATS_WRITE, 427L),
+            entry(Bug.REPAIR_IGNORES_OLD_COPIES, 417L),
+            entry(Bug.FIRST_HOME_WITHOUT_AGREEMENT, 322L),
+            entry(Bug.RESTARTED_STORE_BELIEVED, 302L),
+            entry(Bug.FROZEN_ITEM_STILL_INHERITS, 290L),
+            entry(Bug.LATE_BATCH_APPLIED, 223L),
+            entry(Bug.FORGETTING_LOGS_NOTHING, 214L),
+            entry(Bug.HANDOVER_PINS_NOTHING, 133L),
+            entry(Bug.LATE_COMMAND_PASSES_HORIZON, 122L));
 
     private static final PrintWriter NOWHERE = new PrintWriter(Writer.nullWriter());
 
