@@ -8,19 +8,26 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.commons.pool2.impl.GenericObjectPoolConfig;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import redis.clients.jedis.CommandArguments;
 import redis.clients.jedis.Connection;
+import redis.clients.jedis.ConnectionPool;
 import redis.clients.jedis.HostAndPort;
 import redis.clients.jedis.JedisClientConfig;
 import redis.clients.jedis.Protocol;
-import redis.clients.jedis.providers.PooledConnectionProvider;
+import redis.clients.jedis.exceptions.JedisException;
+import redis.clients.jedis.providers.ConnectionProvider;
 
 /**
  * A pool that can give up all its connections, also those that are lent. If it has a gate, it shows the proof of each connection there before its first use,
  * and lends none while the gate is closed. Thread-safe.
  */
-final class GatedConnections extends PooledConnectionProvider {
+final class GatedConnections implements ConnectionProvider {
 
+    private static final Logger LOG = LoggerFactory.getLogger(GatedConnections.class);
+
+    private final ConnectionPool pool;
     private final Optional<StoreGate> gate;
     private final Durability durability;
     private final AtomicLong generation = new AtomicLong();
@@ -30,9 +37,19 @@ final class GatedConnections extends PooledConnectionProvider {
     GatedConnections(
             HostAndPort address,
             JedisClientConfig client,
-            GenericObjectPoolConfig<Connection> pool,
+            GenericObjectPoolConfig<Connection> limits,
             PartitionOptions options) {
-        super(address, client, pool);
+        this.pool = new ConnectionPool(address, client, limits) {
+            /** The pool opens a replacement at once. If that fails, its error would hide what has become of the caller's own call. */
+            @Override
+            public void returnBrokenResource(Connection broken) {
+                try {
+                    super.returnBrokenResource(broken);
+                } catch (JedisException e) {
+                    LOG.debug("a broken connection was not replaced", e);
+                }
+            }
+        };
         this.gate = options.gate();
         this.durability = options.durability();
     }
@@ -40,7 +57,7 @@ final class GatedConnections extends PooledConnectionProvider {
     /** Makes every later call use a new connection, which goes to where the address leads then. */
     void evictAll() {
         generation.incrementAndGet();
-        getPool().clear();
+        pool.clear();
     }
 
     @Override
@@ -51,13 +68,18 @@ final class GatedConnections extends PooledConnectionProvider {
     @Override
     public Connection getConnection() {
         long current = generation.get();
-        Connection connection = super.getConnection();
+        Connection connection = pool.getResource();
         while (generationAtFirstUse.getOrDefault(connection, current) < current) {
             connection.setBroken();
             connection.close();
-            connection = super.getConnection();
+            connection = pool.getResource();
         }
         return admitted(connection, current);
+    }
+
+    @Override
+    public void close() {
+        pool.close();
     }
 
     private Connection admitted(Connection connection, long current) {
@@ -80,7 +102,7 @@ final class GatedConnections extends PooledConnectionProvider {
                 .add(RedisScripts.STAMP.source())
                 .add(0));
         if (observer.observe(RedisStamps.proof(RedisRows.of(answer)))) {
-            getPool().clear();
+            pool.clear();
         }
     }
 }
