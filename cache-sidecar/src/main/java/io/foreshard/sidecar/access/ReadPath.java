@@ -209,7 +209,13 @@ public final class ReadPath {
     private boolean isValid(ItemCopy copy, long nowMillis) {
         return copy.keptUntilMillis() > nowMillis
                 && staleness.isPossible(copy.asOfMillis(), nowMillis)
-                && copy.isAsYoungAs(staleness.oldestMillis(nowMillis));
+                && isWithinBound(copy, nowMillis);
+    }
+
+    /** Only its age ends a copy that no log follows, so a clock that was set back must not make it young again. The home's clock is kept by monotonic time. */
+    private boolean isWithinBound(ItemCopy copy, long nowMillis) {
+        long homeMillis = copy.isFollowed() ? 0 : homes.clockOf(copy.home()).earliestAt(System.nanoTime());
+        return copy.isAsYoungAs(staleness.oldestMillis(Math.max(nowMillis, homeMillis)));
     }
 
     /** Answers from the cache of this process. The clock is read only if there is a copy to check. */
@@ -330,10 +336,7 @@ public final class ReadPath {
                 if (lookup.isStanding && lookup.isDemand) {
                     listener.spared(copy);
                 }
-            } else if (copy != null
-                    && !lookup.isDemand
-                    && lookup.isStanding
-                    && copy.isAsYoungAs(staleness.oldestMillis(now))) {
+            } else if (copy != null && !lookup.isDemand && lookup.isStanding && isWithinBound(copy, now)) {
                 answerWithoutRenewal(lookup, copy, now);
             }
         }

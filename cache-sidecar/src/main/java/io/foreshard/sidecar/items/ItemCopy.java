@@ -144,12 +144,14 @@ public record ItemCopy(
         return origin == Origin.AWAITED || origin == Origin.WRITTEN;
     }
 
-    /**
-     * Whether this is known to be no older than {@code oldestMillis}. An item without a record may be created at another home, whose
-     * change log this watermark does not follow.
-     */
+    /** Returns whether its watermark's change log will report its next change. An item without a record may be created at another home. */
+    public boolean isFollowed() {
+        return hasRecord() && !isUntracked();
+    }
+
+    /** Whether this is known to be no older than {@code oldestMillis}. */
     public boolean isAsYoungAs(long oldestMillis) {
-        return (hasRecord() && !isUntracked() ? watermark : Watermark.NONE).vouchesFor(asOfMillis, oldestMillis);
+        return (isFollowed() ? watermark : Watermark.NONE).vouchesFor(asOfMillis, oldestMillis);
     }
 
     /** Returns the bytes that it takes on the heap. */

@@ -185,8 +185,8 @@ class ReadPathTest {
         assertEquals(Tier.LOCAL_CACHE, read());
     }
 
-    /** The model, with a clock that shows the start whenever it is compared. */
-    private PartitionStore withClockAtStart() {
+    /** The model, with a clock that shows this time whenever it is compared. */
+    private PartitionStore withClock(InstantSource ofStore) {
         return (PartitionStore) Proxy.newProxyInstance(
                 getClass().getClassLoader(), new Class<?>[] {PartitionStore.class}, (proxy, method, arguments) -> {
                     if (!method.getName().equals("clock")) {
@@ -194,9 +194,26 @@ class ReadPathTest {
                     }
                     StoreClock compared = new StoreClock();
                     long nanos = System.nanoTime();
-                    compared.answered(start.toEpochMilli(), nanos, nanos);
+                    compared.answered(ofStore.millis(), nanos, nanos);
                     return compared;
                 });
+    }
+
+    @Test
+    void the_absence_of_a_key_does_not_look_young_when_the_clock_is_set_back() {
+        AtomicReference<Instant> atHome = new AtomicReference<>(start);
+        var settings = new RouterSettings(Set.of(HOME), routing, 1, 1, 100, PartitionStore::apply);
+        try (var here = new HomeRouter(Map.of(HOME, withClock(atHome::get)), map, settings, watermarks, timer, clock)) {
+            ReadPath reads = reads(here, Duration.ofSeconds(5));
+            var _ = reads.read(List.of(KEY), false).get(0).join();
+            ahead = Duration.ofSeconds(1);
+            atHome.set(start.plusSeconds(1));
+            assertNotNull(reads.cached(KEY, clock.millis()));
+
+            atHome.set(start.plusSeconds(8));
+
+            assertNull(reads.cached(KEY, clock.millis()));
+        }
     }
 
     /** The clock is 8 s ahead when the copy is made, and is then corrected. When it shows 9 s, the copy is 9 s old, and not 1 s. */
@@ -204,7 +221,7 @@ class ReadPathTest {
     @ValueSource(booleans = {false, true})
     void a_copy_from_when_the_clock_was_ahead_does_not_look_young_later(boolean isLeftBySet) {
         var settings = new RouterSettings(Set.of(HOME), routing, 1, 1, 100, PartitionStore::apply);
-        try (var here = new HomeRouter(Map.of(HOME, withClockAtStart()), map, settings, watermarks, timer, clock)) {
+        try (var here = new HomeRouter(Map.of(HOME, withClock(() -> start)), map, settings, watermarks, timer, clock)) {
             ReadPath reads = reads(here, Duration.ofSeconds(5));
             set(here, "old", Mutation.Condition.ALWAYS);
             ahead = Duration.ofSeconds(8);

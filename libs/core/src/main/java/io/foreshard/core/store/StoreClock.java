@@ -80,6 +80,11 @@ public final class StoreClock {
         return at(nanos).map(Reading::millis).orElse(0L);
     }
 
+    /** Returns the earliest that the store's clock can show at this time of the caller's monotonic clock, or 0 before the first answer. */
+    public long earliestAt(long nanos) {
+        return at(nanos).map(store -> store.millis() - store.errorMillis()).orElse(0L);
+    }
+
     /** Empty until the first answer. */
     public Optional<Reading> at(long nanos) {
         return Optional.ofNullable(best).map(answer -> answer.at(nanos));
