@@ -149,13 +149,14 @@ public final class ModelPartitionStore implements PartitionStore {
     }
 
     private List<WriteOutcome> judgeInOrder(List<Write> writes) {
+        long nowMillis = clock.millis();
         Map<ItemId, WriteOutcome> stopped = new HashMap<>();
         List<WriteOutcome> outcomes = new ArrayList<>(writes.size());
         for (Write write : writes) {
             WriteOutcome outcome =
                     write.follows() && !outcomes.isEmpty() && !(outcomes.getLast() instanceof WriteOutcome.Accepted)
                             ? WriteOutcome.notTried()
-                            : Objects.requireNonNullElseGet(stopped.get(write.item()), () -> judge(write));
+                            : Objects.requireNonNullElseGet(stopped.get(write.item()), () -> judge(write, nowMillis));
             if (!(outcome instanceof WriteOutcome.Accepted)) {
                 stopped.putIfAbsent(write.item(), outcome);
             }
@@ -164,12 +165,12 @@ public final class ModelPartitionStore implements PartitionStore {
         return outcomes;
     }
 
-    private WriteOutcome judge(Write write) {
+    private WriteOutcome judge(Write write, long nowMillis) {
         return isOfUnknownCustomer(write)
                 ? new WriteOutcome.Refused(new Refusal.UnknownCustomer())
                 : admit(write.item(), write.epoch())
                         .<WriteOutcome>map(WriteOutcome.Refused::new)
-                        .orElseGet(() -> applyAdmitted(write));
+                        .orElseGet(() -> applyAdmitted(write, nowMillis));
     }
 
     @Override
@@ -210,11 +211,14 @@ public final class ModelPartitionStore implements PartitionStore {
 
     /** The second half of a write: its effect, judged no more. */
     synchronized WriteOutcome.Accepted applyAdmitted(Write write) {
+        return applyAdmitted(write, clock.millis());
+    }
+
+    private WriteOutcome.Accepted applyAdmitted(Write write, long nowMillis) {
         ModelItem held = item(write.item());
         long before = held.version();
         boolean isLogged = Tracking.isLogged(held.tracked(), before == 0, write);
-        WriteOutcome.Accepted accepted =
-                held.write(rules.toApply(write.mutation()), clock.millis(), horizon.versionFloor());
+        WriteOutcome.Accepted accepted = held.write(rules.toApply(write.mutation()), nowMillis, horizon.versionFloor());
         if (held.version() > before) {
             effects++;
             if (isLogged) {

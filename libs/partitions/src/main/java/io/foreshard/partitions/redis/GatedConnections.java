@@ -40,7 +40,7 @@ final class GatedConnections implements ConnectionProvider {
             GenericObjectPoolConfig<Connection> limits,
             PartitionOptions options) {
         this.pool = new ConnectionPool(address, client, limits) {
-            /** The pool opens a replacement at once. If that fails, its error would hide what has become of the caller's own call. */
+            // The pool opens a replacement at once. If that fails, its error would hide what has become of the call.
             @Override
             public void returnBrokenResource(Connection broken) {
                 try {
