@@ -45,6 +45,7 @@ import org.jspecify.annotations.Nullable;
 public final class ReadPath {
 
     private final Staleness staleness;
+    private final CopyValidity validity;
     private final CopyUsage usage;
     private final LocalCache local;
     private final RegionalCache regional;
@@ -92,6 +93,7 @@ public final class ReadPath {
             HomeRouter homes,
             InstantSource clock) {
         this.staleness = staleness;
+        this.validity = new CopyValidity(staleness, caches.local(), shadows, homes, clock);
         this.usage = new CopyUsage(timeToLive, caches, homes, clock);
         this.local = caches.local();
         this.regional = caches.regional();
@@ -198,24 +200,7 @@ public final class ReadPath {
     /** Returns a valid copy from the cache of this process, or null. It asks no other source. */
     public @Nullable ItemCopy cached(Key key, long nowMillis) {
         ItemCopy copy = local.get(key);
-        return copy != null && mayAnswer(copy, nowMillis) ? copy : null;
-    }
-
-    private boolean mayAnswer(ItemCopy held, long nowMillis) {
-        return isValid(held, nowMillis)
-                && (shadows.isEmpty() || shadows.of(held.key()).isEmpty());
-    }
-
-    private boolean isValid(ItemCopy copy, long nowMillis) {
-        return copy.keptUntilMillis() > nowMillis
-                && staleness.isPossible(copy.asOfMillis(), nowMillis)
-                && isWithinBound(copy, nowMillis);
-    }
-
-    /** Only its age ends a copy that no log follows, so a clock that was set back must not make it young again. The home's clock is kept by monotonic time. */
-    private boolean isWithinBound(ItemCopy copy, long nowMillis) {
-        long homeMillis = copy.isFollowed() ? 0 : homes.clockOf(copy.home()).earliestAt(System.nanoTime());
-        return copy.isAsYoungAs(staleness.oldestMillis(Math.max(nowMillis, homeMillis)));
+        return copy != null && validity.mayAnswer(copy, nowMillis) ? copy : null;
     }
 
     /** Answers from the cache of this process. The clock is read only if there is a copy to check. */
@@ -225,7 +210,7 @@ public final class ReadPath {
             ItemCopy copy = local.get(lookup.key);
             if (copy != null) {
                 now = now == 0 ? clock.millis() : now;
-                if (mayAnswer(copy, now)) {
+                if (validity.mayAnswer(copy, now)) {
                     answer(lookup, copy, Tier.LOCAL_CACHE);
                 }
             }
@@ -257,7 +242,7 @@ public final class ReadPath {
             }
             Callbacks.whenDone(shadows.read(lookup.key, oldest).thenCompose(guard::readShadow), (found, failure) -> {
                 ItemCopy copy = failure == null ? found.orElse(null) : null;
-                if (copy != null && mayShadowAnswer(copy)) {
+                if (copy != null && validity.mayShadowAnswer(copy)) {
                     local.written(copy.key(), copy.itemVersion(), clock.millis());
                     answer(lookup, copy, Tier.SHADOW);
                 } else {
@@ -266,13 +251,6 @@ public final class ReadPath {
             });
         }
         askRegion(others);
-    }
-
-    /** Returns whether a shadow's copy is recent enough to answer. A shadow has its date from an executor, so its age is known only while the clocks agree. */
-    private boolean mayShadowAnswer(ItemCopy copy) {
-        return homes.clocksAgree(copy)
-                && staleness.isPossible(copy.asOfMillis(), clock.millis())
-                && local.admitsCopy(copy.key(), copy.itemVersion(), copy.asOfMillis());
     }
 
     private void askRegion(List<Lookup> lookups) {
@@ -295,7 +273,8 @@ public final class ReadPath {
         if (copy == null
                 || !copy.hasRecord()
                 || !copy.watermark().clocksAgree()
-                || (isValid(copy, now) && local.admitsCopy(copy.key(), copy.itemVersion(), copy.asOfMillis()))) {
+                || (validity.isValid(copy, now)
+                        && local.admitsCopy(copy.key(), copy.itemVersion(), copy.asOfMillis()))) {
             then.accept(found);
         } else {
             lookup.isStanding = copy.keptUntilMillis() <= now;
@@ -331,12 +310,12 @@ public final class ReadPath {
             ItemCopy arrived = copy == null ? null : cached(lookup.key, now);
             if (arrived != null && arrived.isAwaited()) { // a prefetch has ended since the local cache was asked
                 answer(lookup, arrived, Tier.LOCAL_CACHE);
-            } else if (copy != null && isValid(copy, now) && local.adopt(copy, lookup.token, now)) {
+            } else if (copy != null && validity.isValid(copy, now) && local.adopt(copy, lookup.token, now)) {
                 answer(lookup, copy, Tier.REGIONAL_CACHE);
                 if (lookup.isStanding && lookup.isDemand) {
                     listener.spared(copy);
                 }
-            } else if (copy != null && !lookup.isDemand && lookup.isStanding && isWithinBound(copy, now)) {
+            } else if (copy != null && !lookup.isDemand && lookup.isStanding && validity.isWithinBound(copy, now)) {
                 answerWithoutRenewal(lookup, copy, now);
             }
         }

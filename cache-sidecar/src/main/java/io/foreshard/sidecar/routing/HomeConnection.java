@@ -78,14 +78,14 @@ final class HomeConnection implements AutoCloseable {
     /** Fails the requests now, so that their clients need not wait until the calls time out. A write that is in flight may still take effect. */
     private void abandonAll() {
         inFlight.values().forEach(batch -> batch.forEach(request -> homes.giveUp(request, Routing.Reason.UNKNOWN, "")));
-        reads.drain().forEach(group -> group.forEach(homes::onHomeDown));
-        interactive.drain().forEach(homes::onHomeDown);
-        pipelined.drain().forEach(homes::onHomeDown);
+        reads.drain().forEach(group -> group.forEach(homes.answers()::onHomeDown));
+        interactive.drain().forEach(homes.answers()::onHomeDown);
+        pipelined.drain().forEach(homes.answers()::onHomeDown);
     }
 
     void read(List<HomeRequest.Read> group) {
         if (reachability.isDown()) {
-            group.forEach(homes::onHomeDown);
+            group.forEach(homes.answers()::onHomeDown);
         } else if (!reads.offer(List.copyOf(group))) {
             group.forEach(this::queueIsFull);
         }
@@ -93,7 +93,7 @@ final class HomeConnection implements AutoCloseable {
 
     void write(HomeRequest.Write write) {
         if (reachability.isDown()) {
-            homes.onHomeDown(write);
+            homes.answers().onHomeDown(write);
         } else if (write.isInteractive() ? !interactive.offer(write) : !pipelined.offer(write)) {
             queueIsFull(write);
         }
@@ -117,7 +117,7 @@ final class HomeConnection implements AutoCloseable {
         if (request.attempts() == 0 && !canWait) {
             homes.giveUp(request, Routing.Reason.OVERLOADED, full);
         } else {
-            homes.onFailure(request, new StoreException(StoreException.Code.OVERLOADED, full, null));
+            homes.answers().onFailure(request, new StoreException(StoreException.Code.OVERLOADED, full, null));
         }
     }
 
@@ -173,9 +173,9 @@ final class HomeConnection implements AutoCloseable {
             batch.subList(outcomes.size(), batch.size()).forEach(unread::addFirst);
         } catch (StoreException e) {
             warnings.warn("partition '{}' failed: {}", store.id(), e.getMessage());
-            batch.forEach(read -> homes.onFailure(read, e));
+            batch.forEach(read -> homes.answers().onFailure(read, e));
         } catch (RuntimeException e) {
-            batch.forEach(read -> homes.onDefect(read, e));
+            batch.forEach(read -> homes.answers().onDefect(read, e));
         }
         return charged.sum();
     }
@@ -188,7 +188,7 @@ final class HomeConnection implements AutoCloseable {
             read.result().completeExceptionally(HomeException.noRoom());
             return 0;
         }
-        homes.onRead(read, outcome, asOfMillis);
+        homes.answers().onRead(read, outcome, asOfMillis);
         if (bytes > 0 && read.othersEnded != null) {
             Callbacks.whenDone(
                     read.othersEnded, (ended, failure) -> homes.loaded().giveBack(bytes));

@@ -5,21 +5,13 @@ import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.access.Routing;
-import io.foreshard.core.access.Watermark;
 import io.foreshard.core.access.WriteAttempts;
 import io.foreshard.core.store.Mutation;
-import io.foreshard.core.store.OwnerRules;
 import io.foreshard.core.store.PartitionStore;
-import io.foreshard.core.store.ReadOutcome;
 import io.foreshard.core.store.ReadPurpose;
 import io.foreshard.core.store.Refusal;
 import io.foreshard.core.store.StoreClock;
-import io.foreshard.core.store.StoreException;
-import io.foreshard.core.store.WriteOutcome;
-import io.foreshard.partitions.Durability;
 import io.foreshard.partitions.Reachability;
-import io.foreshard.partitions.StoreGate;
-import io.foreshard.partitions.redis.RedisFailures;
 import io.foreshard.runtime.Callbacks;
 import io.foreshard.sidecar.items.ChangeLogWatermarks;
 import io.foreshard.sidecar.items.ItemCopy;
@@ -58,6 +50,7 @@ public final class HomeRouter implements AutoCloseable {
     private final Map<PartitionId, ? extends PartitionStore> stores;
     private final HomeMap map;
     private final MissedMoves missedMoves;
+    private final HomeAnswers answers;
     private volatile BiConsumer<Key, Home> redirects = (key, home) -> {};
     private volatile Predicate<Key> mayUse = key -> true;
     private final ByteBudget loaded = new ByteBudget(HeapShare.LOADED.bytes());
@@ -79,6 +72,7 @@ public final class HomeRouter implements AutoCloseable {
         this.stores = stores;
         this.map = map;
         this.missedMoves = new MissedMoves(map, this::dispatch);
+        this.answers = new HomeAnswers(this, settings, watermarks, missedMoves);
         this.settings = settings;
         this.routing = settings.routing();
         this.watermarks = watermarks;
@@ -198,7 +192,7 @@ public final class HomeRouter implements AutoCloseable {
     }
 
     /** Fails the request if one of its keys has another item by now, or may have. */
-    private boolean isWithdrawn(HomeRequest<?> request, Routing.Reason reason) {
+    boolean isWithdrawn(HomeRequest<?> request, Routing.Reason reason) {
         boolean isWithdrawn = !request.allKeysMatch(mayUse);
         if (isWithdrawn) {
             request.fail(request.failure(request.reported(reason), "foreshard init may be converting it"));
@@ -237,7 +231,7 @@ public final class HomeRouter implements AutoCloseable {
         return Optional.ofNullable(connections.get(id));
     }
 
-    private void follow(HomeRequest<?> request, CompletableFuture<Home> located) {
+    void follow(HomeRequest<?> request, CompletableFuture<Home> located) {
         Callbacks.whenDone(located, (home, failure) -> {
             if (failure == null) {
                 dispatch(request, home);
@@ -257,7 +251,7 @@ public final class HomeRouter implements AutoCloseable {
         }
     }
 
-    private void dispatch(HomeRequest<?> request, Home home) {
+    void dispatch(HomeRequest<?> request, Home home) {
         address(request, home);
         Optional<HomeConnection> to = connection(home.partition());
         if (to.isEmpty()) {
@@ -274,13 +268,13 @@ public final class HomeRouter implements AutoCloseable {
 
     private void noSuchPartition(HomeRequest<?> request) {
         if (request.home().partition().equals(ErasureRegister.CLOSED)) {
-            onRefusal(request, new Refusal.AskMap());
+            answers.onRefusal(request, new Refusal.AskMap());
         } else {
             giveUp(request, Routing.Reason.BROKEN, "its partition is not in the sidecar's configuration");
         }
     }
 
-    private void take(HomeRequest<?> request, Routing.Step step) {
+    void take(HomeRequest<?> request, Routing.Step step) {
         if (step instanceof Routing.Step.AskHome next
                 && !connections.containsKey(next.home().partition())) {
             // The store names a partition that was removed, or none at all while it leaves the default rule.
@@ -327,7 +321,7 @@ public final class HomeRouter implements AutoCloseable {
         });
     }
 
-    private void later(HomeRequest<?> request, long pauseMillis, Runnable next) {
+    void later(HomeRequest<?> request, long pauseMillis, Runnable next) {
         if (pauseMillis == 0) {
             next.run();
             return;
@@ -358,6 +352,10 @@ public final class HomeRouter implements AutoCloseable {
         return loaded;
     }
 
+    HomeAnswers answers() {
+        return answers;
+    }
+
     long nowMillis() {
         return clock.millis();
     }
@@ -384,143 +382,6 @@ public final class HomeRouter implements AutoCloseable {
             giveUp(request, Routing.Reason.OVERLOADED, why);
         }
         return inTime;
-    }
-
-    /** @param asOfMillis clock time before the home was asked */
-    void onRead(HomeRequest.Read read, ReadOutcome outcome, long asOfMillis) {
-        if (isWithdrawn(read, Routing.Reason.MOVING)) {
-            return;
-        }
-        if (outcome instanceof ReadOutcome.Answered answered) {
-            Watermark watermark = watermarks.of(read.home().partition(), read.key());
-            read.result().complete(ItemCopy.of(read.key(), answered, read.home(), asOfMillis, watermark));
-        } else if (outcome instanceof ReadOutcome.Refused refused) {
-            onRefusal(read, refused.refusal());
-        }
-    }
-
-    /** @param outcomes of the first of its remaining writes; after the first that was not accepted nothing was done */
-    void onWrite(HomeRequest.Write write, List<WriteOutcome> outcomes) {
-        if (isWithdrawn(write, Routing.Reason.UNKNOWN)) {
-            return;
-        }
-        for (WriteOutcome outcome : outcomes) {
-            if (outcome instanceof WriteOutcome.Accepted accepted) {
-                write.accepted(accepted);
-            } else if (!write.remaining().get(0).key().equals(write.key())) {
-                break;
-            } else if (outcome instanceof WriteOutcome.Refused refused) {
-                if (refused.refusal() instanceof Refusal.UnknownCustomer) {
-                    place(write);
-                } else {
-                    onRefusal(write, refused.refusal());
-                }
-                return;
-            } else if (outcome instanceof WriteOutcome.Failed failed) {
-                onFailure(write, failed.failure());
-                return;
-            } else {
-                onFailure(write, new StoreException(StoreException.Code.OVERLOADED, "its store has restarted", null));
-                return;
-            }
-        }
-        write.finish();
-    }
-
-    /**
-     * Has a new customer placed, and sends the write to its home. No thread waits meanwhile. The write then begins anew, so that placing its customer does
-     * not use up the time that it may wait for a move.
-     */
-    private void place(HomeRequest.Write write) {
-        Callbacks.onSuccess(settings.newCustomers().place(write.key().item(), write.home()), home -> {
-            write.placeAt(home);
-            write.startClockAt(System.nanoTime());
-            dispatch(write, home);
-        });
-    }
-
-    /** Ends a request that only an operator can help. */
-    private void refuse(HomeRequest<?> request, String ofPartition) {
-        String why = "partition " + request.home().partition() + " " + ofPartition;
-        if (request.isInDoubt()) {
-            giveUp(request, Routing.Reason.UNKNOWN, why);
-        } else {
-            request.fail(HomeException.inDoubt(request.key(), why));
-        }
-    }
-
-    private void onRefusal(HomeRequest<?> request, Refusal refusal) {
-        if (refusal instanceof Refusal.Stale stale && stale.home().partition().equals(OwnerRules.IN_DOUBT)) {
-            unlessElsewhere(
-                    request,
-                    request.nextAttempt(),
-                    () -> refuse(
-                            request, "has gone back to a state before it became the home; run foreshard reconcile"));
-            return;
-        }
-        int attempt = request.nextAttempt();
-        Routing.Step step = routing.afterRefusal(refusal, request.home(), attempt, request.elapsedMillis());
-        if (attempt == 1 && step instanceof Routing.Step.Repeat next) {
-            // The home may have been guessed by a rule that is younger than the store's record. It would never be
-            // ready.
-            later(
-                    request,
-                    next.pauseMillis(),
-                    () -> follow(request, map.refresh(request.key().item(), 0)));
-        } else {
-            take(request, step);
-        }
-    }
-
-    void onFailure(HomeRequest<?> request, StoreException failure) {
-        int attempt = request.nextAttemptAfter(failure);
-        unlessElsewhere(request, attempt, () -> {
-            Routing.Step step = routing.afterFailure(codeOf(failure), attempt, request.elapsedMillis());
-            if (failure.getCause() instanceof StoreGate.Closed closed && closed.needsOperator()) {
-                refuse(request, String.valueOf(closed.getMessage()));
-            } else if (failure.getCause() instanceof Durability.Lacking lacking) {
-                refuse(request, String.valueOf(lacking.getMessage()));
-            } else {
-                take(request, step);
-            }
-        });
-    }
-
-    /** The address of a Redis follows a switchover within moments, so a request waits for that as it does for a busy store. */
-    static StoreException.Code codeOf(StoreException failure) {
-        return failure.code() == StoreException.Code.UNREACHABLE && RedisFailures.isReplica(failure)
-                ? StoreException.Code.OVERLOADED
-                : failure.code();
-    }
-
-    /** Fails a request that was not sent because its home is down, unless the item is elsewhere. */
-    void onHomeDown(HomeRequest<?> request) {
-        unlessElsewhere(request, request.nextAttempt(), () -> giveUp(request, Routing.Reason.UNREACHABLE, ""));
-    }
-
-    /**
-     * Sends the request on if its item has another home, and otherwise runs the given step. The first home may have been a guess while the map was read. A
-     * store that fails cannot name the right one, so the map has to.
-     */
-    private void unlessElsewhere(HomeRequest<?> request, int attempt, Runnable atThisHome) {
-        if (attempt > 1) {
-            missedMoves.unlessHere(request, atThisHome);
-            return;
-        }
-        Callbacks.whenDone(map.refresh(request.key().item(), 0), (home, failure) -> {
-            if (failure == null && !home.partition().equals(request.home().partition())) {
-                dispatch(request, home);
-            } else {
-                atThisHome.run();
-            }
-        });
-    }
-
-    /** Fails a request whose answer was impossible. The store broke its contract, perhaps after it has applied a write. */
-    void onDefect(HomeRequest<?> request, RuntimeException defect) {
-        LOG.error("partition '{}' returned an impossible answer", request.home().partition(), defect);
-        boolean isWrite = request instanceof HomeRequest.Write;
-        giveUp(request, isWrite ? Routing.Reason.UNKNOWN : Routing.Reason.BROKEN, "see the sidecar's log");
     }
 
     @Override

@@ -107,7 +107,7 @@ final class HomeWriter {
             warn(e);
             parts.forEach(part -> fail(part, e, parts.size() > 1));
         } catch (RuntimeException e) {
-            parts.forEach(part -> homes.onDefect(part.request(), e));
+            parts.forEach(part -> homes.answers().onDefect(part.request(), e));
         }
     }
 
@@ -148,7 +148,7 @@ final class HomeWriter {
 
     private void end(Part part, List<WriteOutcome> outcomes) {
         part.request().end(part.steps(), outcomes);
-        homes.onWrite(part.request(), outcomes);
+        homes.answers().onWrite(part.request(), outcomes);
     }
 
     /** One write can break a whole batch, so the requests of a broken one try again, soon alone. */

@@ -28,7 +28,7 @@ record Inquiries(PartitionStore store, Reachability reachability, Routing routin
             } catch (StoreException e) {
                 long elapsedMillis =
                         Duration.ofNanos(System.nanoTime() - beganNanos).toMillis();
-                if (!(routing.afterFailure(HomeRouter.codeOf(e), attempt, elapsedMillis)
+                if (!(routing.afterFailure(HomeAnswers.codeOf(e), attempt, elapsedMillis)
                                 instanceof Routing.Step.Repeat next)
                         || !isWanted.getAsBoolean()) {
                     throw new StoreException(

@@ -91,7 +91,7 @@ class ClosedHomeTest {
 
     @Test
     void anAuditIsNamedAfterTheLastAttempt() {
-        homes.onFailure(write, failureAtGate());
+        homes.answers().onFailure(write, failureAtGate());
         assertEquals(NOT_SERVED + IN_AUDIT, answer());
     }
 
@@ -105,17 +105,20 @@ class ClosedHomeTest {
 
     @Test
     void aReadOnlyServerIsNamed() {
-        homes.onFailure(
-                write,
-                new StoreException(
-                        StoreException.Code.OVERLOADED, "gave up", new SQLException("in any language", "25006")));
+        homes.answers()
+                .onFailure(
+                        write,
+                        new StoreException(
+                                StoreException.Code.OVERLOADED,
+                                "gave up",
+                                new SQLException("in any language", "25006")));
         assertEquals(NOT_SERVED + "partition eu-1 is read-only", answer());
     }
 
     @Test
     void aRefusedStoreIsNamed() {
         gate.refuse("was given up as lost");
-        homes.onFailure(write, failureAtGate());
+        homes.answers().onFailure(write, failureAtGate());
         assertEquals("UNAVAILABLE the home of 'anna:cart' is in doubt: partition eu-1 was given up as lost", answer());
     }
 
@@ -123,14 +126,15 @@ class ClosedHomeTest {
     void aWriteThatMayHaveHappenedStaysUnknown() {
         assertTrue(delivery.begin(HOME, new BatchId(UUID.randomUUID(), 1, "", 0, 0)));
         delivery.end(new Mutation.Add(1), WriteOutcome.unknown("no answer"));
-        homes.onFailure(write, failureAtGate());
+        homes.answers().onFailure(write, failureAtGate());
         assertEquals("UNKNOWN whether the operation on 'anna:cart' was done; " + IN_AUDIT, answer());
     }
 
     @Test
     void aLaterFailureReplacesTheCause() {
         write.nextAttemptAfter(failureAtGate());
-        homes.onFailure(write, new StoreException(StoreException.Code.OVERLOADED, "has no free connection", null));
+        homes.answers()
+                .onFailure(write, new StoreException(StoreException.Code.OVERLOADED, "has no free connection", null));
         assertEquals("OVERLOADED the home of 'anna:cart' did not process the operation in time", answer());
     }
 }

@@ -32,7 +32,6 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -42,7 +41,6 @@ import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -51,17 +49,13 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ModelPartitionStore implements PartitionStore {
 
-    private static final Comparator<String> BY_UTF8_BYTES = Comparator.comparing(text -> Bytes.utf8(text));
-
-    private static final Comparator<ModelItem> BY_ID = Comparator.comparing((ModelItem held) -> held.id.customerId())
-            .thenComparing(held -> held.id.itemId(), BY_UTF8_BYTES);
-
     private final PartitionId id;
     private final InstantSource clock;
     private final ModelReceipts receipts;
     private final StoreRules rules;
     private final Map<ItemId, ModelItem> items = new HashMap<>();
     private final Map<String, Home> customers = new HashMap<>();
+    private final ModelListings listings;
     private final ModelChangeLog log = new ModelChangeLog();
     private @Nullable DefaultRule rule;
     private Horizon horizon = Horizon.NONE;
@@ -81,6 +75,7 @@ public final class ModelPartitionStore implements PartitionStore {
         this.clock = clock;
         this.receipts = new ModelReceipts(receipts, rules);
         this.rules = rules;
+        this.listings = new ModelListings(items, clock);
     }
 
     @Override
@@ -368,46 +363,22 @@ public final class ModelPartitionStore implements PartitionStore {
 
     @Override
     public synchronized List<ItemId> listKnown(String customerId, Optional<String> afterItemId, int limit) {
-        PartitionStore.requirePage(limit);
-        return itemsOf(customerId)
-                .filter(held -> BY_UTF8_BYTES.compare(held.id.itemId(), afterItemId.orElse("")) > 0)
-                .filter(held -> held.version() > 0 || held.own().role() != Role.INHERIT)
-                .sorted(BY_ID)
-                .limit(limit)
-                .map(held -> held.id)
-                .toList();
+        return listings.known(customerId, afterItemId, limit);
     }
 
     @Override
     public synchronized List<Listed> list(String customerId, Optional<String> afterItemId, int limit) {
-        PartitionStore.requirePage(limit);
-        long now = clock.millis();
-        return itemsOf(customerId)
-                .filter(held -> BY_UTF8_BYTES.compare(held.id.itemId(), afterItemId.orElse("")) > 0)
-                .filter(held -> held.content().at(now).value().isPresent())
-                .sorted(BY_ID)
-                .limit(limit)
-                .map(ModelPartitionStore::listed)
-                .toList();
+        return listings.present(customerId, afterItemId, limit);
     }
 
-    /** Whole customers, one after the other. */
     @Override
     public synchronized ItemPage listAll(String cursor, int limit) {
-        PartitionStore.requirePage(limit);
-        List<Listed> left = items.values().stream()
-                .filter(held -> held.id.customerId().compareTo(cursor) > 0)
-                .filter(held -> held.content().value().isPresent())
-                .sorted(BY_ID)
-                .map(ModelPartitionStore::listed)
-                .toList();
-        if (left.size() < limit) {
-            return new ItemPage(left, ItemPage.END);
-        }
-        String last = left.get(limit - 1).item().customerId();
-        Stream<Listed> page =
-                left.stream().takeWhile(listed -> listed.item().customerId().compareTo(last) <= 0);
-        return new ItemPage(page.toList(), last);
+        return listings.all(cursor, limit);
+    }
+
+    @Override
+    public synchronized Size size() {
+        return listings.size();
     }
 
     @Override
@@ -468,16 +439,6 @@ public final class ModelPartitionStore implements PartitionStore {
     }
 
     @Override
-    public synchronized Size size() {
-        long now = clock.millis();
-        List<ItemValue> present = items.values().stream()
-                .flatMap(held -> held.content().at(now).value().stream())
-                .toList();
-        return new Size(
-                present.size(), present.stream().mapToLong(ItemValue::size).sum());
-    }
-
-    @Override
     public void close() {
         // Holds nothing but memory.
     }
@@ -503,11 +464,6 @@ public final class ModelPartitionStore implements PartitionStore {
         return new ReadOutcome.Answered(outline, whole.version(), whole.expiresAtMillis(), whole.asOfMillis());
     }
 
-    private static Listed listed(ModelItem held) {
-        long bytes = held.content().value().map(ItemValue::size).orElse(0L);
-        return new Listed(held.id, held.own().role(), held.version(), bytes);
-    }
-
     private OwnerRecord effective(ItemId item, OwnerRecord own) {
         Optional<Home> customer = Optional.ofNullable(customers.get(item.customerId()));
         return OwnerRules.effective(id, item.customerId(), own, customer, rule());
@@ -522,9 +478,5 @@ public final class ModelPartitionStore implements PartitionStore {
                     null);
         }
         return held;
-    }
-
-    private Stream<ModelItem> itemsOf(String customerId) {
-        return items.values().stream().filter(held -> held.id.customerId().equals(customerId));
     }
 }
