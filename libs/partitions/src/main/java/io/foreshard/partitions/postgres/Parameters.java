@@ -41,22 +41,31 @@ final class Parameters {
     }
 
     <R> void numbers(List<R> rows, Function<R, @Nullable Long> value) throws SQLException {
-        array("bigint", rows.stream().map(value).toArray(Long[]::new));
+        array(new Long[rows.size()], rows, value);
     }
 
     <R> void flags(List<R> rows, Predicate<R> value) throws SQLException {
-        array("boolean", rows.stream().map(value::test).toArray(Boolean[]::new));
+        boolean[] flags = new boolean[rows.size()];
+        for (int i = 0; i < flags.length; i++) {
+            flags[i] = value.test(rows.get(i));
+        }
+        statement.setObject(next++, flags);
     }
 
     <R> void texts(List<R> rows, Function<R, @Nullable String> value) throws SQLException {
-        array("text", rows.stream().map(value).toArray(String[]::new));
+        array(new String[rows.size()], rows, value);
     }
 
     <R> void bytes(List<R> rows, Function<R, byte @Nullable []> value) throws SQLException {
-        array("bytea", rows.stream().map(value).toArray(byte[][]::new));
+        array(new byte[rows.size()][], rows, value);
     }
 
-    void array(String type, @Nullable Object[] values) throws SQLException {
-        statement.setArray(next++, statement.getConnection().createArrayOf(type, values));
+    /** The driver encodes a Java array directly. {@code createArrayOf} would look its type up by name several times, which is slow beside a single write. */
+    private <R> void array(@Nullable Object[] values, List<R> rows, Function<R, ? extends @Nullable Object> value)
+            throws SQLException {
+        for (int i = 0; i < values.length; i++) {
+            values[i] = value.apply(rows.get(i));
+        }
+        statement.setObject(next++, values);
     }
 }

@@ -83,9 +83,7 @@ final class PostgresCustomers {
         try (PreparedStatement statement = connection.prepareStatement(ASSIGN)) {
             Parameters set = new Parameters(statement);
             set.add(rows.size() == 1, PostgresSchema.RULE_LOCK);
-            set.array(
-                    "bytea",
-                    rows.stream().map(row -> ItemKeys.bytes(row.getKey())).toArray(byte[][]::new));
+            set.bytes(rows, row -> ItemKeys.bytes(row.getKey()));
             set.numbers(rows, row -> ItemKeys.customerLock(row.getKey()));
             set.texts(rows, row -> row.getValue().partition().name());
             set.numbers(rows, row -> row.getValue().epoch());

@@ -102,7 +102,7 @@ record PostgresWrites(PartitionOptions options, PostgresPool pool, Supplier<Stri
                 writes,
                 write -> rule.homeOf(write.item().customerId()).partition().name());
         set.numbers(writes, Write::epoch);
-        set.array("bigint", previous);
+        set.add((Object) previous);
         set.flags(writes, Write::follows);
         set.flags(writes, Write::onlyIfKnown);
         set.flags(writes, Write::isCacheable);
