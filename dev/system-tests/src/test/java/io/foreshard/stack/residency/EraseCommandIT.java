@@ -236,6 +236,26 @@ final class EraseCommandIT {
     }
 
     @Test
+    void aStoreThatMayHoldOperationIdsFailsAnErasureUntilInitHasRun() throws Exception {
+        set("eu", "max:cart", "max-secret");
+        int port = deployment
+                .configuration()
+                .partition(new PartitionId("us-redis"))
+                .orElseThrow()
+                .port();
+        try (Jedis store = new Jedis("127.0.0.1", port)) {
+            store.hset("fs:meta", "schema", "2"); // as in a backup of release 0.6
+        }
+
+        Outcome erasure = deployment.attempt("erase", "max", "--yes", "--timeout", "1");
+
+        assertEquals(4, erasure.code(), erasure.text());
+        assertTrue(erasure.text().contains("partition us-redis may hold operation ids"), erasure.text());
+        deployment.run("init");
+        deployment.run("erase", "max", "--yes", "--timeout", "1");
+    }
+
+    @Test
     void itChangesNothingUnlessTheAnswerIsTheId() throws Exception {
         set("eu", "kim:profile", "kept");
 

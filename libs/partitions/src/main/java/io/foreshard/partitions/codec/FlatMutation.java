@@ -43,12 +43,7 @@ public record FlatMutation(
         OptionalLong ifVersion) {
 
     /** The condition that is always met. */
-    public static final String ALWAYS = "ALWAYS";
-
-    /** Whether it changes the expiry only if the one held allows it. */
-    public boolean isConditionalExpiry() {
-        return kind == Mutation.Kind.EXPIRE && !condition.equals(ALWAYS);
-    }
+    private static final String ALWAYS = "ALWAYS";
 
     public static FlatMutation of(Mutation mutation) {
         return switch (mutation.kind()) {

@@ -1,5 +1,5 @@
 -- Removes some of the operation ids of release 0.6 that are older than this: see partitions.OperationIds.
--- Returns a name of OperationIds.Left, or nil if that release can no longer use the store.
+-- Returns a name of OperationIds.Left, or nil if that release was shut out.
 if not serves_release_06() then return false end
 continue_when_full()
 local old = redis.call('ZRANGEBYSCORE', 'fs:operations', '-inf', string.format('(%.0f', now_millis() - ARGV[1]), 'LIMIT', 0, 2000)
