@@ -2,7 +2,6 @@
 accessLogs:
   customer: path ~ ^/tenants/([^/]+)
   region: remote_addr
-  only: status ~ ^[23]
   aliases:
     us-east: [192.0.2.0/24]
     eu-west: [198.51.100.0/24]

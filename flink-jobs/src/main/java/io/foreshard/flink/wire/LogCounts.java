@@ -23,7 +23,7 @@ public record LogCounts(
         @Nullable Accepted acceptedOrNull,
         Map<String, Long> rejected) {
 
-    /** The key in {@link #rejected} of the records that {@code accessLogs.only} excludes. They are counted like a further reason, but are no dead letters. */
+    /** The key in {@link #rejected} of refused requests, and of the records that {@code accessLogs.only} excludes. They are counted like a further reason, but are no dead letters. */
     public static final String EXCLUDED = "EXCLUDED";
 
     public static final ValueType<LogCounts> TYPE = ValueType.of(LogCounts.class, new Codec());

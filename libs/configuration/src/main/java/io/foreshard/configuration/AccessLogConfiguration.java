@@ -38,9 +38,12 @@ public record AccessLogConfiguration(
 
         @Setting(
                 text =
-                        "Only records that have this field count, such as `status ~ ^[23]`, or all fields of a YAML list. The others are counted as excluded, and are no dead letters")
+                        "Only records that have this field count, such as `path ~ ^/tenants/`, or all fields of a YAML list. The others are counted as excluded, and are no dead letters")
         @Nullable
         List<LogField> onlyOrNull,
+
+        @Setting(value = "false", text = "Whether requests with an HTTP status of 400 or more count as accesses")
+        boolean countRefused,
 
         @Setting(text = "Field that holds the customer. Without this option, only Foreshard's own records are read")
         @Nullable

@@ -38,7 +38,7 @@ public final class AccessMapping {
     private static final Pattern OWN_ID = Pattern.compile("(?i)(customer|item)[_-]?id");
 
     /** A pattern of {@code accessLogs.only} that ends like this also admits the records that lack the field. */
-    public static final String OR_MISSING = "|^$";
+    private static final String OR_MISSING = "|^$";
 
     private static final Pattern TIME_OF_DAY = Pattern.compile("[0-9]{1,2}:[0-9:.]+(Z|[+-][0-9:]+| [AP]M)?");
 
@@ -56,6 +56,7 @@ public final class AccessMapping {
     private final List<String> mappedNames;
     private final @Nullable String envelope;
     private final List<LogField> only;
+    private final boolean excludesRefused;
     private final boolean rejectsWithoutItem;
     private final String defaultItem;
     private final LineFormat format;
@@ -88,6 +89,7 @@ public final class AccessMapping {
                 .filter(Objects::nonNull)
                 .toList();
         this.only = mapping.only();
+        this.excludesRefused = !mapping.countRefused() && !HttpStatus.isFilteredBy(only);
         this.rejectsWithoutItem = mapping.withoutItem() == AccessLogConfiguration.WithoutItem.REJECT;
         this.defaultItem = Objects.requireNonNullElse(mapping.defaultItemOrNull(), ItemId.WHOLE_CUSTOMER);
         this.format = LineFormat.insideEnvelope(mapping);
@@ -139,8 +141,11 @@ public final class AccessMapping {
     private void mapLogRecord(Map<String, String> record, @Nullable Region source, AccessRecords.Receiver out) {
         if (isIncompleteOwn(record)) {
             pass(missingOwnField(record), record, source, out);
-        } else if (only.stream().allMatch(field -> passes(record, field))
-                || mappedNames.stream().noneMatch(record::containsKey)) {
+        } else if (mappedNames.stream().noneMatch(record::containsKey)) {
+            pass(access(record, mapped, times, source, out), record, source, out);
+        } else if (excludesRefused && HttpStatus.isRefused(record)) {
+            exclude(record, source, out);
+        } else if (only.stream().allMatch(field -> passes(record, field))) {
             pass(access(record, mapped, times, source, out), record, source, out);
         } else if (only.stream().allMatch(field -> passes(record, field) || mayPassInOtherEncoding(record, field))) {
             LogField failed = only.stream()
@@ -149,8 +154,12 @@ public final class AccessMapping {
                     .orElseThrow();
             pass(badBytes("filtered field", failed, record, out), record, source, out);
         } else {
-            out.exclude(() -> source != null ? Optional.of(source) : regionOf(record));
+            exclude(record, source, out);
         }
+    }
+
+    private void exclude(Map<String, String> record, @Nullable Region source, AccessRecords.Receiver out) {
+        out.exclude(() -> source != null ? Optional.of(source) : regionOf(record));
     }
 
     /** A filter such as {@code site ~ München} would otherwise exclude all of that site's lines in silence. */

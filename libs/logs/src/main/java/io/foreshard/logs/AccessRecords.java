@@ -50,7 +50,7 @@ public final class AccessRecords {
         default void noteBadBytes(String detail) {}
 
         /**
-         * Notes a record that {@code accessLogs.only} excludes.
+         * Notes a refused request, or a record that {@code accessLogs.only} excludes.
          *
          * @param region looks up the region that its topic or one of its fields names
          */

@@ -29,6 +29,8 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Records as they arrive in Kafka, read by the mapping in a {@code foreshard.yaml}. */
 class AccessRecordsTest {
@@ -152,10 +154,40 @@ class AccessRecordsTest {
     }
 
     @Test
-    void requestsThatWereRefusedCanBeLeftOut() throws IOException {
-        String yaml = NGINX + "  only: status ~ ^[23]";
-        assertEquals(ACCESS, read(yaml, LINE));
-        assertEquals("", read(yaml, LINE.replace(" 200 ", " 401 ")));
+    void refusedRequestsCountOnlyIfTheMappingAsksForThem() throws IOException {
+        String notFound = LINE.replace(" 200 ", " 404 ");
+
+        assertEquals(ACCESS, read(NGINX, LINE.replace(" 200 5 ", " 399 404 ")));
+        assertEquals("", read(NGINX, LINE.replace(" 200 ", " 400 ")));
+        assertEquals("", read(NGINX, LINE.replace(" 200 ", " 503 ").replace("/tenants", "")));
+        assertEquals("", read(NGINX + "  only: method ~ POST", notFound));
+        assertEquals(ACCESS, read(NGINX + "  countRefused: true", notFound));
+        assertEquals(ACCESS, read(NGINX + "  only: status ~ ^[23]|404", notFound));
+    }
+
+    /** The names are those of Cloudflare, Traefik, Envoy, CloudFront, Google Cloud, OpenTelemetry, nginx and AWS. */
+    @ParameterizedTest
+    @CsvSource(delimiter = ';', textBlock = """
+            "EdgeResponseStatus":401,"OriginResponseStatus":200;    false
+            "EdgeResponseStatus":200,"CacheResponseStatus":404;     true
+            "DownstreamStatus":403;                                 false
+            "response_code":"429";                                  false
+            "sc-status":"403";                                      false
+            "httpRequest":{"status":401};                           false
+            "http":{"response":{"status_code":500}};                false
+            "upstream_status":502;                                  true
+            "target_status_code":502;                               true
+            "http":{"status_code":401},"query":{"status":"200"};    false
+            "response_code":0;                                      false
+            "sc-status":"000";                                      false
+            "status":200,"grpc_status":0;                           true
+            "status":"open","bytes":404;                            true
+            """)
+    void theStatusIsFoundUnderTheNamesThatServersGiveIt(String fields, boolean counts) throws IOException {
+        String line = "{\"user\":\"acme\",\"time\":1767225600,\"region\":\"eu-west\"," + fields + "}";
+
+        assertEquals(
+                counts ? "acme:* 2026-01-01T00:00:00Z eu-west READ" : "", read("accessLogs: {customer: user}", line));
     }
 
     @Test

@@ -62,11 +62,10 @@ public final class MappingOptions {
     @Option(
             names = "--only",
             paramLabel = "FIELD",
-            description =
-                    "Count only the records that have this; may be repeated (default: an HTTP status below 400, if the log has one)")
+            description = "Count only the records that have this; may be repeated")
     private List<String> only = List.of();
 
-    @Option(names = "--count-refused", description = "Count requests whatever their HTTP status is")
+    @Option(names = "--count-refused", description = "Also count requests with an HTTP status of 400 or more")
     private boolean countsRefused;
 
     @Option(
@@ -98,6 +97,7 @@ public final class MappingOptions {
         put(fields, "operation", operation);
         AccessLogConfiguration mapping = configured.with("aliases", withAliases(configured.aliases()));
         mapping = withoutItem == null ? mapping : mapping.with("withoutItem", withoutItem);
+        mapping = countsRefused ? mapping.with("countRefused", true) : mapping;
         mapping = format == null ? mapping : mapping.with("format", format);
         mapping = timeFormat == null ? mapping : mapping.with("timeFormat", timeFormat);
         mapping = timeZone == null ? mapping : mapping.with("timeZone", zone(timeZone));

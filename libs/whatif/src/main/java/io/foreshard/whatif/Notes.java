@@ -76,8 +76,8 @@ public final class Notes {
     }
 
     static String ofExcluded(long records) {
-        return "The mapping's 'only' leaves out " + WhatIfVerdict.count(records, "request")
-                + ". To count them, give --count-refused and no --only.";
+        return "The mapping leaves out " + WhatIfVerdict.count(records, "request")
+                + " with a status of 400 or more, or without its 'only'. To count them, give --count-refused and no --only.";
     }
 
     static List<String> ofLog(AccessLog log) {

@@ -28,7 +28,7 @@ record MissingScores(CustomerReport report, Duration catchUpBound, TimeScale tim
                 .map(latest -> afterAccessAt(Instant.ofEpochMilli(latest)))
                 .or(() -> latestRejection.get().map(MissingScores::allRejected))
                 .orElse(
-                        "The analyzer runs, but has read no access so far. It may have only just started, or accessLogs.only may exclude every line.");
+                        "The analyzer runs, but has read no access so far. It may have only just started, or every line may be excluded by its HTTP status or by accessLogs.only.");
     }
 
     private static String allRejected(DeadLetter example) {

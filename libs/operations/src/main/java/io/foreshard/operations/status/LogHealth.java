@@ -101,7 +101,7 @@ record LogHealth(AccessLogReport report, Instant now, Duration maxDelay) {
         }
         text.add(counts(log, figures));
         if (log.getExcluded() > 0) {
-            text.add("accessLogs.only has excluded " + Words.count(log.getExcluded(), "further record"));
+            text.add(Words.count(log.getExcluded(), "further record") + " excluded by HTTP status or accessLogs.only");
         }
         text.addAll(warnings);
         Health health = warnings.isEmpty() ? Health.OK : Health.WARNING;

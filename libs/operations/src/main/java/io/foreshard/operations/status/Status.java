@@ -92,7 +92,7 @@ public record Status(
      * @param accepted accesses in the last hour
      * @param rejected records in the last hour, by reason, the most frequent first
      * @param rejectedShare from 0 to 1, of the region's records in the last hour; without a region, of all records
-     * @param excluded the records of the last hour that {@code accessLogs.only} has left out of the other figures
+     * @param excluded the records of the last hour that were refused requests or lack {@code accessLogs.only}; they are in no other figure
      */
     public record AccessLog(
             @Nullable String region,

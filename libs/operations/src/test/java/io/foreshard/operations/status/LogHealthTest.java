@@ -153,9 +153,9 @@ class LogHealthTest {
     void excludedRecordsAreCountedAndAreNoWarning() {
         assertEquals(
                 List.of(
-                        "OK log of eu: latest access 0 s ago, delay 0 s; 5 records in the last hour, none rejected; accessLogs.only has excluded 1,200 further records",
+                        "OK log of eu: latest access 0 s ago, delay 0 s; 5 records in the last hour, none rejected; 1,200 further records excluded by HTTP status or accessLogs.only",
                         "OK log of us: latest access 0 s ago, delay 0 s; 5 records in the last hour, none rejected",
-                        "OK log without region: none in the last hour; accessLogs.only has excluded 1 further record"),
+                        "OK log without region: none in the last hour; 1 further record excluded by HTTP status or accessLogs.only"),
                 rows(judge(
                         excluding(1_200, log("eu", 0, 0, 5)),
                         log("us", 0, 0, 5),

@@ -1,7 +1,6 @@
 package io.foreshard.whatif.files;
 
 import static io.foreshard.whatif.files.Guess.inOrder;
-import static io.foreshard.whatif.files.Guess.part;
 
 import io.foreshard.configuration.AccessLogConfiguration;
 import io.foreshard.configuration.LogField;
@@ -34,9 +33,6 @@ final class MappingGuess {
             List.of("message", "log", "body", "event.original", "textPayload", "line");
 
     private static final List<String> ITEMS = List.of("data_item", "item_id", "item");
-    private static final List<String> STATUSES = List.of(
-            "status", "elb_status_code", "edge_response_status", "downstream_status", "status_code", "response_code");
-    private static final Set<String> OF_OTHER_SERVERS = Set.of("upstream", "origin", "cache", "target");
     private static final List<String> OPERATIONS = List.of("operation", "method", "write");
 
     private static final Map<String, String> EXAMPLES = Map.of(
@@ -228,8 +224,6 @@ final class MappingGuess {
     private void guessOptionalFields(LogSample near, boolean configured) {
         if (options.countsRefused() && options.only().isEmpty()) {
             mapping = mapping.with("only", null);
-        } else if (mapping.onlyOrNull() == null && !configured) {
-            guessStatus(near);
         }
         if (!configured && mapping.itemOrNull() == null) {
             mapping = mapping.with(
@@ -287,28 +281,6 @@ final class MappingGuess {
                                 + AddressDatabase.SOURCES + "."
                         : field + " holds addresses" + examples(field)
                                 + ". If the database has no country for most, they may be those of a proxy.");
-    }
-
-    /** A request that was refused has not used the customer's data, and a scanner must not move it. */
-    private void guessStatus(LogSample near) {
-        LogField customer = mapping.customerOrNull();
-        if (customer == null) {
-            return;
-        }
-        long accesses = sample.pairs(customer, customer).size();
-        Predicate<LogField> holdsStatuses = field -> sample.pairs(customer, field).stream()
-                                .filter(pair -> pair.getValue().matches("[1-5][0-9][0-9]"))
-                                .count()
-                        * 10
-                > accesses * 9;
-        inOrder(near.named(STATUSES), near.endingIn(STATUSES))
-                .filter(field -> !LogSample.hasWord(field, OF_OTHER_SERVERS))
-                .filter(holdsStatuses)
-                .findFirst()
-                .map(field -> part(
-                        field,
-                        "^[123]" + (sample.pairs(customer, field).size() < accesses ? AccessMapping.OR_MISSING : "")))
-                .ifPresent(only -> mapping = mapping.with("only", List.of(only)));
     }
 
     private void require(String option, @Nullable LogField given, Supplier<Guess> guessing) {

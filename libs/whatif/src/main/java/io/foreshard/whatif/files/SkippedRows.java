@@ -56,7 +56,7 @@ public final class SkippedRows {
         excluded++;
     }
 
-    /** Returns how many records {@code accessLogs.only} has excluded. They are sound, and not part of {@link #count}. */
+    /** Returns how many records were refused requests, or lack {@code accessLogs.only}. They are sound, and not part of {@link #count}. */
     public long excluded() {
         return excluded;
     }
