@@ -94,7 +94,7 @@ class CustomerMoveIT {
         assertEquals(Optional.of("cart"), client.get(items.get(0)));
         assertEquals(3, client.write(items.get(1), new Mutation.Add(1)).version());
         assertTrue(succeed("map", "list", customer).contains(customer + ":*\tap-1\t"));
-        assertTrue(run("migrate", customer, "--to", "ap-1").err().contains("already at ap-1"));
+        assertTrue(succeed("migrate", customer, "--to", "ap-1").contains("already at ap-1"));
 
         // The item named * has an entry of its own by now, and a policy would request it with that home.
         String id = client.send(client.request(items.get(2), EU).build());

@@ -190,9 +190,12 @@ class ForeshardCommandIT {
             assertEquals(target, entry.path("partition").asText());
             assertEquals(entry, run("map", "list", "alice", "--json").json().get(0));
             assertEquals(
-                    1, run("migrate", "alice:profile", "--to", target, "--wait").code(), "it is there already");
+                    0, run("migrate", "alice:profile", "--to", target, "--wait").code(), "it is there already");
             assertEquals(
                     1, run("migrate", "nobody:cart", "--to", target, "--wait").code(), "there is no such item");
+            String byRule =
+                    client.home(new ItemId("nobody", "cart")).partition().name();
+            assertEquals(1, run("migrate", "nobody:cart", "--to", byRule).code(), "nor is it in its default home");
             assertEquals(0, executor.frozen());
         }
     }
@@ -302,7 +305,7 @@ class ForeshardCommandIT {
             Outcome late = run("cancel", "carol:cart");
             assertEquals(1, late.code());
 
-            assertEquals(1, run("retry", "carol:cart").code(), "it did not fail");
+            assertEquals(0, run("retry", "carol:cart").code(), "it has arrived");
             assertEquals(0, run("reverse", "carol:cart").code());
             TestClient.await(
                     "the way back", SOON, () -> client.home(item).partition().equals(home.partition()));

@@ -209,6 +209,9 @@ class MoveOutcomeIT {
                 "the shadow",
                 SOON,
                 () -> succeed("migrations", onProbation.key()).contains("SHADOWING"));
+        Outcome leaving = run("migrate", onProbation.key(), "--to", "eu-1");
+        assertEquals(1, leaving.code());
+        assertTrue(leaving.err().contains("but a move to us-1 is under way"), leaving.err());
         String out = succeed("migrate", onProbation.key(), "--to", "us-1", "--wait");
         assertTrue(out.contains("moved from eu-1 to us-1"), out);
     }

@@ -99,7 +99,11 @@ public final class MigrateCommand extends RequestCommand {
     private int migrate(EtcdClient client, ItemId id, PartitionId target) {
         Home home = new ShardMap(client).locate(id).home();
         if (home.partition().equals(target)) {
-            throw new CommandFailure(item + " is already at " + target + ", epoch " + home.epoch());
+            // The map has a home for every name, also for a mistyped one.
+            if (!exists(id, target)) {
+                throw new CommandFailure(item + " has no data, and would be created in " + target);
+            }
+            return reportArrived(client, id, target);
         }
         if (dryRun) {
             return dryRun(client, Map.of(id, home), target);
@@ -121,7 +125,7 @@ public final class MigrateCommand extends RequestCommand {
         homes.values().removeIf(home -> home.partition().equals(target));
         Home home = map.homeOfCustomer(customer);
         if (homes.isEmpty() && home.partition().equals(target)) {
-            throw new CommandFailure("all items of " + customer + " are already at " + target);
+            return reportArrived(client, all, target);
         }
         if (dryRun) {
             int code = dryRun(client, homes, target);
@@ -173,15 +177,21 @@ public final class MigrateCommand extends RequestCommand {
 
     /** A group that is configured but not installed yet must not keep the customer's other items from moving. */
     private boolean hasRows(ItemId rows, PartitionId home) {
-        try (PartitionStore store =
-                deployment.store(deployment.configuration().partition(home).orElseThrow())) {
-            return store.inspect(rows).snapshot().isPresent();
+        try {
+            return exists(rows, home);
         } catch (StoreException e) {
             if (e.code().isRetryable()) {
                 throw e;
             }
             err().println(VisibleText.of(rows + " is left out: " + e.getMessage()));
             return false;
+        }
+    }
+
+    private boolean exists(ItemId id, PartitionId home) {
+        try (PartitionStore store =
+                deployment.store(deployment.configuration().partition(home).orElseThrow())) {
+            return store.inspect(id).snapshot().isPresent();
         }
     }
 

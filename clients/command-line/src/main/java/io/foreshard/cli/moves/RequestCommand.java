@@ -10,11 +10,14 @@ import io.foreshard.controlplane.migrations.CustomerMoveRecords;
 import io.foreshard.controlplane.migrations.MigrationRecordStore;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
+import io.foreshard.core.migration.MigrationRecord;
 import io.foreshard.core.migration.MigrationState;
+import io.foreshard.core.migration.StoredRecord;
 import io.foreshard.core.policy.AllowedHomes;
 import io.foreshard.core.policy.PolicySet;
 import io.foreshard.operations.actions.OperatorRequests;
 import io.foreshard.operations.kafka.TopicReading;
+import io.foreshard.runtime.VisibleText;
 import io.foreshard.schemas.MigrationEvent;
 import io.foreshard.schemas.MigrationRequest;
 import io.foreshard.schemas.RequestTrigger;
@@ -26,6 +29,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.AuthorizationException;
 import org.jspecify.annotations.Nullable;
@@ -36,7 +40,7 @@ import picocli.CommandLine.Option;
 @Command(
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
-            "0:Requested and not refused; with --wait, moved.",
+            "0:Requested and not refused; with --wait, moved. Also if the data is at the target already.",
             "1:Refused, or another error; with --wait, also aborted.",
             "2:Wrong use.",
             "3:With --wait: no outcome within the timeout. The move continues."
@@ -104,6 +108,39 @@ abstract class RequestCommand extends DeploymentCommand {
             }
             return wait ? awaitOutcome(events, moves) : awaitAnswer(events, moves);
         }
+    }
+
+    /**
+     * Ends a request that is fulfilled already, so that a script can repeat it. It fails if a move away has started. A request that still waits in an
+     * executor's queue has no record, and is not seen.
+     *
+     * @param item one item, or a whole customer
+     * @return the exit code
+     */
+    final int reportArrived(EtcdClient client, ItemId item, PartitionId target) {
+        boolean isCustomer = item.itemId().equals(ItemId.WHOLE_CUSTOMER);
+        String arrived = isCustomer
+                ? "all items of " + item.customerId() + " are already at " + target
+                : item + " is already at " + target;
+        MigrationRecordStore records = new MigrationRecordStore(client);
+        List<StoredRecord> stored = isCustomer
+                ? records.ofCustomer(item.customerId())
+                : records.get(item).stream().toList();
+        Stream<PartitionId> ofItems = stored.stream()
+                .map(StoredRecord::record)
+                .filter(record -> record.state().compareTo(MigrationState.COOLDOWN) < 0)
+                .map(MigrationRecord::target);
+        Stream<PartitionId> ofCustomer =
+                new CustomerMoveRecords(client).of(item.customerId()).map(CustomerMoveRecords.Move::target).stream();
+        Optional<PartitionId> elsewhere = Stream.concat(ofItems, ofCustomer)
+                .filter(next -> !next.equals(target))
+                .findFirst();
+        if (elsewhere.isPresent()) {
+            throw new CommandFailure(
+                    arrived + ", but a move to " + elsewhere.get() + " is under way; see: foreshard migrations");
+        }
+        out().println(VisibleText.of(arrived));
+        return 0;
     }
 
     /** The executors would refuse these requests too, but one that is busy or stopped does not say so before this command has ended. */

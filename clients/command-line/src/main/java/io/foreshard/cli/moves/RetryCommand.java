@@ -41,6 +41,10 @@ public final class RetryCommand extends RequestCommand {
         if (latest == null) {
             throw new CommandFailure("no migration of " + item + " is on record");
         }
+        Home home = new ShardMap(client).locate(id).home();
+        if (home.partition().name().equals(latest.getTargetPartition())) {
+            return reportArrived(client, id, home.partition());
+        }
         MigrationState state = stateOf(latest, id, client);
         boolean stays = latest.getOutcome() != MoveOutcome.PENDING && latest.getOutcome() != MoveOutcome.MOVED;
         if (!stays || state == MigrationState.ABORTING) {
@@ -51,10 +55,6 @@ public final class RetryCommand extends RequestCommand {
                             : ", did not fail: it is " + state));
         }
         PartitionId target = Deployment.known(deployment.configuration(), latest.getTargetPartition());
-        Home home = new ShardMap(client).locate(id).home();
-        if (home.partition().equals(target)) {
-            throw new CommandFailure(item + " is already at " + target + ", epoch " + home.epoch());
-        }
         MigrationRequest request =
                 OperatorRequests.by(deployment.configuration(), author.author()).of(id, home, target);
         String description = request.getId() + " to " + target + ", since " + latest.getMigrationId() + " was " + state

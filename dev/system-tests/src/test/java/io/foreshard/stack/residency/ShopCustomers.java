@@ -90,7 +90,7 @@ record ShopCustomers(ShopDeployment deployment, String region, String firstHome,
                     ShopDeployment.Outcome outcome =
                             deployment.attempt("migrate", subject, "--to", partition, "--wait", "--timeout", "50");
                     said.set(outcome.text());
-                    return outcome.code() == 0 || outcome.text().contains("already");
+                    return outcome.code() == 0;
                 });
     }
 
