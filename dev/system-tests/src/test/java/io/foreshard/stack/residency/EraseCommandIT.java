@@ -242,6 +242,7 @@ final class EraseCommandIT {
                 .configuration()
                 .partition(new PartitionId("us-redis"))
                 .orElseThrow()
+                .endpointFrom(new Region("us"))
                 .port();
         try (Jedis store = new Jedis("127.0.0.1", port)) {
             store.hset("fs:meta", "schema", "2"); // as in a backup of release 0.6
