@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_16LE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -24,7 +23,10 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SplittableRandom;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -501,8 +503,25 @@ class AccessRecordsTest {
                 for (int changes = 1 + random.nextInt(3); changes > 0; changes--) {
                     damaged[random.nextInt(damaged.length)] = alphabet[random.nextInt(alphabet.length)];
                 }
-                assertFalse(read(records, "access-logs", damaged).isEmpty(), new String(damaged, ISO_8859_1));
+                assertTrue(isAccountedFor(records, damaged), new String(damaged, ISO_8859_1));
             }
         }
+    }
+
+    /** Returns whether the record is an access, a dead letter or excluded. Damage can turn its status into a refusal. */
+    private static boolean isAccountedFor(AccessRecords records, byte[] value) {
+        AtomicBoolean isSeen = new AtomicBoolean();
+        records.read("access-logs", value, new AccessRecords.Receiver() {
+            @Override
+            public void accept(Decoded<AccessEvent> result) {
+                isSeen.set(true);
+            }
+
+            @Override
+            public void exclude(Supplier<Optional<Region>> region) {
+                isSeen.set(true);
+            }
+        });
+        return isSeen.get();
     }
 }
