@@ -22,7 +22,7 @@ public sealed interface HomeEffect {
     record Restore(CustomerView view, Home home) implements HomeEffect {}
 
     /**
-     * Writes a reservation. The answer is RESERVED, or REFUSED if there is one already, if the entry or the offset has changed, or if the next home is being
+     * Writes a reservation. The answer is RESERVED, or REFUSED if there is one already, if the entry or the offset has changed, if the customer has a migration, or if the next home is being
      * evacuated.
      */
     record Reserve(CustomerView view, PartitionId next, Optional<String> handover) implements HomeEffect {

@@ -30,6 +30,8 @@ public enum Cause {
     PAUSE_TOO_LONG,
     /** The map no longer names the source at the epoch that the attempt started from. */
     MAP_CHANGED,
+    /** A key of the customer has a migration of its own that does not end. */
+    KEY_BUSY,
     /** The record could not be created. */
     NOT_CREATED,
     /** Another claim, or another attempt, holds the record. */

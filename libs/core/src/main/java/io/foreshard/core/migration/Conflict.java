@@ -38,6 +38,9 @@ public enum Conflict {
         if (isCleanUpBlocked && (isCooling || existing.state() == MigrationState.ABORTING)) {
             return BLOCKED;
         }
+        if (isCooling && wanted.isOfCustomer() != existing.isOfCustomer()) {
+            return ENDS_COOLDOWN;
+        }
         if (!isCooling || !wanted.sourceHome().partition().equals(existing.target())) {
             return IN_PROGRESS;
         }

@@ -89,7 +89,7 @@ public final class DeletionGuard {
 
     /**
      * A move leaves a record of the item's own at its target, so a store that owns the item only through its customer or the rule has not seen the move,
-     * however high their epochs are. An abort has no such record to ask for. At any later epoch than that of the deletion's home, the versions are compared.
+     * however high their epochs are. Only a later migration of the customer takes that record away. An abort has no such record to ask for. At any later epoch than that of the deletion's home, the versions are compared.
      */
     private static boolean confirms(Evidence evidence, Effect.Delete deletion) {
         Holding home = evidence.atHome();
@@ -98,7 +98,7 @@ public final class DeletionGuard {
         boolean followsMove = deletion.send().command().kind() == StoreCommand.Kind.DELETE_RELEASED;
         boolean owns = switch (home.own().role()) {
             case OWNER, FROZEN -> true;
-            case INHERIT -> !followsMove;
+            case INHERIT -> !followsMove || hasMovedWithCustomer(evidence, deletion);
             case PREPARED -> epoch > deletion.home().epoch();
             case SHADOW, RELEASED -> false;
         };
@@ -106,6 +106,11 @@ public final class DeletionGuard {
                 && home.hasCopy()
                 && epoch >= evidence.home().epoch()
                 && (epoch == deletion.home().epoch() || isComplete);
+    }
+
+    private static boolean hasMovedWithCustomer(Evidence evidence, Effect.Delete deletion) {
+        Role role = evidence.atHome().effective().role();
+        return evidence.home().epoch() > deletion.home().epoch() && (role == Role.OWNER || role == Role.FROZEN);
     }
 
     /** The target of a move back holds the old copy of the move before, or a shadow in its place. */

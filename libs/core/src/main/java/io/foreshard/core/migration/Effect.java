@@ -3,8 +3,11 @@ package io.foreshard.core.migration;
 import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
+import io.foreshard.core.customers.KeyPage;
+import io.foreshard.core.customers.KeyPosition;
 import io.foreshard.core.store.StoreCommand;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 
 /** What the shell has to do for a migration, once; its answer is a {@link Signal.Answer} with the ticket. */
@@ -29,7 +32,7 @@ public sealed interface Effect {
      * The commit and the command that gives the target the final copy, sent at the same time: they may happen in any order, or one of them not
      * at all. Once both have ended it answers as the commit does; PERSISTED also carries the target's answer.
      */
-    record CutOver(Commit commit, Send prepare) implements Effect {}
+    record CutOver(Commit commit, Effect prepare) implements Effect {}
 
     /**
      * Removes the record at this mod-revision. Answers REMOVED or SEEN.
@@ -74,4 +77,27 @@ public sealed interface Effect {
      * refusal if either was refused, else EXECUTED with what the first one answered, and FAILED if either gave no answer.
      */
     record SendBoth(Send first, Send second) implements Effect {}
+
+    /** A step of a customer's migration that only a store is asked for. {@link CustomerEffects} performs it. */
+    sealed interface OnKeys extends Effect {
+        PartitionId partition();
+    }
+
+    /** Reads a page of a customer's keys, after a freeze if that is asked for. Answers KEYS_READ or REJECTED. */
+    record ReadKeys(PartitionId partition, KeyPosition from, boolean freezes) implements OnKeys {}
+
+    /** Answers KEYS_WRITTEN or REJECTED. */
+    record WriteKeys(PartitionId partition, KeyPage page) implements OnKeys {}
+
+    /** Lets keys inherit from their customer. Answers EXECUTED or REJECTED. */
+    record Gather(PartitionId partition, List<ItemId> keys) implements OnKeys {}
+
+    /** Has the probations of the customer's keys dropped. Answers LISTED with the keys whose migrations are {@linkplain MigrationRecord#isUnsettled unsettled}. */
+    record AwaitKeys() implements Effect {}
+
+    /** Answers LISTED with the keys whose entries name this partition at an earlier epoch. */
+    record FindEntries(Home home) implements Effect {}
+
+    /** Removes the entries of these keys while the record is at this mod-revision. Answers REMOVED or SEEN. */
+    record RemoveEntries(List<ItemId> keys, long revision) implements Effect {}
 }

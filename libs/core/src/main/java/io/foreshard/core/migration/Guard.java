@@ -1,5 +1,7 @@
 package io.foreshard.core.migration;
 
+import io.foreshard.core.customers.KeyPage;
+import io.foreshard.core.customers.KeyPosition;
 import io.foreshard.core.store.CommandOutcome;
 import io.foreshard.core.store.ItemSnapshot;
 import io.foreshard.core.store.OwnerRecord;
@@ -18,8 +20,7 @@ enum Guard {
     /** The cooldown is over. */
     COOLED(at -> !at.now.isBefore(at.migration.record().stateSince().plus(at.limits.cooldown()))),
     /** The failure may pass, and the store has not been asked too often yet. */
-    ATTEMPTS_LEFT(
-            at -> !((Signal.Failed) at.signal).lasting() && at.migration.attempt() + 1 < at.limits.storeAttempts()),
+    ATTEMPTS_LEFT(at -> !((Signal.Failed) at.signal).lasting() && at.hasAttemptsLeft()),
     /** The effect was tried before, so what is seen may be its own doing. */
     REPEATED(at -> at.migration.attempt() > 0),
     NO_RECORD(at -> at.seen().isEmpty()),
@@ -36,6 +37,30 @@ enum Guard {
     OWN_COMMITTED(at -> at.seesOwn(MigrationState.COMMITTED, MigrationState.RELEASING)),
     OWN_COOLING(at -> at.seesOwn(MigrationState.COOLDOWN, MigrationState.CLEANING)),
     OWN_ABORTING(at -> at.seesOwn(MigrationState.ABORTING, MigrationState.ABORTING)),
+    OF_CUSTOMER(at -> at.migration.record().isOfCustomer()),
+    WRITTEN_FOR_CUSTOMER(at -> OF_CUSTOMER.holds(at) && WRITTEN.holds(at)),
+    CUSTOMER_BEFORE_FREEZE(at -> OF_CUSTOMER.holds(at) && OWN_BEFORE_FREEZE.holds(at)),
+    NONE_LISTED(at -> ((Signal.Listed) at.signal).keys().isEmpty()),
+    LISTED_FOR_NOW(Context::hasAttemptsLeft),
+    /** The target has a whole pass, and either that was one page or writes come faster than pages. */
+    CAUGHT_UP(at -> {
+        KeyPosition reached = ((Signal.KeysWritten) at.signal).position();
+        KeyPage sent = at.migration.copy().keys().page().orElseThrow();
+        boolean wasOnePage = sent.from().beginsPass() && sent.to().equals(reached);
+        return reached.beginsPass() && reached.pass() > 0 && (wasOnePage || reached.pass() > at.limits.copyRounds());
+    }),
+    /** As {@link #TARGET_FOLLOWS}, for the last page of a customer. */
+    TARGET_FOLLOWS_PAGE(at -> {
+        KeyPage page = ((Signal.KeysRead) at.signal).page();
+        return page.isFinal() && page.bytes() < at.limits.comparedFromBytes() && at.isTargetRecent();
+    }),
+    ALL_KEYS_WRITTEN(at -> ((Signal.KeysWritten) at.signal).position().equals(KeyPosition.END)),
+    /** The source was released, which happens only once the target has all keys. */
+    SOURCE_RELEASED(at -> OF_CUSTOMER.holds(at) && at.refusal().epoch() >= at.migration.epoch()),
+    /** As {@link #SOURCE_BEHIND_FOR_NOW}, for a customer. */
+    REFUSED_FOR_NOW(at -> at.refusal().role() == Role.OWNER
+            && at.refusal().epoch() < at.migration.record().sourceHome().epoch()
+            && at.hasAttemptsLeft()),
     /** The source holds no copy: it was never written, or a successor has moved it on and cleaned up. */
     SOURCE_EMPTY(at -> at.read().source().snapshot().isEmpty()),
     /** The item is deleted or has expired, and was to follow its demand. A group of moves takes tombstones along, because items are created again where these are. */
@@ -49,7 +74,7 @@ enum Guard {
      */
     SOURCE_BEHIND(Context::isSourceBehind),
     /** The source is behind, but may only be waiting for a new default rule, which reaches the stores within seconds. */
-    SOURCE_BEHIND_FOR_NOW(at -> at.isSourceBehind() && at.migration.attempt() + 1 < at.limits.storeAttempts()),
+    SOURCE_BEHIND_FOR_NOW(at -> at.isSourceBehind() && at.hasAttemptsLeft()),
     /**
      * The source has owned the item only since this attempt began, so it would refuse the freeze. The attempt must not even leave a shadow: its target may
      * be handing the customer over, and would take the shadow for an item that stays there.
@@ -79,15 +104,14 @@ enum Guard {
      */
     TARGET_FOLLOWS(at -> at.bringsFinal()
             && at.outcome().finalCopy().filter(ItemSnapshot::isOfRows).isEmpty()
-            && at.migration.copy().rounds() > 0
-            && at.now.toEpochMilli() - at.migration.copy().asOfMillis() <= Guard.RECENT_MILLIS
+            && at.isTargetRecent()
             && at.migration.copy().of(at.outcome().finalCopy()).size() < at.limits.comparedFromBytes()),
     /** With the freeze came the copy that is final from now on, unless the target has it already. */
     BRINGS_FINAL(Context::bringsFinal),
     /** The target holds the version at which the source was frozen. */
     HOLDS_FINAL(at -> at.isFinal(at.outcome())),
     /** A later attempt has reached the store, so whatever the store holds of the item is that attempt's to keep or to delete. */
-    LATER_ATTEMPT(at -> ((Signal.Rejected) at.signal).outcome().record().fence().epoch() > at.migration.epoch()),
+    LATER_ATTEMPT(at -> at.refusal().fence().epoch() > at.migration.epoch()),
     /** The final copy arrived while the commit was under way. */
     TARGET_HOLDS_FINAL(at -> ((Signal.Persisted) at.signal)
             .target()
@@ -116,6 +140,19 @@ enum Guard {
 
         CommandOutcome outcome() {
             return ((Signal.Executed) signal).outcome();
+        }
+
+        OwnerRecord refusal() {
+            return ((Signal.Rejected) signal).outcome().record();
+        }
+
+        boolean hasAttemptsLeft() {
+            return migration.attempt() + 1 < limits.storeAttempts();
+        }
+
+        boolean isTargetRecent() {
+            return migration.copy().rounds() > 0
+                    && now.toEpochMilli() - migration.copy().asOfMillis() <= RECENT_MILLIS;
         }
 
         boolean isSourceBehind() {
@@ -161,7 +198,8 @@ enum Guard {
         }
 
         boolean isFinal(CommandOutcome outcome) {
-            return outcome.version() == migration.record().finalVersion();
+            return migration.record().isOfCustomer()
+                    || outcome.version() == migration.record().finalVersion();
         }
 
         Optional<StoredRecord> seen() {

@@ -1,10 +1,14 @@
 package io.foreshard.core.migration;
 
+import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
+import io.foreshard.core.customers.KeyPage;
+import io.foreshard.core.customers.KeyPosition;
 import io.foreshard.core.store.Fence;
 import io.foreshard.core.store.ItemSnapshot;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -48,6 +52,7 @@ public record Migration(
      * @param bytes how many bytes that were
      * @param shadowReads reads answered by the shadow, as last seen
      * @param promoted whether the demand became certain during probation
+     * @param keys stand in for the snapshot in the migration of a customer
      */
     public record Copy(
             Optional<ItemSnapshot> snapshot,
@@ -56,16 +61,17 @@ public record Migration(
             int rounds,
             long bytes,
             long shadowReads,
-            boolean promoted) {
-        static final Copy NONE = new Copy(Optional.empty(), 0, 0, 0, 0, 0, false);
+            boolean promoted,
+            CustomerCopy keys) {
+        static final Copy NONE = new Copy(Optional.empty(), 0, 0, 0, 0, 0, false, CustomerCopy.NONE);
 
         /** What is left of a copy after the move. */
         static Copy counting(long bytes) {
-            return new Copy(Optional.empty(), 0, 0, 0, bytes, 0, false);
+            return new Copy(Optional.empty(), 0, 0, 0, bytes, 0, false, CustomerCopy.NONE);
         }
 
         Copy of(Optional<ItemSnapshot> source, long asOf, long reads) {
-            return new Copy(source, asOf, arrived, rounds, bytes, reads, promoted);
+            return new Copy(source, asOf, arrived, rounds, bytes, reads, promoted, keys);
         }
 
         Copy of(Optional<ItemSnapshot> last) {
@@ -79,16 +85,32 @@ public record Migration(
 
         /** @param version that the target holds now */
         Copy sent(long version) {
-            return new Copy(snapshot, asOfMillis, version, rounds + 1, bytes + size(), shadowReads, promoted);
+            return new Copy(snapshot, asOfMillis, version, rounds + 1, bytes + size(), shadowReads, promoted, keys);
         }
 
         /** One version, two contents: a store has forgotten writes. What the target has is worth nothing then. */
         Copy doubted() {
-            return new Copy(snapshot, asOfMillis, 0, rounds, bytes, shadowReads, promoted);
+            return new Copy(snapshot, asOfMillis, 0, rounds, bytes, shadowReads, promoted, keys);
+        }
+
+        Copy read(KeyPage page, long asOf) {
+            CustomerCopy next = new CustomerCopy(keys.position(), Optional.of(page), List.of());
+            return new Copy(snapshot, asOf, arrived, rounds, bytes, shadowReads, promoted, next);
+        }
+
+        Copy written(KeyPosition reached) {
+            long sent = keys.page().map(KeyPage::bytes).orElse(0L);
+            CustomerCopy next = new CustomerCopy(reached, Optional.empty(), List.of());
+            return new Copy(snapshot, asOfMillis, arrived, rounds + 1, bytes + sent, shadowReads, promoted, next);
+        }
+
+        Copy listed(List<ItemId> items) {
+            CustomerCopy next = new CustomerCopy(keys.position(), Optional.empty(), items);
+            return new Copy(snapshot, asOfMillis, arrived, rounds, bytes, shadowReads, promoted, next);
         }
 
         Copy certain() {
-            return new Copy(snapshot, asOfMillis, arrived, rounds, bytes, shadowReads, true);
+            return new Copy(snapshot, asOfMillis, arrived, rounds, bytes, shadowReads, true, keys);
         }
     }
 

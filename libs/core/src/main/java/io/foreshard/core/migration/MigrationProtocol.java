@@ -1,5 +1,6 @@
 package io.foreshard.core.migration;
 
+import io.foreshard.core.customers.KeyPosition;
 import io.foreshard.core.migration.Migration.Copy;
 import io.foreshard.core.migration.Migration.Pause;
 import io.foreshard.core.migration.MigrationTable.Move;
@@ -9,6 +10,7 @@ import io.foreshard.core.store.ItemSnapshot;
 import io.foreshard.core.store.PartitionStore;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
@@ -113,6 +115,10 @@ public final class MigrationProtocol {
                         .map(at::holding)
                         .orElse(at);
             case READ -> absorb(at, (Signal.Read) signal);
+            case KEYS_READ ->
+                at.with(at.copy().read(((Signal.KeysRead) signal).page(), ((Signal.KeysRead) signal).asOfMillis()));
+            case KEYS_WRITTEN -> at.with(at.copy().written(((Signal.KeysWritten) signal).position()));
+            case LISTED -> at.with(at.copy().listed(((Signal.Listed) signal).keys()));
             case EXECUTED -> absorb(at, (Signal.Executed) signal);
             case PROMOTED -> at.with(at.copy().certain());
             case REMOVED, DECLINED, REJECTED, FAILED, WOKEN, ABORT, EVICT -> at;
@@ -124,7 +130,10 @@ public final class MigrationProtocol {
         return persisted
                 .target()
                 .filter(CommandOutcome::done)
-                .map(outcome -> held.with(held.copy().sent(outcome.version())))
+                .map(outcome -> held.with(
+                        held.record().isOfCustomer()
+                                ? held.copy().written(KeyPosition.END)
+                                : held.copy().sent(outcome.version())))
                 .orElse(held);
     }
 
@@ -171,7 +180,7 @@ public final class MigrationProtocol {
         }
         return row.to() == Phase.DECIDING_ABORT
                 ? beginAbort(at, row, signal, now)
-                : at.entering(row.to(), now, row.cause(), words(signal));
+                : at.entering(row.to(), now, row.cause(), row.on() == Signal.Kind.LISTED ? "" : words(signal));
     }
 
     private static Migration beginAbort(Migration at, Row row, Signal signal, Instant now) {
@@ -209,7 +218,8 @@ public final class MigrationProtocol {
                 from.phase() == Phase.OBSERVING ? timed.with(timed.copy().certain()) : timed;
             case FREEZING -> timed.with(timed.pause().begun(now));
             case ACTIVATING, DROPPING ->
-                timed.with(timed.pause().ended(now)).with(timed.copy().of(Optional.empty()));
+                timed.with(timed.pause().ended(now))
+                        .with(timed.copy().of(Optional.empty()).listed(List.of()));
             default -> timed;
         };
     }
@@ -275,7 +285,13 @@ public final class MigrationProtocol {
                                 + seen.claim() + " of "
                                 + seen.executor())
                         .orElse("there is no record");
-            case PERSISTED, REMOVED, READ, EXECUTED, WOKEN, PROMOTED, EVICT -> "";
+            case LISTED ->
+                ((Signal.Listed) signal)
+                        .keys().stream()
+                                .findFirst()
+                                .map(key -> key + " has a migration of its own")
+                                .orElse("");
+            case PERSISTED, REMOVED, READ, KEYS_READ, KEYS_WRITTEN, EXECUTED, WOKEN, PROMOTED, EVICT -> "";
         };
     }
 }

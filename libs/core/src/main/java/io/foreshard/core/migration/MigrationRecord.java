@@ -21,6 +21,7 @@ import java.util.Optional;
  * @param cause stable code of the latest transition's cause
  * @param origin why it was requested
  * @param dropsShadow whether it is being aborted only because its shadow was not needed; every executor then reports the same outcome
+ * @param isOfCustomer whether it moves all keys that live at the customer's home. The item is then {@link ItemId#WHOLE_CUSTOMER}, which a key may be named too
  */
 public record MigrationRecord(
         String migrationId,
@@ -40,8 +41,8 @@ public record MigrationRecord(
         Optional<String> group,
         Optional<String> reverses,
         Origin origin,
-        boolean dropsShadow) {
-
+        boolean dropsShadow,
+        boolean isOfCustomer) {
     public MigrationRecord {
         if (claim < 1) {
             throw new IllegalArgumentException("claim " + claim + ": expected at least 1");
@@ -51,7 +52,7 @@ public record MigrationRecord(
         }
     }
 
-    /** Creates a record that does not drop its shadow. */
+    /** Creates the record of a single item that does not drop its shadow. */
     public MigrationRecord(
             String migrationId,
             ItemId item,
@@ -88,6 +89,7 @@ public record MigrationRecord(
                 group,
                 reverses,
                 origin,
+                false,
                 false);
     }
 
@@ -104,6 +106,35 @@ public record MigrationRecord(
     /** The same attempt, its writes frozen at this version. */
     public MigrationRecord frozenAt(long version) {
         return with(state, claim, executor, version, stateSince, cause, dropsShadow);
+    }
+
+    /** Returns this record as that of the customer's keys, which have no probation. */
+    public MigrationRecord ofCustomer() {
+        return new MigrationRecord(
+                migrationId,
+                item,
+                sourceHome,
+                target,
+                state,
+                claim,
+                executor,
+                finalVersion,
+                Verdict.CONFIDENT,
+                createdAt,
+                deadline,
+                predictedArrival,
+                stateSince,
+                cause,
+                group,
+                reverses,
+                origin,
+                dropsShadow,
+                true);
+    }
+
+    /** Returns whether the stores have yet to follow its outcome. A customer and its keys never migrate at the same time. */
+    public boolean isUnsettled() {
+        return state.compareTo(MigrationState.COOLDOWN) < 0 || state == MigrationState.ABORTING;
     }
 
     public MigrationRecord withDropsShadow(boolean drops) {
@@ -136,6 +167,7 @@ public record MigrationRecord(
                 group,
                 reverses,
                 origin,
-                drops);
+                drops,
+                isOfCustomer);
     }
 }

@@ -1,8 +1,25 @@
 package io.foreshard.core.migration;
 
 import static io.foreshard.core.migration.Guard.*;
+import static io.foreshard.core.migration.Guard.ALL_KEYS_WRITTEN;
+import static io.foreshard.core.migration.Guard.CAUGHT_UP;
+import static io.foreshard.core.migration.Guard.CUSTOMER_BEFORE_FREEZE;
+import static io.foreshard.core.migration.Guard.LISTED_FOR_NOW;
+import static io.foreshard.core.migration.Guard.NONE_LISTED;
+import static io.foreshard.core.migration.Guard.OF_CUSTOMER;
+import static io.foreshard.core.migration.Guard.REFUSED_FOR_NOW;
+import static io.foreshard.core.migration.Guard.SOURCE_RELEASED;
+import static io.foreshard.core.migration.Guard.TARGET_FOLLOWS_PAGE;
+import static io.foreshard.core.migration.Guard.WRITTEN_FOR_CUSTOMER;
 import static io.foreshard.core.migration.Phase.*;
+import static io.foreshard.core.migration.Phase.AWAITING;
+import static io.foreshard.core.migration.Phase.GATHERING;
+import static io.foreshard.core.migration.Phase.SURVEYING;
+import static io.foreshard.core.migration.Phase.UNLISTING;
 import static io.foreshard.core.migration.Signal.Kind.*;
+import static io.foreshard.core.migration.Signal.Kind.KEYS_READ;
+import static io.foreshard.core.migration.Signal.Kind.KEYS_WRITTEN;
+import static io.foreshard.core.migration.Signal.Kind.LISTED;
 
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -48,6 +65,7 @@ public final class MigrationTable {
     private final Map<Phase, Map<Signal.Kind, List<Row>>> rows = new EnumMap<>(Phase.class);
 
     private MigrationTable() {
+        customers();
         copying();
         probation();
         cutover();
@@ -55,6 +73,49 @@ public final class MigrationTable {
         abort();
         takeover();
         timersAndRequests();
+    }
+
+    /** A customer passes the phases of an item, but its copy takes many pages, and the target says which one comes next. These rows precede the others. */
+    private void customers() {
+        enter(CREATING, PERSISTED, OF_CUSTOMER, AWAITING, Cause.REQUESTED);
+        enter(CREATING, SEEN, WRITTEN_FOR_CUSTOMER, AWAITING, Cause.REQUESTED);
+        for (Signal.Kind kind : List.of(PERSISTED, SEEN)) {
+            enter(CLAIMING, kind, CUSTOMER_BEFORE_FREEZE, AWAITING, Cause.TAKEN_OVER);
+        }
+        enter(AWAITING, LISTED, NONE_LISTED, READING, Cause.PROCEEDED);
+        repeat(AWAITING, LISTED, LISTED_FOR_NOW);
+        enter(AWAITING, LISTED, ALWAYS, DECIDING_ABORT, Cause.KEY_BUSY);
+        giveUpAfterFailures(AWAITING);
+
+        enter(READING, KEYS_READ, ALWAYS, COPYING, Cause.PROCEEDED);
+        enter(COMPARING, KEYS_READ, ALWAYS, RECOPYING, Cause.PROCEEDED);
+        for (Phase phase : List.of(READING, COMPARING)) {
+            repeat(phase, REJECTED, REFUSED_FOR_NOW);
+            enter(phase, REJECTED, ALWAYS, DECIDING_ABORT, Cause.SOURCE_NOT_OWNER);
+        }
+        for (Phase phase : List.of(COPYING, RECOPYING)) {
+            enter(phase, KEYS_WRITTEN, CAUGHT_UP, INTENDING, Cause.VERIFIED);
+            enter(phase, KEYS_WRITTEN, ALWAYS, COMPARING, Cause.PROCEEDED);
+        }
+
+        enter(FREEZING, KEYS_READ, TARGET_FOLLOWS_PAGE, CUTTING_OVER, Cause.PROCEEDED);
+        enter(FREEZING, KEYS_READ, ALWAYS, PREPARING, Cause.PROCEEDED);
+        enter(PREPARING, KEYS_WRITTEN, ALL_KEYS_WRITTEN, COMMITTING, Cause.PROCEEDED);
+        enter(PREPARING, KEYS_WRITTEN, ALWAYS, FREEZING, Cause.PROCEEDED);
+
+        enter(FETCHING, KEYS_READ, ALWAYS, DELIVERING, Cause.PROCEEDED);
+        enter(FETCHING, REJECTED, SOURCE_RELEASED, ACTIVATING, Cause.PROCEEDED);
+        enter(DELIVERING, KEYS_WRITTEN, ALL_KEYS_WRITTEN, ACTIVATING, Cause.PROCEEDED);
+        enter(DELIVERING, KEYS_WRITTEN, ALWAYS, FETCHING, Cause.PROCEEDED);
+
+        enter(ACTIVATING, EXECUTED, OF_CUSTOMER, SURVEYING, Cause.PROCEEDED);
+        enter(SURVEYING, LISTED, NONE_LISTED, RETIRING, Cause.PROCEEDED);
+        enter(SURVEYING, LISTED, ALWAYS, GATHERING, Cause.PROCEEDED);
+        repeat(SURVEYING, FAILED, ALWAYS);
+        insist(GATHERING, UNLISTING);
+        enter(UNLISTING, REMOVED, ALWAYS, RETIRING, Cause.PROCEEDED);
+        enter(UNLISTING, SEEN, ALWAYS, STOPPED, Cause.SUPERSEDED);
+        repeat(UNLISTING, FAILED, ALWAYS);
     }
 
     private void copying() {

@@ -16,6 +16,8 @@ public enum Phase {
     CLAIMING(null, null),
     /** The source's copy; the record has registered the clean-up of the target. */
     READING(MigrationState.REGISTERED, null),
+    /** The end of the migrations of a customer's keys. No further one begins, now that the customer's record exists. */
+    AWAITING(MigrationState.REGISTERED, null),
     /** The first copy at the target. */
     COPYING(MigrationState.COPYING, null),
     /** Both copies, to compare. */
@@ -46,6 +48,12 @@ public enum Phase {
     DELIVERING(MigrationState.COMMITTED, null),
     /** The target's activation and, at the same time, the source's release. */
     ACTIVATING(MigrationState.COMMITTED, null),
+    /** The entries of the keys that have come to a customer's new home before it. */
+    SURVEYING(MigrationState.RELEASING, null),
+    /** The target, where these keys inherit from their customer again. */
+    GATHERING(MigrationState.RELEASING, null),
+    /** The removal of their entries, which until then only cost a redirect. */
+    UNLISTING(MigrationState.RELEASING, null),
     /** The CAS to COOLDOWN, after both have answered. */
     RETIRING(MigrationState.RELEASING, MigrationState.COOLDOWN),
     /** The end of the cooldown. */

@@ -40,19 +40,22 @@ final class PhaseEffects {
             case CLAIMING, ANNOUNCING, INTENDING, RETIRING -> new Effect.PersistRecord(changed(at), at.revision());
             case DECIDING_ABORT ->
                 new Effect.PersistRecord(changed(at).withDropsShadow(at.abort().dropsShadow()), at.revision());
+            case AWAITING -> new Effect.AwaitKeys();
             case READING -> inspect(at, Optional.empty());
             case COPYING, RECOPYING, REFRESHING -> installShadow(at);
             case COMPARING, OBSERVING -> inspect(at, Optional.of(at.target()));
-            case FREEZING ->
-                send(at, at.source(), new StoreCommand.Freeze(fence, at.copy().arrived()));
+            case FREEZING -> freeze(at, at.copy().arrived());
             case PREPARING, DELIVERING -> prepare(at);
             case COMMITTING -> commit(at);
             case CUTTING_OVER -> new Effect.CutOver(commit(at), prepare(at));
-            case FETCHING -> send(at, at.source(), new StoreCommand.Freeze(fence));
+            case FETCHING -> freeze(at, 0);
             case ACTIVATING ->
                 new Effect.SendBoth(
                         send(at, at.target(), new StoreCommand.Activate(fence)),
                         send(at, at.source(), new StoreCommand.Release(fence, at.target())));
+            case SURVEYING -> new Effect.FindEntries(new Home(at.target(), at.epoch()));
+            case GATHERING -> new Effect.Gather(at.target(), at.copy().keys().listed());
+            case UNLISTING -> new Effect.RemoveEntries(at.copy().keys().listed(), at.revision());
             case DELETING ->
                 new Effect.Delete(
                         send(at, at.source(), new StoreCommand.DeleteReleased(fence)),
@@ -94,7 +97,19 @@ final class PhaseEffects {
     }
 
     private static Effect inspect(Migration at, Optional<PartitionId> target) {
-        return new Effect.Inspect(at.record().item(), at.source(), target);
+        return at.record().isOfCustomer()
+                ? new Effect.ReadKeys(at.source(), at.copy().keys().position(), false)
+                : new Effect.Inspect(at.record().item(), at.source(), target);
+    }
+
+    private static Effect freeze(Migration at, long knownVersion) {
+        return at.record().isOfCustomer()
+                ? new Effect.ReadKeys(at.source(), at.copy().keys().position(), true)
+                : send(at, at.source(), new StoreCommand.Freeze(at.fence(), knownVersion));
+    }
+
+    private static Effect writeKeys(Migration at) {
+        return new Effect.WriteKeys(at.target(), at.copy().keys().page().orElseThrow());
     }
 
     private static Effect.Send send(Migration at, PartitionId partition, StoreCommand command) {
@@ -102,13 +117,19 @@ final class PhaseEffects {
     }
 
     private static Effect installShadow(Migration at) {
+        if (at.record().isOfCustomer()) {
+            return writeKeys(at);
+        }
         Migration.Copy copy = at.copy();
         ItemSnapshot snapshot = copy.snapshot()
                 .orElseThrow(() -> new IllegalStateException("phase " + at.phase() + " without a copy to send"));
         return send(at, at.target(), new StoreCommand.InstallShadow(at.fence(), snapshot, copy.asOfMillis()));
     }
 
-    private static Effect.Send prepare(Migration at) {
+    private static Effect prepare(Migration at) {
+        if (at.record().isOfCustomer()) {
+            return writeKeys(at);
+        }
         Optional<ItemSnapshot> last = at.copy().snapshot();
         long version = last.map(ItemSnapshot::version).orElse(at.record().finalVersion());
         return send(at, at.target(), new StoreCommand.Prepare(at.fence(), version, last));

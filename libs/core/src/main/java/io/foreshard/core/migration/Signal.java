@@ -1,7 +1,12 @@
 package io.foreshard.core.migration;
 
+import io.foreshard.core.ItemId;
+import io.foreshard.core.customers.KeyPage;
+import io.foreshard.core.customers.KeyPosition;
 import io.foreshard.core.store.CommandOutcome;
+import io.foreshard.core.store.OwnerRecord;
 import io.foreshard.core.store.PartitionStore;
+import java.util.List;
 import java.util.Optional;
 
 /** What happens to a migration: the answer to its pending effect, the time, or an operator's request. */
@@ -16,6 +21,9 @@ public sealed interface Signal {
         SEEN,
         DECLINED,
         READ,
+        KEYS_READ,
+        KEYS_WRITTEN,
+        LISTED,
         EXECUTED,
         REJECTED,
         FAILED,
@@ -39,6 +47,17 @@ public sealed interface Signal {
 
         public Persisted(long ticket, StoredRecord stored) {
             this(ticket, stored, Optional.empty());
+        }
+
+        /** Adds the answer to the final copy that was sent with the commit. A customer has no version. */
+        public Persisted with(Signal ofTarget) {
+            if (ofTarget instanceof KeysWritten written) {
+                boolean isComplete = written.position().equals(KeyPosition.END);
+                return new Persisted(ticket, stored, Optional.of(new CommandOutcome(isComplete, OwnerRecord.NONE, 0)));
+            }
+            return ofTarget instanceof Executed executed
+                    ? new Persisted(ticket, stored, Optional.of(executed.outcome()))
+                    : this;
         }
 
         @Override
@@ -82,6 +101,30 @@ public sealed interface Signal {
         @Override
         public Kind kind() {
             return Kind.READ;
+        }
+    }
+
+    /** @param asOfMillis clock time before the source was read */
+    record KeysRead(long ticket, KeyPage page, long asOfMillis) implements Answer {
+        @Override
+        public Kind kind() {
+            return Kind.KEYS_READ;
+        }
+    }
+
+    /** @param position that the target has reached, by this page or by others */
+    record KeysWritten(long ticket, KeyPosition position) implements Answer {
+        @Override
+        public Kind kind() {
+            return Kind.KEYS_WRITTEN;
+        }
+    }
+
+    /** The keys that etcd was asked for. */
+    record Listed(long ticket, List<ItemId> keys) implements Answer {
+        @Override
+        public Kind kind() {
+            return Kind.LISTED;
         }
     }
 

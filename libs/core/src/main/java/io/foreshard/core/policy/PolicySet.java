@@ -62,6 +62,13 @@ public final class PolicySet {
         return decisive != null ? Optional.of(decisive) : resolve(item.customerId(), item.itemId());
     }
 
+    /** Returns the policies that apply to some items of a customer, and perhaps not to others. */
+    public Stream<OperatorPolicy> ofSomeItems(String customerId) {
+        return Stream.of(index.of(customerId))
+                .filter(ranked -> !ranked.matchesAllItems())
+                .map(RankedPolicy::policy);
+    }
+
     Optional<OperatorPolicy> resolve(String customerId, String itemId) {
         RankedPolicy[] candidates = index.of(customerId);
         if (candidates.length == 0) {

@@ -2,6 +2,7 @@ package io.foreshard.core.recovery;
 
 import io.foreshard.core.Home;
 import io.foreshard.core.store.Fence;
+import io.foreshard.core.store.ForgettingRules;
 import io.foreshard.core.store.OwnerRecord;
 import io.foreshard.core.store.OwnerRules;
 import io.foreshard.core.store.Role;
@@ -44,6 +45,12 @@ public record ItemRecord(OwnerRecord own, long version) {
 
     OwnerRecord ownedAt(long epoch) {
         return new OwnerRecord(Role.OWNER, epoch, fenceAt(epoch), staysClosedAt(epoch), false, Optional.empty());
+    }
+
+    /** The key inherits from its customer again, and stays pinned. */
+    OwnerRecord gathered() {
+        Fence fence = own.fence().equals(Fence.NONE) ? ForgettingRules.PIN.fence() : own.fence();
+        return new OwnerRecord(Role.INHERIT, 0, fence, true, false, Optional.empty());
     }
 
     OwnerRecord releasedTo(Home home) {

@@ -45,7 +45,9 @@ record ItemRepairPlanner(RepairEvidence evidence, ItemId item, Home inherited, l
     private Optional<Home> latestHome() {
         Stream<Home> ofStores = evidence.stores().keySet().stream().flatMap(partition -> claimOf(partition).stream());
         return Stream.concat(entry().map(MapRecords.Entry::home).stream(), ofStores)
-                .max(Comparator.comparingLong(Home::epoch));
+                .max(Comparator.comparingLong(Home::epoch))
+                .filter(home ->
+                        !evidence.of(inherited.partition()).hasGathered(inherited.partition(), item, home.epoch()));
     }
 
     /** A prepared copy proves no commit. Neither does a redirect that an evacuation has written, which has no fence of its epoch. */
@@ -97,8 +99,12 @@ record ItemRepairPlanner(RepairEvidence evidence, ItemId item, Home inherited, l
 
     private boolean holdsInherited() {
         ItemRecord record = at(inherited.partition());
+        // A home that has to be reopened may have been receiving the keys, and not have all writes.
+        long needed = inherited.epoch() == freshEpoch
+                ? evidence.newestVersion(item)
+                : Math.min(1, evidence.newestVersion(item));
         return record.role() == Role.INHERIT
-                ? record.hasCopy() || evidence.newestVersion(item) == 0
+                ? record.version() >= needed
                 : record.role() == Role.FROZEN && isMoving(record);
     }
 

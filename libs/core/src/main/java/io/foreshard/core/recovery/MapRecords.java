@@ -81,6 +81,18 @@ public record MapRecords(
                 .isPresent();
     }
 
+    /** Returns whether a key that a store owns may have lost its entry to a migration of its customer, rather than to a retirement. */
+    boolean mayHaveGathered(ItemId item, ItemRecord record) {
+        OwnerRecord own = record.own();
+        boolean hasOwnHome = own.role() == Role.OWNER
+                || own.role() == Role.PREPARED
+                || (own.role() == Role.FROZEN && !own.inherited());
+        return hasOwnHome
+                && entry(item).isEmpty()
+                && customer.filter(entry -> entry.hasMoved() && entry.home().epoch() > own.epoch())
+                        .isPresent();
+    }
+
     /** Returns whether a store has brought this record back from before the customer's erasure. An erasure leaves a higher epoch in every store. */
     boolean predatesErasure(ItemRecord record, StoreRecords store) {
         // A handover gives its next home records without an epoch, before that home gets the customer's.

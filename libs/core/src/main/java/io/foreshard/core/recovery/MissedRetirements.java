@@ -4,6 +4,7 @@ import io.foreshard.core.DefaultRule;
 import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
+import io.foreshard.core.store.MoveMarker;
 import io.foreshard.core.store.OwnerRecord;
 import io.foreshard.core.store.Role;
 import java.util.Map;
@@ -38,6 +39,7 @@ public record MissedRetirements(
     /** Returns whether the store's record of the customer has to go. A partition that leaves the default rule notes customers at that rule's epoch before the map does. */
     public boolean includesCustomer() {
         return isOlder()
+                && MoveMarker.of(store.customer()).isEmpty()
                 && store.customer()
                         .filter(held -> held.epoch() != rule.epoch() && isAhead(held.epoch(), map.customer()))
                         .isPresent();
@@ -54,7 +56,7 @@ public record MissedRetirements(
         if (own.role() == Role.INHERIT) {
             return record.hasCopy() && map.entry(item).isEmpty() && includesCustomer() && !isCustomersHome;
         }
-        if (record.isInDoubt() && map.entry(item).isPresent()) {
+        if ((record.isInDoubt() && map.entry(item).isPresent()) || map.mayHaveGathered(item, record)) {
             return false;
         }
         return isAhead(own.epoch(), map.entry(item))

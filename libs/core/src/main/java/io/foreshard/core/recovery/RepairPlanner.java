@@ -4,11 +4,14 @@ import io.foreshard.core.DefaultRule;
 import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
+import io.foreshard.core.migration.StoredRecord;
 import io.foreshard.core.recovery.Discrepancy.Kind;
+import io.foreshard.core.store.MoveMarker;
 import io.foreshard.core.store.OwnerRules;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -32,6 +35,13 @@ public record RepairPlanner(RepairEvidence evidence, long freshEpoch) {
         if (map.change() != MapRecords.Change.NONE) {
             return List.of(changing(subject(), evidence.rule()));
         }
+        Optional<CustomerMigration> moving = CustomerMigration.in(map).filter(CustomerMigration::isUnsettled);
+        if (moving.isPresent()) {
+            return List.of(
+                    moving.get().canEnd(evidence)
+                            ? changing(subject(), evidence.rule())
+                            : stuck(moving.get().stored()));
+        }
         // An erased copy must be gone before anything could make it a home.
         List<Discrepancy> erased = erasedCopies();
         if (!erased.isEmpty()) {
@@ -49,6 +59,16 @@ public record RepairPlanner(RepairEvidence evidence, long freshEpoch) {
                 "its home is being changed",
                 "try again while a sidecar and an executor run, which complete such a change",
                 List.of());
+    }
+
+    private Discrepancy stuck(StoredRecord migration) {
+        return new Discrepancy(
+                Kind.INTERRUPTED,
+                subject(),
+                migration.record().target(),
+                "a store has lost what its migration needs",
+                "end it",
+                List.of(new Correction.RemoveMigration(migration)));
     }
 
     private List<Discrepancy> erasedCopies() {
@@ -72,14 +92,42 @@ public record RepairPlanner(RepairEvidence evidence, long freshEpoch) {
         return found;
     }
 
+    /** The marker of a migration names no home. */
     private Optional<Home> latestHome() {
         Stream<Home> ofStores = evidence.stores().entrySet().stream()
+                .filter(store -> !isMarked(store.getKey()))
                 .flatMap(store -> store.getValue().customer().stream()
                         .map(home -> home.partition().equals(OwnerRules.IN_DOUBT)
                                 ? new Home(store.getKey(), home.epoch())
                                 : home));
-        return Stream.concat(evidence.map().customer().map(MapRecords.Entry::home).stream(), ofStores)
-                .max(Comparator.comparingLong(Home::epoch));
+        Stream<Home> ofSources = evidence.stores().entrySet().stream()
+                .filter(store -> MoveMarker.of(store.getValue().customer())
+                        .filter(MoveMarker::isAtSource)
+                        .isPresent())
+                .map(store -> new Home(store.getKey(), store.getValue().customerEpoch()));
+        return Stream.of(evidence.map().customer().map(MapRecords.Entry::home).stream(), ofStores, ofSources)
+                .flatMap(homes -> homes)
+                .max(Comparator.comparingLong(Home::epoch))
+                .or(() -> Optional.of(evidence.map().homeBy(evidence.rule())).filter(any -> isInterrupted()));
+    }
+
+    private boolean isMarked(PartitionId partition) {
+        return MoveMarker.of(evidence.of(partition).customer()).isPresent();
+    }
+
+    /** Returns whether a store waits for a migration of the customer, which no longer exists. Only a new epoch replaces its marker. */
+    private boolean isInterrupted() {
+        return evidence.stores().keySet().stream().anyMatch(this::isMarked);
+    }
+
+    /** The old copies of a cooldown count only if the home has lost the move. */
+    private RepairPlanner withoutOldCopies() {
+        Map<PartitionId, StoreRecords> stores = new TreeMap<>(evidence.stores());
+        CustomerMigration.in(evidence.map())
+                .ifPresent(cooling -> stores.replaceAll(
+                        (partition, store) -> cooling.explains(partition, store) ? store.withoutInherited() : store));
+        return new RepairPlanner(
+                new RepairEvidence(evidence.rule(), evidence.map(), stores, evidence.lost()), freshEpoch);
     }
 
     /** Other stores close first, and the home opens only when it has a record of every item that lives elsewhere. */
@@ -88,13 +136,13 @@ public record RepairPlanner(RepairEvidence evidence, long freshEpoch) {
         if (unknown.isPresent()) {
             return List.of(unknown.get());
         }
-        boolean isHeld = evidence.of(latest.partition()).customer().equals(Optional.of(latest));
+        boolean isHeld = evidence.of(latest.partition()).customer().equals(Optional.of(latest)) && !isInterrupted();
         Home home = isHeld ? latest : new Home(evidence.orSuccessor(latest.partition()), freshEpoch);
         List<Discrepancy> found = new ArrayList<>();
         evidence.stores()
                 .keySet()
                 .forEach(partition -> secondHome(partition, home).ifPresent(found::add));
-        found.addAll(ofItems(home));
+        found.addAll((isHeld ? withoutOldCopies() : this).ofItems(home));
         if (!isHeld) {
             found.add(reopening(latest, home));
         } else if (!evidence.map().customer().map(MapRecords.Entry::home).equals(Optional.of(home))) {
@@ -114,7 +162,8 @@ public record RepairPlanner(RepairEvidence evidence, long freshEpoch) {
                 .customer()
                 .orElseGet(() -> evidence.map().homeBy(evidence.rule()))
                 .partition();
-        if (partition.equals(home.partition()) || !(named.equals(partition) || named.equals(OwnerRules.IN_DOUBT))) {
+        boolean isWrong = named.equals(partition) || named.equals(OwnerRules.IN_DOUBT) || isMarked(partition);
+        if (partition.equals(home.partition()) || !isWrong) {
             return Optional.empty();
         }
         return Optional.of(new Discrepancy(
@@ -131,6 +180,10 @@ public record RepairPlanner(RepairEvidence evidence, long freshEpoch) {
                 List.of(new Correction.SetHome(home.partition(), subject().customerId(), home), entering(home));
         String remedy = "make " + home.partition() + " the home of new keys";
         PartitionId at = latest.partition();
+        if (isInterrupted()) {
+            return new Discrepancy(
+                    Kind.INTERRUPTED, subject(), at, "a store waits for a move that no longer exists", remedy, steps);
+        }
         return evidence.isReopened(latest)
                 ? new Discrepancy(
                         Kind.ERASED, subject(), at, at + " has missed the erasure", "repeat it, and " + remedy, steps)

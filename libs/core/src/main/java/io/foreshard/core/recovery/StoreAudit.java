@@ -7,6 +7,7 @@ import io.foreshard.core.PartitionId;
 import io.foreshard.core.migration.MigrationRecord;
 import io.foreshard.core.migration.MigrationState;
 import io.foreshard.core.migration.StoredRecord;
+import io.foreshard.core.store.MoveMarker;
 import io.foreshard.core.store.OwnerRecord;
 import io.foreshard.core.store.OwnerRules;
 import io.foreshard.core.store.Role;
@@ -28,11 +29,15 @@ public record StoreAudit(PartitionId partition, DefaultRule rule, MapRecords map
         if (map.change() == MapRecords.Change.ERASURE) {
             return List.of();
         }
+        boolean isMigrating = CustomerMigration.in(map)
+                .filter(one -> one.explains(partition, store))
+                .isPresent();
         List<Correction> ofItems = map.itemsWith(List.of(store)).stream()
+                .filter(item -> !isMigrating || store.of(item).role() != Role.INHERIT)
                 .flatMap(item -> ofItem(item).stream())
                 .toList();
         // The customer's record shows which items predate an erasure, so it changes last.
-        return ofItems.isEmpty()
+        return ofItems.isEmpty() && !isMigrating
                 ? map.customer().flatMap(entry -> ofCustomer(entry.home())).stream()
                         .toList()
                 : ofItems;
@@ -75,7 +80,16 @@ public record StoreAudit(PartitionId partition, DefaultRule rule, MapRecords map
                             ? new Correction.Replace(partition, item, record, record.inDoubt())
                             : map.erase(partition, item, record));
         }
-        if (wasForgottenSince(item, record)) {
+        if (map.mayHaveGathered(item, record)
+                && !map.explains(item, record)
+                && map.change() != MapRecords.Change.RETIREMENT) {
+            boolean isHome = record.role() == Role.OWNER
+                    && inherits()
+                    && store.customer().equals(map.customer().map(MapRecords.Entry::home));
+            return Optional.of(
+                    new Correction.Replace(partition, item, record, isHome ? record.gathered() : record.released()));
+        }
+        if (isLeftBehind(item, record)) {
             return Optional.of(new Correction.Replace(partition, item, record, record.released()));
         }
         return map.entry(item)
@@ -87,18 +101,18 @@ public record StoreAudit(PartitionId partition, DefaultRule rule, MapRecords map
                 .map(next -> new Correction.Replace(partition, item, record, next));
     }
 
-    /**
-     * A customer leaves a store only with an entry for each of its items, so a copy without one was forgotten before. Unless it is fenced, it would be served
-     * again when the customer returns.
-     */
-    private boolean wasForgottenSince(ItemId item, ItemRecord record) {
+    /** A copy that inherits from a customer who has left must be fenced, or a handover would bring it back to life. */
+    private boolean isLeftBehind(ItemId item, ItemRecord record) {
+        boolean knowsDeparture =
+                store.customer().isPresent() && !inherits() && map.change() != MapRecords.Change.HANDOVER;
         return record.role() == Role.INHERIT
                 && record.hasCopy()
                 && map.group().isEmpty()
                 && map.entry(item).isEmpty()
                 && map.customer()
                         .map(MapRecords.Entry::home)
-                        .filter(home -> !home.partition().equals(partition) && store.customerEpoch() < home.epoch())
+                        .filter(home -> !home.partition().equals(partition)
+                                && (knowsDeparture || store.customerEpoch() < home.epoch()))
                         .isPresent();
     }
 
@@ -107,7 +121,7 @@ public record StoreAudit(PartitionId partition, DefaultRule rule, MapRecords map
         boolean hasData = switch (record.role()) {
             case OWNER, FROZEN, PREPARED -> record.own().epoch() == epoch;
             case SHADOW -> map.explains(item, record);
-            case INHERIT -> !entry.hasMoved() && record.hasCopy();
+            case INHERIT -> (!entry.hasMoved() && record.hasCopy()) || store.hasGathered(partition, item, epoch);
             case RELEASED -> false;
         };
         if (!hasData) {
@@ -130,6 +144,11 @@ public record StoreAudit(PartitionId partition, DefaultRule rule, MapRecords map
     }
 
     private boolean inherits() {
-        return store.customer().orElseGet(() -> map.homeBy(rule)).partition().equals(partition);
+        return MoveMarker.of(store.customer())
+                .map(marker -> marker != MoveMarker.SHADOW)
+                .orElseGet(() -> store.customer()
+                        .orElseGet(() -> map.homeBy(rule))
+                        .partition()
+                        .equals(partition));
     }
 }

@@ -2,6 +2,9 @@ package io.foreshard.core.recovery;
 
 import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
+import io.foreshard.core.PartitionId;
+import io.foreshard.core.store.Role;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 
@@ -16,6 +19,20 @@ public record StoreRecords(Optional<Home> customer, Map<ItemId, ItemRecord> item
 
     public ItemRecord of(ItemId item) {
         return items.getOrDefault(item, ItemRecord.NONE);
+    }
+
+    /** Returns whether the store is the customer's home since after this epoch, and holds the key through the customer. An older home of the key is then void. */
+    boolean hasGathered(PartitionId self, ItemId item, long epoch) {
+        return (of(item).role() == Role.INHERIT || of(item).own().inherited())
+                && of(item).hasCopy()
+                && customer.filter(home -> home.partition().equals(self) && home.epoch() > epoch)
+                        .isPresent();
+    }
+
+    StoreRecords withoutInherited() {
+        Map<ItemId, ItemRecord> own = new HashMap<>(items);
+        own.values().removeIf(record -> record.role() == Role.INHERIT);
+        return new StoreRecords(customer, own);
     }
 
     long customerEpoch() {

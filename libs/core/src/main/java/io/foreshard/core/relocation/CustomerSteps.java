@@ -16,7 +16,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Decides the steps of a requested move of a whole customer: its items move, the customer is handed over, and the items that were created meanwhile follow.
+ * Decides the steps of a requested move of a whole customer: the items with homes of their own move, then the customer's home changes, and
+ * whatever has got a home of its own meanwhile follows. In that order, the items end without entries.
  * Immutable, if the targets are.
  *
  * @param deadline until when other migrations of the items are asked to give way
@@ -31,8 +32,8 @@ public record CustomerSteps(
     /** These items have to leave these homes. */
     public record MoveItems(Map<ItemId, Home> items) implements Step {}
 
-    /** The customer's future items are to be created in the target. */
-    public record HandOver() implements Step {}
+    /** The target is to become the customer's home. */
+    public record ChangeHome() implements Step {}
 
     /** Everything that may move is in the target's region. */
     public record Done() implements Step {}
@@ -40,18 +41,18 @@ public record CustomerSteps(
     /**
      * @param home where the customer's new items are created
      * @param left the present result of {@link #itemsLeft}
-     * @param first the items that were left at the first look; later ones do not delay the handover, or a busy customer would never get it
+     * @param first the items that were left at the first look; later ones do not delay the change of the home, or a busy customer would never get it
      */
     public Step next(PartitionId home, Map<ItemId, Home> left, Set<ItemId> first) {
-        boolean handoverIsDue = isMovedFrom(home, target);
+        boolean changeIsDue = isMovedFrom(home, target);
         Map<ItemId, Home> due = new LinkedHashMap<>(left);
-        if (handoverIsDue) {
+        if (changeIsDue) {
             due.keySet().retainAll(first);
         }
         if (!due.isEmpty()) {
             return new MoveItems(due);
         }
-        return handoverIsDue ? new HandOver() : new Done();
+        return changeIsDue ? new ChangeHome() : new Done();
     }
 
     /** Returns whether the move would only leave an entry in the map, as for an id that a scanner has invented. An operator may place a customer before its first write. */
@@ -59,11 +60,16 @@ public record CustomerSteps(
         return all.isEmpty() && trigger.followsDemand();
     }
 
-    /** Returns those that still have to move. Items stay behind if a policy of their own keeps them, and rows if the target's region cannot hold them. */
+    /**
+     * Returns those that still have to move. Items stay behind if a policy of their own keeps them, and rows if the target's region cannot hold them. A move
+     * that follows demand leaves the items that their own demand has taken to a third partition.
+     */
     public Map<ItemId, Home> itemsLeft(Map<ItemId, Home> all) {
         Map<ItemId, Home> left = new LinkedHashMap<>(all);
         left.entrySet()
                 .removeIf(one -> isExcluded(one.getKey())
+                        || (trigger.followsDemand()
+                                && !one.getValue().partition().equals(source))
                         || targetOf(one.getKey())
                                 .filter(to -> isMovedFrom(one.getValue().partition(), to))
                                 .filter(targets.allowedFor(one.getKey()))

@@ -26,6 +26,19 @@ public final class OwnerRules {
             return own;
         }
         Home home = customer.orElseGet(() -> rule.homeOf(customerId));
+        Optional<MoveMarker> marker = MoveMarker.of(customer);
+        if (marker.isPresent()) {
+            return switch (marker.get()) {
+                case COPYING -> effective(self, customerId, own, Optional.of(new Home(self, home.epoch())), rule);
+                case COPYING_BY_RULE -> effective(self, customerId, own, Optional.empty(), rule);
+                case FROZEN ->
+                    new OwnerRecord(Role.FROZEN, home.epoch(), own.fence(), own.closed(), true, Optional.empty());
+                case SHADOW ->
+                    new OwnerRecord(Role.SHADOW, 0, new Fence(home.epoch(), 0), false, false, Optional.empty());
+                case PREPARED ->
+                    new OwnerRecord(Role.PREPARED, home.epoch(), own.fence(), own.closed(), false, Optional.empty());
+            };
+        }
         boolean isHere = home.partition().equals(self);
         return new OwnerRecord(
                 isHere ? Role.OWNER : Role.RELEASED,
@@ -34,6 +47,24 @@ public final class OwnerRules {
                 own.closed(),
                 false,
                 isHere ? Optional.empty() : Optional.of(home.partition()));
+    }
+
+    /**
+     * Returns the role under which a store lists a key, so that the copies of a customer's migration do not pass for keys that live there.
+     *
+     * @param customersHome by the store's record; empty if it has none
+     */
+    public static Role listed(PartitionId self, Role own, String customersHome) {
+        if (own != Role.INHERIT || customersHome.isEmpty() || customersHome.equals(self.name())) {
+            return own;
+        }
+        return MoveMarker.named(customersHome)
+                .map(marker -> switch (marker) {
+                    case COPYING, COPYING_BY_RULE, FROZEN -> Role.INHERIT;
+                    case SHADOW -> Role.SHADOW;
+                    case PREPARED -> Role.PREPARED;
+                })
+                .orElse(Role.RELEASED);
     }
 
     /** Returns why this store refuses a write or a strict read that carries this epoch, or empty if it accepts them. */

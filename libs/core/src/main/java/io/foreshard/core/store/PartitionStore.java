@@ -4,6 +4,7 @@ import io.foreshard.core.DefaultRule;
 import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
+import io.foreshard.core.customers.CustomerStore;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -263,6 +264,8 @@ public interface PartitionStore extends AutoCloseable {
     Sweep sweep(String cursor, int limit, Duration forgetAfter);
 
     RecordRemoval removal();
+
+    CustomerStore customers();
 
     Size size();
 

@@ -9,6 +9,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.foreshard.core.customers.KeyPage;
+import io.foreshard.core.customers.KeyPosition;
 import io.foreshard.core.migration.Signal.Kind;
 import io.foreshard.core.store.CommandOutcome;
 import io.foreshard.core.store.Role;
@@ -16,16 +18,18 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.EnumMap;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
@@ -35,12 +39,22 @@ import org.junit.jupiter.api.TestInstance;
 class MigrationTableTest {
 
     private static final long SEED = 20260301;
-    private static final int WALKS = 12_000;
+    private static final int WALKS = 24_000;
     private static final int STEPS = 60;
+    private static final Map<Phase, List<Kind>> LISTED = MigrationTable.all().stream()
+            .collect(Collectors.groupingBy(
+                    MigrationTable.Row::from,
+                    Collectors.collectingAndThen(
+                            Collectors.mapping(MigrationTable.Row::on, Collectors.toCollection(LinkedHashSet::new)),
+                            List::copyOf)));
+    private static final Set<Kind> OF_CUSTOMERS = Set.of(Kind.KEYS_READ, Kind.KEYS_WRITTEN, Kind.LISTED);
+    private static final Set<Kind> LEADING_ON = Set.of(
+            Kind.PERSISTED, Kind.REMOVED, Kind.READ, Kind.EXECUTED, Kind.KEYS_READ, Kind.KEYS_WRITTEN, Kind.LISTED);
 
     private MigrationProtocol protocol = new MigrationProtocol(LIMITS);
     private final Random random = new Random(SEED);
     private final Map<Phase, Migration> reached = new EnumMap<>(Phase.class);
+    private final Map<Phase, Migration> reachedByCustomers = new EnumMap<>(Phase.class);
     private final Set<MigrationTable.Row> taken = new HashSet<>();
 
     @Test
@@ -52,6 +66,7 @@ class MigrationTableTest {
 
     @Test
     void every_unlisted_pair_is_refused() {
+        reachedByCustomers.forEach(reached::putIfAbsent);
         assertEquals(Set.of(Phase.values()), reached.keySet());
         for (Phase phase : Phase.values()) {
             Migration migration = requireNonNull(reached.get(phase));
@@ -71,7 +86,8 @@ class MigrationTableTest {
     void a_phase_decides_whatever_comes_for_every_signal_it_lists() {
         // The last row of every pair has no guard, or guards that between them leave nothing out.
         for (MigrationTable.Row row : MigrationTable.all()) {
-            Migration migration = requireNonNull(reached.get(row.from()));
+            boolean isOfCustomer = OF_CUSTOMERS.contains(row.on()) || !reached.containsKey(row.from());
+            Migration migration = requireNonNull((isOfCustomer ? reachedByCustomers : reached).get(row.from()));
             for (int i = 0; i < 20; i++) {
                 Signal signal = signal(row.on(), migration);
                 if (row.from() == Phase.CLAIMING && row.on() == Kind.PERSISTED) {
@@ -86,6 +102,7 @@ class MigrationTableTest {
     void the_drawing_in_the_documentation_is_this_table() throws IOException {
         Path page = Path.of("../..", "docs", "reference", "state-machine.md");
         String text = Files.readString(page);
+
         assertTrue(
                 text.contains(MigrationTable.draw()),
                 () -> "docs/reference/state-machine.md must contain this drawing:\n" + MigrationTable.draw());
@@ -98,20 +115,50 @@ class MigrationTableTest {
             protocol = new MigrationProtocol(random.nextBoolean() ? LIMITS : SMALL_COPIES);
             Step step = begin(now);
             for (int i = 0; i < STEPS && !step.next().phase().isEnd(); i++) {
-                reached.put(step.next().phase(), step.next());
+                note(step.next());
                 now = now.plusMillis(random.nextInt(4) == 0 ? 700 : 20);
                 boolean late = random.nextInt(25) == 0;
                 now = late ? now.plusSeconds(61) : now;
                 step = protocol.step(step.next(), late ? new Signal.Woken() : next(step.next()), now);
                 step.row().ifPresent(taken::add);
             }
-            reached.put(step.next().phase(), step.next());
+            note(step.next());
         }
     }
 
+    private void note(Migration at) {
+        (at.record().isOfCustomer() ? reachedByCustomers : reached).put(at.phase(), at);
+    }
+
+    /** Only one of the two kinds of migration gets each answer of a store that has a copy or a page. */
+    private static boolean mayCome(Kind kind, Migration at) {
+        if (!at.record().isOfCustomer()) {
+            return !OF_CUSTOMERS.contains(kind);
+        }
+        boolean hasPages = !Collections.disjoint(requireNonNull(LISTED.get(at.phase())), OF_CUSTOMERS);
+        return !hasPages || (kind != Kind.READ && kind != Kind.EXECUTED);
+    }
+
+    private KeyPosition position() {
+        return List.of(
+                        KeyPosition.END,
+                        KeyPosition.END,
+                        new KeyPosition(1, ""),
+                        new KeyPosition(1, ""),
+                        new KeyPosition(0, "key"))
+                .get(random.nextInt(5));
+    }
+
+    private CommandOutcome refusal(Migration at) {
+        return at.record().isOfCustomer() && random.nextInt(3) == 0
+                ? new CommandOutcome(false, MigrationSamples.owner(Role.OWNER, SOURCE_EPOCH - 1), 0)
+                : MigrationSamples.refusal(at.epoch() + random.nextInt(2));
+    }
+
     private Step begin(Instant now) {
-        MigrationRecord record = MigrationSamples.record(
+        MigrationRecord ofItem = MigrationSamples.record(
                 random.nextBoolean() ? Verdict.CONFIDENT : Verdict.PROBATION, Optional.empty(), new Origin("RUN", ""));
+        MigrationRecord record = random.nextBoolean() ? ofItem : ofItem.ofCustomer();
         if (random.nextInt(4) > 0) {
             return protocol.begin(record, now);
         }
@@ -125,14 +172,10 @@ class MigrationTableTest {
 
     /** A signal that is listed for the phase, more often than not the one that leads on. */
     private Signal next(Migration at) {
-        List<Kind> listed = new ArrayList<>(MigrationTable.all().stream()
-                .filter(row -> row.from() == at.phase())
-                .map(MigrationTable.Row::on)
-                .distinct()
-                .toList());
-        List<Kind> good = listed.stream()
-                .filter(Set.of(Kind.PERSISTED, Kind.REMOVED, Kind.READ, Kind.EXECUTED)::contains)
+        List<Kind> listed = requireNonNull(LISTED.get(at.phase())).stream()
+                .filter(kind -> mayCome(kind, at))
                 .toList();
+        List<Kind> good = listed.stream().filter(LEADING_ON::contains).toList();
         if (listed.contains(Kind.FAILED) && (at.attempt() > 0 ? random.nextInt(3) > 0 : random.nextInt(20) == 0)) {
             return signal(Kind.FAILED, at);
         }
@@ -149,7 +192,17 @@ class MigrationTableTest {
             case DECLINED -> new Signal.Declined(ticket, "the map moved on");
             case READ -> read(at);
             case EXECUTED -> new Signal.Executed(ticket, obeyed(at));
-            case REJECTED -> new Signal.Rejected(ticket, MigrationSamples.refusal(at.epoch() + random.nextInt(2)));
+            case KEYS_READ ->
+                new Signal.KeysRead(
+                        ticket,
+                        new KeyPage(KeyPosition.START, position(), List.of()),
+                        at.phaseSince().toEpochMilli());
+            case KEYS_WRITTEN -> new Signal.KeysWritten(ticket, position());
+            case LISTED ->
+                new Signal.Listed(
+                        ticket,
+                        random.nextBoolean() ? List.of() : List.of(at.record().item()));
+            case REJECTED -> new Signal.Rejected(ticket, refusal(at));
             case FAILED -> new Signal.Failed(ticket, "no answer");
             case WOKEN -> new Signal.Woken();
             case PROMOTED -> new Signal.Promoted();

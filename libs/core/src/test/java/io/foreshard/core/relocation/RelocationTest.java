@@ -207,7 +207,7 @@ class RelocationTest {
         Map<ItemId, Home> later = Map.of(new ItemId("anna", "wishes"), new Home(US_1, 1));
 
         assertEquals(new CustomerSteps.MoveItems(first), move.next(US_1, first, first.keySet()));
-        assertEquals(new CustomerSteps.HandOver(), move.next(US_1, later, first.keySet()));
+        assertEquals(new CustomerSteps.ChangeHome(), move.next(US_1, later, first.keySet()));
         assertEquals(new CustomerSteps.MoveItems(later), move.next(EU_2, later, first.keySet()));
         assertEquals(new CustomerSteps.Done(), move.next(EU_2, Map.of(), first.keySet()));
     }

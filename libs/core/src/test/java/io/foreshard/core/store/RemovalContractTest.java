@@ -19,7 +19,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** How every kind of store serves a retirement. It shares the stores of {@link ForgettingContractTest}, because it raises their horizons. */
-public abstract class RemovalContractTest extends ForgettingContractTest {
+public abstract class RemovalContractTest extends ForgettingContractTest implements CustomerMigrationContract {
     private static final Mutation DELETE = new Mutation.Delete(false);
 
     @Test

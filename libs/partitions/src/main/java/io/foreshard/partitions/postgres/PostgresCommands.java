@@ -4,7 +4,6 @@ import io.foreshard.core.DefaultRule;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.store.CommandOutcome;
 import io.foreshard.core.store.Holding;
-import io.foreshard.core.store.ItemContent;
 import io.foreshard.core.store.ItemSnapshot;
 import io.foreshard.core.store.OwnerRecord;
 import io.foreshard.core.store.PartitionStore.Held;
@@ -197,15 +196,7 @@ final class PostgresCommands implements AutoCloseable {
         if ("LARGE".equals(row.getString("kind"))) {
             return Optional.empty();
         }
-        return Optional.of(new Held(holding.own(), holding.effective(), snapshot(row), row.getLong("shadow_reads")));
-    }
-
-    private static Optional<ItemSnapshot> snapshot(ResultSet row) throws SQLException {
-        long version = row.getLong("version");
-        if (version == 0) {
-            return Optional.empty();
-        }
-        ItemContent content = PostgresRows.content(row);
-        return Optional.of(new ItemSnapshot(content.value(), version, content.expiresAtMillis()));
+        return Optional.of(
+                new Held(holding.own(), holding.effective(), PostgresRows.snapshot(row), row.getLong("shadow_reads")));
     }
 }

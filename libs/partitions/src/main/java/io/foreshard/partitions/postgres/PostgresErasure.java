@@ -60,8 +60,12 @@ record PostgresErasure(PartitionOptions options, PostgresPool pool) implements I
         return pool.write(connection -> PostgresPool.transaction(connection, _ -> {
             Statements.call(connection, "SELECT pg_advisory_xact_lock(?)", ItemKeys.customerLock(customerId));
             String partition = home.partition().name();
-            return !PostgresRemoval.hasPassed(connection, knownHorizon)
+            boolean isDone = !PostgresRemoval.hasPassed(connection, knownHorizon)
                     && Statements.call(connection, SET_HOME, ItemKeys.bytes(customerId), partition, home.epoch()) == 1;
+            if (isDone) {
+                PostgresCustomerStore.removeTransfer(connection, customerId);
+            }
+            return isDone;
         }));
     }
 

@@ -1,6 +1,8 @@
 package io.foreshard.partitions.postgres;
 
 import io.foreshard.core.ItemId;
+import io.foreshard.core.PartitionId;
+import io.foreshard.core.store.OwnerRules;
 import io.foreshard.core.store.PartitionStore.ItemPage;
 import io.foreshard.core.store.PartitionStore.Listed;
 import io.foreshard.core.store.Role;
@@ -14,13 +16,16 @@ import java.util.List;
 /** Pages through all items of a partition, in the order of its primary key. The cursor is the last key that was looked at. */
 final class PostgresListing {
 
+    static final String CUSTOMERS_HOME =
+            "coalesce((SELECT c.home FROM foreshard.customer_owner c WHERE c.customer = i.customer), '') AS home";
+
     /** Rows without a value count towards the limit: a store may hold millions of them in a row, and a page has to end. */
-    private static final String PAGE = "SELECT customer, item, role, version, size, kind"
-            + " FROM foreshard.item WHERE (customer, item) > (?, ?) ORDER BY customer, item LIMIT ?";
+    private static final String PAGE = "SELECT customer, item, role, version, size, kind, " + CUSTOMERS_HOME
+            + " FROM foreshard.item i WHERE (customer, item) > (?, ?) ORDER BY customer, item LIMIT ?";
 
     private PostgresListing() {}
 
-    static ItemPage page(Connection connection, String cursor, int limit) throws SQLException {
+    static ItemPage page(Connection connection, PartitionId self, String cursor, int limit) throws SQLException {
         boolean first = cursor.equals(ItemPage.START);
         byte[] customer = ItemKeys.bytes(first ? "" : ItemId.parse(cursor).customerId());
         byte[] item = ItemKeys.bytes(first ? "" : ItemId.parse(cursor).itemId());
@@ -32,14 +37,15 @@ final class PostgresListing {
                 ItemId seen = PostgresRows.item(rows);
                 next = rows.getRow() < limit ? ItemPage.END : seen.key();
                 if (rows.getString("kind") != null) {
-                    items.add(listed(seen, rows));
+                    items.add(listed(self, seen, rows));
                 }
             }
             return new ItemPage(items, next);
         }
     }
 
-    static Listed listed(ItemId item, ResultSet row) throws SQLException {
-        return new Listed(item, Role.valueOf(row.getString("role")), row.getLong("version"), row.getLong("size"));
+    static Listed listed(PartitionId self, ItemId item, ResultSet row) throws SQLException {
+        Role role = OwnerRules.listed(self, Role.valueOf(row.getString("role")), row.getString("home"));
+        return new Listed(item, role, row.getLong("version"), row.getLong("size"));
     }
 }

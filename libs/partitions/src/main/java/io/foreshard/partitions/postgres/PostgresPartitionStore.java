@@ -4,6 +4,7 @@ import io.foreshard.core.DefaultRule;
 import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
+import io.foreshard.core.customers.CustomerStore;
 import io.foreshard.core.store.BatchId;
 import io.foreshard.core.store.ChangeLogPage;
 import io.foreshard.core.store.CommandOutcome;
@@ -253,7 +254,7 @@ public final class PostgresPartitionStore implements AsyncPartitionStore {
         return pool.read(connection -> Statements.list(
                 connection,
                 PostgresStatements.LIST,
-                row -> PostgresListing.listed(new ItemId(customerId, PostgresRows.text(row, "item")), row),
+                row -> PostgresListing.listed(id(), new ItemId(customerId, PostgresRows.text(row, "item")), row),
                 ItemKeys.bytes(customerId),
                 ItemKeys.bytes(afterItemId.orElse("")),
                 limit));
@@ -267,7 +268,7 @@ public final class PostgresPartitionStore implements AsyncPartitionStore {
         if (cursor.startsWith(":")) {
             return rows.listAll(held, cursor, limit);
         }
-        ItemPage page = pool.read(connection -> PostgresListing.page(connection, cursor, limit));
+        ItemPage page = pool.read(connection -> PostgresListing.page(connection, id(), cursor, limit));
         return page.isLast() && !held.tableGroups().isEmpty() ? new ItemPage(page.items(), ":") : page;
     }
 
@@ -321,6 +322,11 @@ public final class PostgresPartitionStore implements AsyncPartitionStore {
     @Override
     public OperationIds operationIds() {
         return operationIds;
+    }
+
+    @Override
+    public CustomerStore customers() {
+        return new PostgresCustomerStore(pool, removal());
     }
 
     @Override

@@ -6,11 +6,13 @@ import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.store.ChangeLogPage;
 import io.foreshard.core.store.ItemContent;
+import io.foreshard.core.store.MoveMarker;
 import io.foreshard.core.store.OwnerRecord;
 import io.foreshard.core.store.OwnerRules;
 import io.foreshard.core.store.PartitionStore.Located;
 import io.foreshard.core.store.ReadOutcome;
 import io.foreshard.core.store.Refusal;
+import io.foreshard.core.store.Role;
 import io.foreshard.core.store.StoreClock;
 import io.foreshard.partitions.Trimming;
 import io.foreshard.partitions.codec.RuleText;
@@ -52,6 +54,7 @@ final class PostgresReads {
             if (!tracked.isEmpty()) {
                 set.items(tracked, item -> item);
                 set.numbers(tracked, item -> ItemKeys.of(item).itemLock());
+                set.numbers(tracked, item -> ItemKeys.customerLock(item.customerId()));
             }
             if (one) {
                 ItemId item = items.get(0).item();
@@ -121,7 +124,13 @@ final class PostgresReads {
                         row,
                         located.loadsValue() ? PostgresRows.content(row) : PostgresRows.outline(row),
                         OptionalLong.empty(),
-                        located.tracks() && row.getInt("tracked") > 0 && row.getLong("version") > 0);
+                        located.tracks() && row.getInt("tracked") > 0 && row.getLong("version") > 0 && !isCopied(row));
+    }
+
+    /** The log of a customer's source vouches for no copy, because the freeze leaves no entry for each key. */
+    private static boolean isCopied(ResultSet row) throws SQLException {
+        return PostgresRows.owner(row).role() == Role.INHERIT
+                && MoveMarker.of(customerHome(row)).isPresent();
     }
 
     private static ReadOutcome answered(ResultSet row, ItemContent content, OptionalLong asOfMillis, boolean isTracked)

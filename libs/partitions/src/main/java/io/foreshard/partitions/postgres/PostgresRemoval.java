@@ -61,6 +61,9 @@ record PostgresRemoval(PartitionOptions options, PostgresPool pool) implements R
         Horizon after = pool.write(connection -> {
             PostgresForgetting.raiseFloor(connection, atLeast.versionFloor() - 1);
             Statements.call(connection, RAISE, atLeast.moves(), atLeast.homes());
+            if (PostgresCustomerStore.isInstalled(connection)) {
+                Statements.call(connection, "DELETE FROM foreshard.customer_fence WHERE epoch <= ?", atLeast.moves());
+            }
             return horizon(connection, HORIZON);
         });
         if (after.versionFloor() < atLeast.versionFloor()) {

@@ -5,6 +5,7 @@ import io.foreshard.core.PartitionId;
 import io.foreshard.core.store.Bytes;
 import io.foreshard.core.store.Fence;
 import io.foreshard.core.store.ItemContent;
+import io.foreshard.core.store.ItemSnapshot;
 import io.foreshard.core.store.ItemValue;
 import io.foreshard.core.store.ItemValue.HashValue;
 import io.foreshard.core.store.ItemValue.StringValue;
@@ -50,6 +51,15 @@ public final class PostgresRows {
                 ? HashJson.parse(row.getBytes("fields"))
                 : new StringValue(Bytes.wrap(row.getBytes("value")));
         return new ItemContent(Optional.of(value), optionalLong(row, "expires_at"));
+    }
+
+    static Optional<ItemSnapshot> snapshot(ResultSet row) throws SQLException {
+        long version = row.getLong("version");
+        if (version == 0) {
+            return Optional.empty();
+        }
+        ItemContent content = content(row);
+        return Optional.of(new ItemSnapshot(content.value(), version, content.expiresAtMillis()));
     }
 
     static ItemContent outline(ResultSet row) throws SQLException {

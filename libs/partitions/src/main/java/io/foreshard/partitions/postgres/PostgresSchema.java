@@ -34,11 +34,11 @@ record PostgresSchema(PartitionId id) {
     private static final long SCHEMA_LOCK = StableHash.of("foreshard/schema");
 
     /** Raise this with every change of a function. */
-    private static final int REVISION = 9;
+    private static final int REVISION = 10;
 
     static final VersionedSql SQL = new VersionedSql(
             new VersionedSql.Schema("foreshard", "partition", 1),
-            scripts("step-1.sql", "step-2.sql"),
+            scripts("step-1.sql", "step-2.sql", "step-3.sql"),
             REVISION,
             String.join(
                     "\n",
@@ -47,6 +47,7 @@ record PostgresSchema(PartitionId id) {
                             "mutation.sql",
                             "command.sql",
                             "batch.sql",
+                            "customer.sql",
                             "operation-ids.sql",
                             "grants.sql")));
 

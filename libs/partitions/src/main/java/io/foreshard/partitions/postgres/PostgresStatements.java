@@ -26,7 +26,7 @@ final class PostgresStatements {
             + ") found WHERE bytes_before <= ? ORDER BY position";
 
     /** Comes before a read, in the same transaction and round trip. */
-    static final String TRACK = "SELECT foreshard.track(?::bytea[], ?::bytea[], ?::bigint[]); ";
+    static final String TRACK = "SELECT foreshard.track(?::bytea[], ?::bytea[], ?::bigint[], ?::bigint[]); ";
 
     /** Commands, each judged by what those before it left, in one transaction; an array for each argument. */
     static final String EXECUTE =
@@ -58,9 +58,10 @@ final class PostgresStatements {
             "SELECT set_config('synchronous_commit', 'local', true), foreshard.now_millis() AS now,"
                     + " s.*, s.version AS version_or_floor FROM foreshard.read_shadow(?, ?) s";
 
-    static final String LIST = "SELECT item, role, version, size FROM foreshard.item"
-            + " WHERE customer = ? AND item > ? AND kind IS NOT NULL"
-            + " AND (expires_at IS NULL OR expires_at > foreshard.now_millis()) ORDER BY item LIMIT ?";
+    static final String LIST =
+            "SELECT item, role, version, size, " + PostgresListing.CUSTOMERS_HOME + " FROM foreshard.item i"
+                    + " WHERE customer = ? AND item > ? AND kind IS NOT NULL"
+                    + " AND (expires_at IS NULL OR expires_at > foreshard.now_millis()) ORDER BY item LIMIT ?";
 
     /**
      * Entries of transactions below the oldest that still runs: no other can appear among them. The transaction's time

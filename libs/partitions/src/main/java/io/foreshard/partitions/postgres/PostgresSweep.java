@@ -21,8 +21,10 @@ import java.util.OptionalLong;
  */
 record PostgresSweep(Duration forgetAfter) {
 
-    private static final String EXPIRED =
-            "i.kind IS NOT NULL AND i.expires_at <= foreshard.now_millis() AND i.role IN ('INHERIT', 'OWNER')";
+    private static final String EXPIRED = """
+            i.kind IS NOT NULL AND i.expires_at <= foreshard.now_millis() AND (i.role = 'OWNER' OR i.role = 'INHERIT'
+                AND (SELECT c.home IN ('copying-for-move', 'copying-by-rule', 'frozen-for-move', 'shadow-for-move', 'prepared-for-move')
+                    FROM foreshard.customer_owner c WHERE c.customer = i.customer) IS NOT TRUE)""";
 
     private static final String PAGE = """
             SELECT i.customer, i.item, i.version, %s AS expired, %s AS ended,

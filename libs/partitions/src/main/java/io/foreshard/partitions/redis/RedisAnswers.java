@@ -70,7 +70,7 @@ record RedisAnswers(PartitionOptions options) {
     }
 
     /** Reads version and content from this column on. */
-    private static Optional<ItemSnapshot> snapshot(RedisRows row, int first) {
+    static Optional<ItemSnapshot> snapshot(RedisRows row, int first) {
         if (row.number(first) == 0) {
             return Optional.empty();
         }
@@ -162,12 +162,16 @@ record RedisAnswers(PartitionOptions options) {
         return RuleText.parse(rows.number(1), rows.text(2));
     }
 
-    /** Key, role, version and size of each item, from this column on. */
-    static List<Listed> listed(RedisRows rows, int first, Function<String, ItemId> itemOfKey) {
+    /** Key, role, version, size and customer's home of each item, from this column on. */
+    List<Listed> listed(RedisRows rows, int first, Function<String, ItemId> itemOfKey) {
         List<Listed> listed = new ArrayList<>();
-        for (int i = first; i < rows.size(); i += 4) {
+        for (int i = first; i < rows.size(); i += 5) {
             ItemId item = itemOfKey.apply(rows.text(i));
-            listed.add(new Listed(item, Role.valueOf(rows.text(i + 1)), rows.number(i + 2), rows.number(i + 3)));
+            listed.add(new Listed(
+                    item,
+                    OwnerRules.listed(options.id(), Role.valueOf(rows.text(i + 1)), rows.text(i + 4)),
+                    rows.number(i + 2),
+                    rows.number(i + 3)));
         }
         return listed;
     }

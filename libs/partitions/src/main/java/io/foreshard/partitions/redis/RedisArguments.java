@@ -120,7 +120,7 @@ final class RedisArguments {
                 .text(rule.homeOf(item.customerId()).partition().name());
     }
 
-    private static ScriptArguments value(ScriptArguments arguments, Optional<ItemValue> value) {
+    static ScriptArguments value(ScriptArguments arguments, Optional<ItemValue> value) {
         return arguments.text(kind(value)).bytes(string(value));
     }
 
@@ -132,11 +132,11 @@ final class RedisArguments {
         return value.orElse(null) instanceof StringValue string ? string.bytes() : Bytes.EMPTY;
     }
 
-    private static long fieldArguments(Optional<ItemValue> value) {
+    static long fieldArguments(Optional<ItemValue> value) {
         return value.orElse(null) instanceof HashValue hash ? 2L * hash.fields().size() : 0;
     }
 
-    private static void fields(ScriptArguments arguments, Optional<ItemValue> value) {
+    static void fields(ScriptArguments arguments, Optional<ItemValue> value) {
         if (value.orElse(null) instanceof HashValue hash) {
             hash.fields().forEach((name, content) -> arguments.bytes(name).bytes(content));
         }

@@ -4,6 +4,7 @@ import io.foreshard.core.DefaultRule;
 import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
+import io.foreshard.core.customers.CustomerStore;
 import io.foreshard.core.store.BatchId;
 import io.foreshard.core.store.ChangeLogPage;
 import io.foreshard.core.store.CommandOutcome;
@@ -283,14 +284,7 @@ public final class RedisPartitionStore implements AsyncPartitionStore {
     @Override
     public List<ItemId> listKnown(String customerId, Optional<String> afterItemId, int limit) {
         PartitionStore.requirePage(limit);
-        ScriptArguments page = new ScriptArguments()
-                .text(customerId)
-                .text(afterItemId.orElse(""))
-                .number(limit);
-        RedisRows rows = connections.read(RedisScripts.LIST_KNOWN, page);
-        return IntStream.range(0, rows.size())
-                .mapToObj(row -> new ItemId(customerId, rows.text(row)))
-                .toList();
+        return customers().listKnown(customerId, afterItemId, limit);
     }
 
     @Override
@@ -300,7 +294,7 @@ public final class RedisPartitionStore implements AsyncPartitionStore {
                 .text(customerId)
                 .text(afterItemId.orElse(""))
                 .number(limit);
-        return RedisAnswers.listed(connections.read(RedisScripts.LIST, page), 0, key -> new ItemId(customerId, key));
+        return answers.listed(connections.read(RedisScripts.LIST, page), 0, key -> new ItemId(customerId, key));
     }
 
     @Override
@@ -310,7 +304,7 @@ public final class RedisPartitionStore implements AsyncPartitionStore {
         RedisRows rows = connections.read(
                 RedisScripts.LIST_ALL, new ScriptArguments().text(from).number(limit));
         String next = rows.text(0).equals(SCAN_BOUND) ? ItemPage.END : rows.text(0);
-        return new ItemPage(RedisAnswers.listed(rows, 1, ItemId::parse), next);
+        return new ItemPage(answers.listed(rows, 1, ItemId::parse), next);
     }
 
     @Override
@@ -388,6 +382,11 @@ public final class RedisPartitionStore implements AsyncPartitionStore {
     @Override
     public OperationIds operationIds() {
         return operationIds;
+    }
+
+    @Override
+    public CustomerStore customers() {
+        return new RedisCustomerStore(connections, answers);
     }
 
     @Override

@@ -36,13 +36,10 @@ BEGIN
         RETURN;
     END IF;
 
-    IF cardinality(p_plain) > 0 THEN
-        -- An item with a role of its own must not wait for these locks. If one is taken, apply_write waits on behalf of the items that need it.
-        FOREACH v_lock IN ARRAY p_customer_locks || p_rule_lock LOOP
-            v_is_locked := v_is_locked AND pg_try_advisory_xact_lock_shared(v_lock);
-        END LOOP;
-    END IF;
-
+    -- An item with a role of its own must not wait for these locks. If one is taken, apply_write waits on behalf of the items that need it.
+    FOREACH v_lock IN ARRAY p_customer_locks || p_rule_lock LOOP
+        v_is_locked := v_is_locked AND pg_try_advisory_xact_lock_shared(v_lock);
+    END LOOP;
     -- The statement for many writes takes longer to start than this one takes in all. It does the most frequent single write: a SET over an untracked record.
     IF p_plain = '{1}' AND cardinality(p_items) = 1 AND p_mutations[1] = 'PUT' AND p_expiries[1] IN ('NEVER', 'AFTER') AND NOT v_logs_all THEN
         UPDATE foreshard.item i
@@ -110,7 +107,7 @@ BEGIN
         ELSE
             v_write := foreshard.apply_write(
                 p_customers[n], p_items[n], p_customer_locks[n], p_rule_lock, p_self, p_rule_epoch, p_rule_homes[n], p_epochs[n], p_only_if_known[n],
-                p_cacheable[n], v_logs_all, n, v_now, p_size_limit, p_if_versions[n], p_mutations[n], p_kinds[n], p_values[n], p_fields[n]::jsonb,
+                p_cacheable[n], v_logs_all, v_is_locked, n, v_now, p_size_limit, p_if_versions[n], p_mutations[n], p_kinds[n], p_values[n], p_fields[n]::jsonb,
                 CASE p_expiries[n] WHEN 'AFTER' THEN 'AT' ELSE p_expiries[n] END, p_expiry_millis[n] + CASE p_expiries[n] WHEN 'AFTER' THEN v_now ELSE 0 END,
                 p_conditions[n], p_flags[n], p_amounts[n],
                 -- One empty name is an empty text, of which string_to_array makes none.
@@ -147,13 +144,14 @@ END
 $$;
 
 -- Tracks those of these items that no write holds at present, and none in a store that takes no writes: a read must not fail or wait for that.
--- A failover may lose the commit, since caches distrust all earlier copies after one.
-CREATE OR REPLACE FUNCTION foreshard.track(p_customers bytea[], p_items bytea[], p_item_locks bigint[]) RETURNS void LANGUAGE plpgsql AS $$
+-- The customer's lock lets a migration see all that was tracked before it began. A failover may lose the commit, since caches distrust all earlier copies after one.
+CREATE OR REPLACE FUNCTION foreshard.track(p_customers bytea[], p_items bytea[], p_item_locks bigint[], p_customer_locks bigint[]) RETURNS void LANGUAGE plpgsql AS $$
 BEGIN
     UPDATE foreshard.item e SET tracked = 16 WHERE e.ctid = ANY (ARRAY(
         SELECT (SELECT i.ctid FROM foreshard.item i WHERE i.customer = k.customer AND i.item = k.item
-            AND CASE WHEN i.tracked = 0 AND i.version > 0 THEN pg_try_advisory_xact_lock(k.item_lock) END FOR UPDATE SKIP LOCKED)
-        FROM unnest(p_customers, p_items, p_item_locks) AS k(customer, item, item_lock)));
+            AND CASE WHEN i.tracked = 0 AND i.version > 0 THEN pg_try_advisory_xact_lock(k.item_lock) AND pg_try_advisory_xact_lock_shared(k.customer_lock) END
+            FOR UPDATE SKIP LOCKED)
+        FROM unnest(p_customers, p_items, p_item_locks, p_customer_locks) AS k(customer, item, item_lock, customer_lock)));
     IF FOUND THEN
         SET LOCAL synchronous_commit = local;
     END IF;

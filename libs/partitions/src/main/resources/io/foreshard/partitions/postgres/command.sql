@@ -31,6 +31,11 @@ BEGIN
         RETURN;
     END IF;
     SELECT * INTO v_held FROM foreshard.item i WHERE i.customer = p_customer AND i.item = p_item;
+    IF coalesce(v_held.role, 'INHERIT') = 'INHERIT' THEN
+        v_home := foreshard.customer_home(p_customer, p_customer_lock, p_rule_lock, p_self, p_rule_epoch, p_rule_home);
+        -- The migration of a customer changes such a record under the customer's lock alone.
+        SELECT * INTO v_held FROM foreshard.item i WHERE i.customer = p_customer AND i.item = p_item;
+    END IF;
     version := coalesce(v_held.version, 0);
     role := coalesce(v_held.role, 'INHERIT');
     epoch := coalesce(v_held.epoch, 0);
@@ -43,8 +48,6 @@ BEGIN
     v_owns := role = 'OWNER';
     v_epoch := epoch;
     IF role = 'INHERIT' THEN
-        SELECT * INTO v_home
-        FROM foreshard.inherited_home(p_customer, p_customer_lock, p_rule_lock, p_rule_epoch, p_rule_home);
         IF v_home.stale THEN
             outcome := 'RULE';
             RETURN;

@@ -4,7 +4,7 @@ DECLARE
     v_function regprocedure;
 BEGIN
     FOR v_function IN SELECT oid FROM pg_proc WHERE pronamespace = 'foreshard'::regnamespace
-        AND proname IN ('apply_mutation', 'apply_plain', 'apply_set', 'number_change', 'expiry_if', 'execute_command')
+        AND proname IN ('apply_mutation', 'apply_plain', 'apply_set', 'number_change', 'expiry_if', 'execute_command', 'inherited_home')
     LOOP
         EXECUTE format('DROP FUNCTION %s', v_function);
     END LOOP;

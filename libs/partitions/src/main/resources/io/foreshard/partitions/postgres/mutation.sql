@@ -122,10 +122,11 @@ END
 $$;
 
 -- One write of a batch, whose caller holds the item's lock. partitions.codec.AnswerLines describes the answer.
+-- p_is_locked says whether the caller holds the customer's lock too.
 -- For a write that returns a string, p_delta is the length of the longest one that a receipt keeps: see core.store.RememberedReplies.
 CREATE OR REPLACE FUNCTION foreshard.apply_write(
     p_customer bytea, p_item bytea, p_customer_lock bigint, p_rule_lock bigint, p_self text, p_rule_epoch bigint, p_rule_home text, p_epoch bigint,
-    p_only_if_known boolean, p_cacheable boolean, p_logs_all boolean, p_place integer, p_now bigint, p_size_limit bigint, p_if_version bigint,
+    p_only_if_known boolean, p_cacheable boolean, p_logs_all boolean, p_is_locked boolean, p_place integer, p_now bigint, p_size_limit bigint, p_if_version bigint,
     p_mutation text, p_kind text, p_value bytea, p_fields jsonb, p_expiry text, p_expires_at bigint, p_condition text, p_flag boolean, p_delta bigint, p_names text[],
     OUT answer text, OUT reply_text bytea, OUT changed boolean)
 LANGUAGE plpgsql AS $$
@@ -134,6 +135,7 @@ DECLARE
     v_exists boolean;
     v_home record;
     v_customer text := ' ';
+    v_pass bigint;
     v_accepts boolean;
     v_new record;
     v_present boolean;
@@ -148,15 +150,22 @@ DECLARE
 BEGIN
     changed := false;
     SELECT * INTO v_held FROM foreshard.item i WHERE i.customer = p_customer AND i.item = p_item;
+    IF NOT p_is_locked AND coalesce(v_held.role, 'INHERIT') = 'INHERIT' THEN
+        -- The migration of a customer changes such a record under the customer's lock alone.
+        PERFORM pg_advisory_xact_lock_shared(p_customer_lock);
+        SELECT * INTO v_held FROM foreshard.item i WHERE i.customer = p_customer AND i.item = p_item;
+    END IF;
     v_exists := FOUND;
     IF coalesce(v_held.role, 'INHERIT') = 'INHERIT' THEN
-        v_home := foreshard.inherited_home(p_customer, p_customer_lock, p_rule_lock, p_rule_epoch, p_rule_home);
+        v_home := foreshard.customer_home(p_customer, p_customer_lock, p_rule_lock, p_self, p_rule_epoch, p_rule_home);
         IF v_home.stale THEN
             answer := 'RULE';
             RETURN;
         END IF;
         v_customer := concat(v_home.home, ' ', v_home.epoch);
-        v_accepts := v_home.home = p_self AND v_home.epoch = p_epoch AND (v_held.version > 0 OR NOT p_only_if_known OR foreshard.is_known(p_customer));
+        v_pass := v_home.pass;
+        v_accepts := v_home.home IN (p_self, 'prepared-for-move') AND v_home.epoch = p_epoch
+            AND (v_held.version > 0 OR NOT p_only_if_known OR foreshard.is_known(p_customer));
     ELSE
         v_accepts := v_held.role IN ('OWNER', 'PREPARED') AND v_held.epoch = p_epoch;
     END IF;
@@ -207,7 +216,11 @@ BEGIN
     IF changed THEN
         v_version := v_version + 1;
         v_expires_at := v_new.expires_at;
-        v_tracked := greatest(v_held.tracked - 1, p_logs_all::integer);
+        IF v_pass IS NULL THEN
+            v_tracked := greatest(v_held.tracked - 1, p_logs_all::integer);
+        ELSE
+            INSERT INTO foreshard.written_key VALUES (p_customer, v_pass, p_item) ON CONFLICT DO NOTHING;
+        END IF;
         IF v_exists THEN
             UPDATE foreshard.item i
             SET kind = v_new.kind, value = CASE WHEN v_keeps_value THEN i.value ELSE v_new.value END,

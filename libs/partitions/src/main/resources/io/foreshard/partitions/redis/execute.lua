@@ -10,9 +10,9 @@ local key, hash = item_key(customer, item), fields_key(customer, item)
 local held = load(customer, item)
 local owns, own_epoch = held.role == 'OWNER', held.epoch
 if held.role == 'INHERIT' then
-    local entry = redis.call('HMGET', customer_key(customer), 'home', 'epoch')
-    if not entry[1] and redis.call('HGET', META, 'rule_epoch') ~= rule_epoch then return {'RULE'} end
-    owns, own_epoch = (entry[1] or rule_home) == self, entry[2] or rule_epoch
+    local home, home_epoch = home_of(redis.call('HMGET', customer_key(customer), 'home', 'epoch'), self)
+    if not home and redis.call('HGET', META, 'rule_epoch') ~= rule_epoch then return {'RULE'} end
+    owns, own_epoch = (home or rule_home) == self, home_epoch or rule_epoch
 end
 local function answer(outcome, version_held)
     return {outcome, held.role, held.epoch, held.fence_epoch, held.fence_claim, held.closed, held.inherited,

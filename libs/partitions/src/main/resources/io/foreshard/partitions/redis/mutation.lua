@@ -59,14 +59,18 @@ end
 local function unchanged(reply, amount, text) return accepted(reply, amount, text, held_version, '0') end
 
 -- Nil if this store may take the write. The writes of one customer are mostly neighbours.
-local entry, entry_key
+local entry, entry_key, home, home_epoch
 local function refusal(role, epoch, is_new)
     local inherits = role == 'INHERIT'
     if inherits then
-        if owner_key ~= entry_key then entry, entry_key = call('HMGET', owner_key, 'home', 'epoch'), owner_key end
-        if not entry[1] and held_rule_epoch ~= rule_epoch then return 'RULE' end
+        if owner_key ~= entry_key then
+            entry, entry_key = call('HMGET', owner_key, 'home', 'epoch', 'pass'), owner_key
+            home, home_epoch = home_of(entry, self)
+            if home == 'prepared-for-move' then home = self end
+        end
+        if not home and held_rule_epoch ~= rule_epoch then return 'RULE' end
     end
-    local owns = inherits and (entry[1] or terms.rule_home) == self and (entry[2] or rule_epoch) == terms.epoch
+    local owns = inherits and (home or terms.rule_home) == self and (home_epoch or rule_epoch) == terms.epoch
         or (role == 'OWNER' or role == 'PREPARED') and epoch == terms.epoch
     if owns and not (is_new and terms.only_if_known and call('EXISTS', list_key(customer())) == 0) then return nil end
     local held = load(customer(), string.sub(key, #owner_key + 2))
@@ -257,7 +261,11 @@ local function apply(given_terms, at)
         local last = #changes
         changes[last + 1], changes[last + 2], changes[last + 3] = name(), terms.epoch, version
     end
-    if logs_all then
+    if role == 'INHERIT' and entry[3] then
+        call('ZADD', written_key(customer()), '0', in_pass(entry[3], string.sub(key, #owner_key + 2)))
+        tracked = '0'
+        call('HSET', key, 'tracked', tracked)
+    elseif logs_all then
         tracked = '1'
     elseif held[7] ~= '0' then
         tracked = tostring(math.max(0, tracked - 1))

@@ -8,6 +8,17 @@ local function item_key(customer, item) return ITEM .. customer .. ':' .. item e
 local function fields_key(customer, item) return FIELDS .. customer .. ':' .. item end
 local function list_key(customer) return 'fs:l:' .. customer end
 local function customer_key(customer) return CUSTOMER .. customer end
+-- The keys that were written while their customer was being copied. Each member begins with the pass that has to send it.
+local function written_key(customer) return 'fs:w:' .. customer end
+local function in_pass(pass, item) return string.format('%010d', pass) .. item end
+-- The latest attempt to migrate each customer, until the horizon of moves has passed it.
+local CUSTOMER_FENCES = 'fs:customer_fences'
+
+-- The home and epoch of a customer's entry, and nothing if the rule counts. The source of a migration is the home until the freeze: see core.store.MoveMarker.
+local function home_of(entry, self)
+    if entry[1] == 'copying-for-move' then return self, entry[2] end
+    if entry[1] ~= 'copying-by-rule' then return entry[1], entry[2] end
+end
 
 -- Lets the rest of the script run on a full Redis, which refuses only a script whose first write needs memory. This key never exists.
 local function continue_when_full() redis.call('DEL', 'fs:never') end
@@ -77,6 +88,11 @@ end
 
 -- The version of a key without a record; see core.store.ForgettingRules.
 local function version_floor() return redis.call('HGET', META, 'version_floor') or '0' end
+
+local function raise_floor_above(version)
+    local floor = add(#version > 9 and string.sub(version, 1, -10) or '0', '1') .. '000000000'
+    if compare(floor, version_floor()) > 0 then redis.call('HSET', META, 'version_floor', floor) end
+end
 
 -- See partitions.OperationIds.
 local function serves_release_06() return tonumber(redis.call('HGET', META, 'schema') or '3') < 3 end

@@ -8,4 +8,5 @@ for i, field in ipairs({'moves_horizon', 'homes_horizon', 'version_floor'}) do
         redis.call('HSET', META, field, ARGV[i])
     end
 end
+if redis.call('ZCOUNT', CUSTOMER_FENCES, '-inf', held[1]) > 0 then redis.call('ZREMRANGEBYSCORE', CUSTOMER_FENCES, '-inf', held[1]) end
 return held

@@ -15,14 +15,14 @@ for place = 1, #purposes do
     local key, owner_key = ARGV[2 * place + 1], ARGV[2 * place + 2]
     local purpose = string.byte(purposes, place)
     local held = call('HMGET', key, 'role', 'kind', 'version', 'expires', purpose == OUTLINE and 'size' or 'value')
-    local role, kind = held[1], held[2]
+    local role, kind, is_copied = held[1], held[2], false
     if role and role ~= 'INHERIT' then
         local own = call('HMGET', key, 'epoch', 'fence_epoch', 'fence_claim', 'closed', 'inherited', 'successor')
         columns[n + 1] = {role, own[1] or '0', own[2] or '0', own[3] or '0', own[4] or '0', own[5] or '0', own[6] or ''}
         columns[n + 2] = false
     else
-        if owner_key ~= entry_key then entry, entry_key = call('HMGET', owner_key, 'home', 'epoch'), owner_key end
-        columns[n + 1], columns[n + 2] = entry[1], entry[2]
+        if owner_key ~= entry_key then entry, entry_key = call('HMGET', owner_key, 'home', 'epoch', 'transfer'), owner_key end
+        columns[n + 1], columns[n + 2], is_copied = entry[1], entry[2], entry[3]
     end
     columns[n + 3], columns[n + 4] = held[3] or meta[3], held[4]
     if purpose == OUTLINE then
@@ -30,8 +30,8 @@ for place = 1, #purposes do
     else
         columns[n + 5] = (kind == 'STRING' and held[5]) or (kind == 'HASH' and call('HGETALL', FIELDS .. string.sub(key, #ITEM + 1)))
     end
-    -- A read must not fail because the store takes no writes.
-    if held[3] and purpose == CACHE
+    -- A read must not fail because the store takes no writes. The log vouches for no copy while the customer migrates.
+    if held[3] and purpose == CACHE and not is_copied
         and (call('HGET', key, 'tracked') ~= '0' or type(redis.pcall('HSET', key, 'tracked', '16')) == 'number') then
         tracked[#tracked + 1] = place - 1
     end

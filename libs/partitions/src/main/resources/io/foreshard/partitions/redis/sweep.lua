@@ -22,8 +22,7 @@ end
 local function forget(customer, item, held, epoch)
     redis.call('UNLINK', item_key(customer, item))
     redis.call('ZREM', list_key(customer), item)
-    local floor = add(#held.version > 9 and string.sub(held.version, 1, -10) or '0', '1') .. '000000000'
-    if compare(floor, version_floor()) > 0 then redis.call('HSET', META, 'version_floor', floor) end
+    raise_floor_above(held.version)
     log('FREEZE', customer, item, epoch, held.version)
     forgotten = forgotten + 1
 end
@@ -51,7 +50,7 @@ for _, key in ipairs(found[2]) do
     if is_expired or not kind then
         local customer, item = string.match(key, '^fs:i:([^:]*):(.*)$')
         local held = load(customer, item)
-        if is_expired and (held.role == 'INHERIT' or held.role == 'OWNER') then
+        if is_expired and (held.role == 'OWNER' or (held.role == 'INHERIT' and redis.call('HEXISTS', customer_key(customer), 'transfer') == 0)) then
             erase(customer, item, held)
         elseif is_expired and held.role ~= 'RELEASED' then
             wait_for(0) -- its move may end at any time

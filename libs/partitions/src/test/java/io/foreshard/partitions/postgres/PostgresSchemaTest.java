@@ -10,7 +10,7 @@ class PostgresSchemaTest {
     @Test
     void changedFunctionsHaveANewRevision() {
         assertEquals(
-                "9 1b72f5b0e9d75a1f",
+                "10 5be0ab6faa6f5167",
                 PostgresSchema.SQL.revision() + " " + PostgresSchema.SQL.checksum(),
                 "raise PostgresSchema.REVISION, and then record both here");
     }
@@ -19,5 +19,6 @@ class PostgresSchemaTest {
     void aStepThatDatabasesHaveTakenStaysAsItIs() {
         assertEquals(893218940, PostgresSchema.SQL.steps().get(0).hashCode(), "put the change into a new step");
         assertEquals(1629133770, PostgresSchema.SQL.steps().get(1).hashCode(), "put the change into a new step");
+        assertEquals(-1139528107, PostgresSchema.SQL.steps().get(2).hashCode(), "put the change into a new step");
     }
 }

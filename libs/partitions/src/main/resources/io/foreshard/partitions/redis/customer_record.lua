@@ -1,0 +1,1 @@
+return customer_record(ARGV[1])
