@@ -200,6 +200,38 @@ enum Bug {
     RETIRED_ENTRY_RESTORED,
     /** The audit of a restored store leaves the records that were retired since its backup. */
     AUDIT_IGNORES_RETIREMENTS,
+    /** A key that is written while its customer is being copied is not sent again. */
+    WRITE_DURING_COPY_UNNOTED,
+    /** The target of a customer takes a page that does not continue at its position. */
+    PAGE_TAKEN_OUT_OF_ORDER,
+    /** The pass during which a customer is frozen counts as the last one. */
+    PASS_BEFORE_FREEZE_IS_LAST,
+    /** The target of a customer keeps what earlier stays have left there. */
+    TARGET_NOT_CLEARED,
+    /** The target of a customer does not learn of the keys that live elsewhere. */
+    KEYS_ELSEWHERE_NOT_SENT,
+    /** A key that other stores have records of may be forgotten by its customer's next home alone. */
+    COPY_LOSES_PIN,
+    /** The home by the rule deletes the old copies of a customer, and gives their versions out again. */
+    OLD_COPY_RAISES_NO_FLOOR,
+    /** A store forgets keys while their customer is being copied. */
+    COPYING_HOME_FORGETS,
+    /** No log entry shows caches that the keys of a customer are leaving. */
+    COPY_LOGS_NOTHING,
+    /** A store tracks keys for caches while their customer is being copied. */
+    TRACKED_DURING_COPY,
+    /** A late step begins an attempt to migrate a customer that has ended. */
+    CUSTOMER_HAS_NO_FENCE,
+    /** A store replaces a record of a customer that the executor has not seen. */
+    CUSTOMER_SWAPPED_UNCOMPARED,
+    /** A customer migrates without waiting for the migrations of its keys. */
+    CUSTOMER_AWAITS_NO_KEY,
+    /** A key begins to migrate while its customer does. */
+    KEY_MIGRATES_WITH_CUSTOMER,
+    /** A customer is handed over while it has a migration. */
+    HANDOVER_DURING_MIGRATION,
+    /** Keys lose their entries although their store still owns them at the old epoch. */
+    ENTRIES_REMOVED_UNGATHERED,
     /** The commit compares the map and not the record. */
     COMMIT_WITHOUT_CLAIM;
 

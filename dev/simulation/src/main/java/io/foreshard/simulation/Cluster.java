@@ -59,6 +59,10 @@ final class Cluster {
         this.invariants = new Invariants(this);
         this.protocol = new MigrationProtocol(limits(dice));
         partitions.forEach(id -> stores.add(new StoreServer(this, skewedNode(id.name()))));
+        if (world.migratesCustomers) {
+            int keysPerPage = (int) dice.between(1, 3);
+            stores.forEach(server -> server.store.migrations.keysPerPage = keysPerPage);
+        }
         assignItems(dice, partitions);
         addRows(dice);
         this.chaos = new Chaos(this);
@@ -103,9 +107,11 @@ final class Cluster {
                 stores.forEach(store -> store.store.assignCustomer(item.customerId(), home));
             }
             addValue(item, 0);
-            long later = dice.chance(0.5) ? dice.between(1, 2) : 0;
+            long later = dice.chance(0.5) || world.migratesCustomers ? dice.between(1, 2) : 0;
             for (int j = 1; j <= later; j++) {
-                addValue(new ItemId(item.customerId(), "later" + j), dice.between(0, LATEST_FIRST_USE_MICROS));
+                addValue(
+                        new ItemId(item.customerId(), "later" + j),
+                        dice.between(0, LATEST_FIRST_USE_MICROS / (world.migratesCustomers ? 3 : 1)));
             }
         }
     }
@@ -250,6 +256,13 @@ final class Cluster {
     /** As etcd holds it at this moment. */
     Optional<StoredRecord> record(ItemId item) {
         return etcd.get(EtcdRecords.PREFIX + item.key(), StoredRecord.class);
+    }
+
+    /** Returns whether the item's customer has a migration that the stores have yet to follow. */
+    boolean isMigrating(ItemId item) {
+        return record(ShardMapView.wholeCustomer(item))
+                .filter(stored -> stored.record().isUnsettled())
+                .isPresent();
     }
 
     List<StoredRecord> records() {

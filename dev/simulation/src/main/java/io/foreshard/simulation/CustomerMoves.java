@@ -5,12 +5,13 @@ import io.foreshard.core.PartitionId;
 import io.foreshard.core.homes.HomeGoal;
 
 /**
- * Changes the home of one customer now and then: as a new policy does for a customer without items, and as a move does for any. It also completes what others
+ * Changes the home of one customer now and then: as a new policy does for a customer without items, and by a migration or a handover for any. It also completes what others
  * have left behind, as every sidecar does. Mutable; belongs to one thread.
  */
 final class CustomerMoves extends Actor {
 
     private static final long FIRST_MICROS = 600_000;
+    private static final long MAX_GAP_OF_MIGRATIONS_MICROS = 2_500_000;
     private static final long RECOVERY_MICROS = 700_000;
 
     private final ItemId item;
@@ -24,7 +25,7 @@ final class CustomerMoves extends Actor {
     }
 
     void start() {
-        if (dice.chance(0.6)) {
+        if (dice.chance(0.6) || world.migratesCustomers) {
             afterBetween(0, FIRST_MICROS, this::change);
         }
         after(RECOVERY_MICROS, this::recover);
@@ -35,6 +36,11 @@ final class CustomerMoves extends Actor {
             return;
         }
         PartitionId wanted = dice.pick(cluster.stores).id();
+        if (world.migratesCustomers && dice.chance(0.8)) {
+            cluster.planner.requestCustomer(item);
+            afterBetween(0, Math.min(maxGapMicros, MAX_GAP_OF_MIGRATIONS_MICROS), this::change);
+            return;
+        }
         HomeGoal goal = dice.chance(0.3)
                 ? new HomeGoal.AllowedHome(cluster.map.homeOfCustomer(item), wanted, wanted::equals)
                 : new HomeGoal.Handover(wanted, "move");

@@ -11,6 +11,7 @@ import io.foreshard.core.migration.Phase;
 import io.foreshard.core.migration.Signal;
 import io.foreshard.core.store.CommandOutcome;
 import io.foreshard.core.store.Holding;
+import io.foreshard.core.store.OwnerRules;
 import io.foreshard.core.store.PartitionStore.Held;
 import io.foreshard.core.store.Role;
 import io.foreshard.core.store.StoreCommand;
@@ -39,6 +40,10 @@ final class EffectCalls extends Actor {
     }
 
     void send(Effect effect) {
+        if (at.record().isOfCustomer()
+                && new CustomerCalls(attempt, at).send(effect, attempt::signal).isPresent()) {
+            return;
+        }
         if (effect instanceof Effect.CreateRecord create) {
             records(attempt::signal).create(create.record());
         } else if (effect instanceof Effect.PersistRecord persist) {
@@ -91,7 +96,10 @@ final class EffectCalls extends Actor {
     private void confirm(Effect.Delete deletion, Holding copy, Home home) {
         holding(home.partition(), atHome -> {
             Evidence evidence = new Evidence(copy, home, atHome, List.of());
-            Optional<Home> later = cluster.map.entry(attempt.item).filter(present -> present.epoch() > home.epoch());
+            Optional<Home> later = cluster.map
+                    .entryFor(attempt.item)
+                    .filter(present -> present.epoch() > home.epoch()
+                            && !present.partition().equals(OwnerRules.CLOSED));
             if (DeletionGuard.lacksHome(deletion, evidence) && later.isPresent()) {
                 confirm(deletion, copy, later.get());
             } else {
@@ -107,6 +115,10 @@ final class EffectCalls extends Actor {
             command(deletion.send(), attempt::signal);
             return;
         }
+        if (at.record().isOfCustomer()) {
+            command(first.get(), outcome -> command(deletion.send(), attempt::signal));
+            return;
+        }
         StoreServer to = cluster.store(first.get().partition());
         Network.Service<CommandOutcome> service =
                 answer -> to.execute(attempt.item, first.get().command(), answer);
@@ -119,7 +131,9 @@ final class EffectCalls extends Actor {
      */
     private void holding(PartitionId partition, Consumer<Holding> then) {
         StoreServer to = cluster.store(partition);
-        Supplier<Holding> answer = () -> Holding.of(to.store.inspect(attempt.item));
+        Supplier<Holding> answer = () -> at.record().isOfCustomer()
+                ? new CustomerCalls(attempt, at).holding(to)
+                : Holding.of(to.store.inspect(attempt.item));
         if (world.endsWithItemRollback) {
             ask(to.node, "holding", answer, then);
         } else {
@@ -170,7 +184,11 @@ final class EffectCalls extends Actor {
         ask(to.node, "inspect", () -> to.store.inspect(attempt.item), then).acceptLate();
     }
 
-    private Network.Call<Signal> command(Effect.Send send, Consumer<Signal> then) {
+    private Network.Call<Signal> command(Effect effect, Consumer<Signal> then) {
+        if (at.record().isOfCustomer()) {
+            return new CustomerCalls(attempt, at).send(effect, then).orElseThrow();
+        }
+        Effect.Send send = (Effect.Send) effect;
         StoreServer to = cluster.store(send.partition());
         StoreCommand command = send.command();
         Network.Service<Signal> service = answer -> to.execute(send.item(), command, outcome -> {
@@ -190,12 +208,17 @@ final class EffectCalls extends Actor {
                 && outcome.record().role() == Role.INHERIT
                 && by.store.item(attempt.item).effective().role() == Role.RELEASED;
 
+        // The migration of the customer has taken the old copy over.
+        boolean isOvertaken = at.phase() == Phase.DELETING
+                && outcome.record().fence().epoch() > at.epoch()
+                && world.migratesCustomers;
         if (!outcome.done()
                 && attempt.awaits(at.ticket())
                 && isCurrent
                 && !world.hasRolledBack
                 && !isOutdated
-                && !isHandedOver) {
+                && !isHandedOver
+                && !isOvertaken) {
             throw new Violation(
                     "the current claim is never refused",
                     by.id() + " refused " + at.fence() + " of " + at.record().migrationId() + " in phase " + at.phase()

@@ -2,6 +2,8 @@ package io.foreshard.simulation;
 
 import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
+import io.foreshard.core.homes.Reservation;
+import io.foreshard.core.migration.Conflict;
 import io.foreshard.core.migration.Effect;
 import io.foreshard.core.migration.MigrationRecord;
 import io.foreshard.core.migration.MigrationState;
@@ -46,7 +48,8 @@ final class EtcdRecords extends Actor {
 
     void create(MigrationRecord record) {
         askEtcd("read map and record", this::viewWithParked, before -> {
-            if (before.record().isEmpty() && before.home().equals(record.sourceHome())) {
+            if (before.record().filter(other -> !givesWay(other, record)).isEmpty()
+                    && before.home().equals(record.sourceHome())) {
                 request("create record", () -> create(record, before));
             } else {
                 reply.accept(refusal(before, 0));
@@ -57,11 +60,33 @@ final class EtcdRecords extends Actor {
     private Signal create(MigrationRecord record, View before) {
         long epoch = 1
                 + (world.has(Bug.EPOCH_REUSED_AFTER_ABORT) ? record.sourceHome().epoch() : etcd.revision());
-        return executor.anyRecord(item).isEmpty()
-                        && !cluster.retirements.excludes(item)
-                        && etcd.transact(before.mapUnchanged(), put(record, epoch))
+        boolean isFree = executor.anyRecord(item)
+                .filter(other -> !givesWay(other, record))
+                .isEmpty();
+        Write[] writes = record.isOfCustomer()
+                ? new Write[] {put(record, epoch), Write.delete(Parking.PREFIX + item.key())}
+                : new Write[] {put(record, epoch)};
+        return isFree && !isExcluded(record) && etcd.transact(before.mapUnchanged(), writes)
                 ? persisted()
                 : refusal(viewWithParked(), 0);
+    }
+
+    /** A customer's move back takes the place of a parked migration in one transaction, so that some record always answers for the old copies. */
+    private boolean givesWay(StoredRecord other, MigrationRecord wanted) {
+        return wanted.isOfCustomer()
+                && cluster.record(item).isEmpty()
+                && Conflict.of(other.record(), wanted, false) == Conflict.REPLACES
+                && !Conflict.isOutdated(other, wanted);
+    }
+
+    private boolean isExcluded(MigrationRecord record) {
+        if (record.isOfCustomer()) {
+            return cluster.retirements.excludes(item.customerId())
+                    || etcd.get(ModelHomeEffects.RESERVATIONS + item.customerId(), Reservation.class)
+                            .isPresent();
+        }
+        return cluster.retirements.excludes(item)
+                || (cluster.isMigrating(item) && !world.has(Bug.KEY_MIGRATES_WITH_CUSTOMER));
     }
 
     void persist(MigrationRecord record, long epoch, long revision) {
@@ -84,7 +109,8 @@ final class EtcdRecords extends Actor {
 
     private Signal commit(Effect.Commit commit, View before) {
         Home home = commit.newHome();
-        Write entry = Write.put(ShardMapView.itemKey(item), home);
+        Write entry = Write.put(
+                commit.record().isOfCustomer() ? ShardMapView.customerKey(item) : ShardMapView.itemKey(item), home);
         boolean claimed = isAt(commit.revision()) || world.has(Bug.COMMIT_WITHOUT_CLAIM);
         if (!claimed || !etcd.transact(before.mapUnchanged(), entry, put(commit.record(), home.epoch()))) {
             return refusal(view(), commit.revision());

@@ -10,6 +10,7 @@ import io.foreshard.core.migration.StoredRecord;
 import io.foreshard.core.store.CommandOutcome;
 import io.foreshard.core.store.Fence;
 import io.foreshard.core.store.ForgettingRules;
+import io.foreshard.core.store.MoveMarker;
 import io.foreshard.core.store.Mutation;
 import io.foreshard.core.store.MutationResult;
 import io.foreshard.core.store.MutationRules;
@@ -91,7 +92,12 @@ final class Invariants {
         boolean isOld = own.role() == Role.RELEASED
                 && own.successor().isPresent()
                 && own.fence().epoch() == own.epoch();
-        if (isOld && held.version() > 0 && !replacedEpochs.contains(own.epoch())) {
+        boolean isOfCustomer =
+                own.role() == Role.INHERIT && held.effective().role() != Role.OWNER && !ModelRows.isOf(item);
+        if (MoveMarker.of(store.store.customer(item.customerId())).isPresent()) {
+            throw new Violation("nothing stays frozen for ever", item.customerId() + " is marked at " + store.id());
+        }
+        if (held.version() > 0 && (isOfCustomer || (isOld && !replacedEpochs.contains(own.epoch())))) {
             throw new Violation("every old copy is deleted", item + " at " + store.id() + ": " + own);
         }
     }
@@ -166,13 +172,24 @@ final class Invariants {
         Home home = truth.assigned.contains(truth.latest()) ? truth.latest() : cluster.map.home(truth.item);
         boolean held = cluster.stores.stream().anyMatch(store -> {
             ModelItem copy = store.store.item(truth.item);
-            return isComplete(truth, copy) && mustKeep(home, store.id(), copy.effective());
+            return isComplete(truth, copy)
+                    && (mustKeep(home, store.id(), copy.effective()) || isFrozenFor(home, store, copy));
         });
         if (!held) {
             throw new Violation(
                     "no write is lost: the map's home holds the latest version, or the store that is frozen for it",
                     "neither has version " + truth.version() + " of " + truth.item + ", whose home is " + home);
         }
+    }
+
+    private static boolean isFrozenFor(Home home, StoreServer store, ModelItem copy) {
+        return copy.effective().role() == Role.FROZEN
+                && store.store
+                        .customers()
+                        .record(copy.id.customerId())
+                        .transfer()
+                        .filter(own -> own.attempt() == home.epoch())
+                        .isPresent();
     }
 
     /** The final copy may be on its way to a new home while the old one, frozen, still has it. */
@@ -187,7 +204,7 @@ final class Invariants {
 
     private void epochsGrow(StoreServer store, ItemId item, OwnerRecord own) {
         if (own.role() == Role.INHERIT) {
-            if (world.retires) {
+            if (world.retires || world.migratesCustomers) {
                 epochs.remove(new Place(store, item));
             }
             return;
@@ -345,8 +362,8 @@ final class Invariants {
 
     void written(StoredRecord stored) {
         world.log(() -> "etcd: record " + stored);
-        Truth truth = cluster.truth(stored.record().item());
         if (stored.record().state() == MigrationState.ABORTING) {
+            Truth truth = truthsOf(stored.record()).getFirst();
             truth.aborted.add(stored.epoch());
             if (truth.isKnown(stored.epoch())) {
                 throw new Violation("commit and abort exclude each other", "aborting the committed " + stored);
@@ -356,17 +373,47 @@ final class Invariants {
 
     void committed(MigrationRecord record, Home home) {
         world.log(() -> "etcd: COMMIT of " + record.item() + " to " + home);
-        Truth truth = cluster.truth(record.item());
+        for (Truth truth : truthsOf(record)) {
+            if (truth.aborted.contains(home.epoch())) {
+                throw new Violation("commit and abort exclude each other", "committed the aborted " + record);
+            }
+            if (record.isOfCustomer()) {
+                truth.ofCustomer.add(home);
+            }
+            if (!record.isOfCustomer() || cluster.map.entry(truth.item).isEmpty()) {
+                commit(truth, home);
+            }
+        }
+        world.tally.committed++;
+        world.tally.customers += record.isOfCustomer() ? 1 : 0;
+    }
+
+    private static void commit(Truth truth, Home home) {
         if (home.epoch() <= truth.latest().epoch()) {
             throw new Violation(
                     "epochs only grow",
-                    "the map goes from " + truth.latest().epoch() + " to " + home + " for " + record.item());
-        }
-        if (truth.aborted.contains(home.epoch())) {
-            throw new Violation("commit and abort exclude each other", "committed the aborted " + record);
+                    "the map goes from " + truth.latest().epoch() + " to " + home + " for " + truth.item);
         }
         truth.commit(home);
-        world.tally.committed++;
+    }
+
+    private List<Truth> truthsOf(MigrationRecord record) {
+        List<ItemId> items =
+                record.isOfCustomer() ? cluster.itemsOf(record.item().customerId()) : List.of(record.item());
+        return items.stream().map(cluster::truth).toList();
+    }
+
+    /** The target of a customer's migration replaces the records that its keys had there. */
+    void cleared(StoreServer store, String customerId) {
+        epochs.keySet()
+                .removeIf(place ->
+                        place.store() == store && place.item().customerId().equals(customerId));
+    }
+
+    /** These keys have lost their entries. */
+    void gathered(List<ItemId> keys, Home home) {
+        keys.forEach(key -> cluster.truth(key).commit(home));
+        world.tally.gathered += keys.size();
     }
 
     void replaced(StoredRecord stored) {

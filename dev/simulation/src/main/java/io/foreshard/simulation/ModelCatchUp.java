@@ -13,15 +13,14 @@ import io.foreshard.core.store.RecordRemoval;
 import java.util.List;
 
 /** The first part of an audit: a restored store obeys the retirements that it has missed. It takes no time. Belongs to one thread. */
-record ModelCatchUp(Cluster cluster, StoreServer server) {
+record ModelCatchUp(Cluster cluster, StoreServer server, ModelRecords records) {
     void run() {
         RetirementHead head = cluster.retirements.head();
         RecordRemoval removal = server.store.removal();
         if (!head.isKnownTo(removal.raiseHorizon(new Horizon(0, 0, head.versionFloor())))) {
-            new ModelRecords(cluster)
-                    .all().stream()
-                            .filter(evidence -> evidence.map().group().isEmpty())
-                            .forEach(evidence -> forgetMissed(evidence, head.completedUpTo()));
+            records.all().stream()
+                    .filter(evidence -> evidence.map().group().isEmpty())
+                    .forEach(evidence -> forgetMissed(evidence, head.completedUpTo()));
             var _ = removal.raiseHorizon(new Horizon(0, head.completedUpTo(), 0));
         }
         Retirement open = Retirement.ofOpenOne(Retirement.Goal.REPEAT);

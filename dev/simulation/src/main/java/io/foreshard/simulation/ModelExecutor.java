@@ -1,12 +1,15 @@
 package io.foreshard.simulation;
 
 import io.foreshard.core.ItemId;
+import io.foreshard.core.PartitionId;
+import io.foreshard.core.customers.CustomerRecord;
 import io.foreshard.core.migration.MigrationState;
 import io.foreshard.core.migration.Phase;
 import io.foreshard.core.migration.Step;
 import io.foreshard.core.migration.StoredRecord;
 import io.foreshard.core.store.StoreException.Code;
 import io.foreshard.simulation.RequestQueue.Request;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -25,6 +28,7 @@ final class ModelExecutor extends Actor {
 
     final Map<ItemId, Attempt> running = new LinkedHashMap<>();
 
+    final Map<PartitionId, Map<String, CustomerRecord>> lastSeen = new HashMap<>();
     private final Set<ItemId> claiming = new TreeSet<>();
     private ExecutorLease lease = new ExecutorLease(cluster, node, this::onLeaseLost);
 

@@ -106,8 +106,14 @@ final class ModelHomeEffects {
         Reservation made = reserve.madeAt(etcd.revision() + 1);
         boolean isMade = reservation().isEmpty()
                 && !cluster.retirements.excludes(item.customerId())
+                && (!hasMigration() || world.has(Bug.HANDOVER_DURING_MIGRATION))
                 && etcd.transact(List.of(sameEntry(made)), Write.put(reservationKey, made));
         return isMade ? new HomeSignal.Reserved(made) : Answered.REFUSED;
+    }
+
+    private boolean hasMigration() {
+        ItemId all = ShardMapView.wholeCustomer(item);
+        return cluster.record(all).or(() -> cluster.parked(all)).isPresent();
     }
 
     private Map<ItemId, Home> entries() {

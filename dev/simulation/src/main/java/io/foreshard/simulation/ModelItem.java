@@ -203,6 +203,17 @@ final class ModelItem {
         version = snapshot.version();
     }
 
+    void replaceBy(ItemSnapshot copy) {
+        delete();
+        content = new ItemContent(copy.value(), copy.expiresAtMillis());
+        version = copy.version();
+        untrack();
+    }
+
+    void untrack() {
+        tracked = 0;
+    }
+
     void delete() {
         content = ItemContent.ABSENT;
         rows = rows.map(deleted -> ModelRows.NONE);

@@ -1,8 +1,11 @@
 package io.foreshard.simulation;
 
+import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
+import io.foreshard.core.PartitionId;
 import io.foreshard.core.store.Bytes;
 import io.foreshard.core.store.ItemValue;
+import io.foreshard.core.store.OwnerRules;
 import io.foreshard.core.store.PartitionStore;
 import io.foreshard.core.store.PartitionStore.ItemPage;
 import io.foreshard.core.store.PartitionStore.Listed;
@@ -16,7 +19,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Lists the items of a {@link ModelPartitionStore}, under that store's lock. */
-record ModelListings(Map<ItemId, ModelItem> items, InstantSource clock) {
+record ModelListings(PartitionId self, Map<ItemId, ModelItem> items, Map<String, Home> customers, InstantSource clock) {
 
     private static final Comparator<String> BY_UTF8_BYTES = Comparator.comparing(text -> Bytes.utf8(text));
 
@@ -42,7 +45,7 @@ record ModelListings(Map<ItemId, ModelItem> items, InstantSource clock) {
                 .filter(held -> held.content().at(now).value().isPresent())
                 .sorted(BY_ID)
                 .limit(limit)
-                .map(ModelListings::listed)
+                .map(this::listed)
                 .toList();
     }
 
@@ -53,7 +56,7 @@ record ModelListings(Map<ItemId, ModelItem> items, InstantSource clock) {
                 .filter(held -> held.id.customerId().compareTo(cursor) > 0)
                 .filter(held -> held.content().value().isPresent())
                 .sorted(BY_ID)
-                .map(ModelListings::listed)
+                .map(this::listed)
                 .toList();
         if (left.size() < limit) {
             return new ItemPage(left, ItemPage.END);
@@ -73,9 +76,12 @@ record ModelListings(Map<ItemId, ModelItem> items, InstantSource clock) {
                 present.size(), present.stream().mapToLong(ItemValue::size).sum());
     }
 
-    private static Listed listed(ModelItem held) {
+    private Listed listed(ModelItem held) {
         long bytes = held.content().value().map(ItemValue::size).orElse(0L);
-        return new Listed(held.id, held.own().role(), held.version(), bytes);
+        String home = Optional.ofNullable(customers.get(held.id.customerId()))
+                .map(one -> one.partition().name())
+                .orElse("");
+        return new Listed(held.id, OwnerRules.listed(self, held.own().role(), home), held.version(), bytes);
     }
 
     private Stream<ModelItem> itemsOf(String customerId) {

@@ -97,8 +97,8 @@ final class ModelLookUps extends Actor {
         boolean isAheadOfMap = cluster.map.entry(item).isEmpty()
                 && claimed.epoch() > mapped.epoch()
                 && ModelHomeEffects.isAnyReserved(cluster.etcd);
-        boolean losesEntry =
-                claimed.partition().equals(mapped.partition()) && cluster.retirements.isMarked(item.customerId());
+        boolean losesEntry = claimed.partition().equals(mapped.partition())
+                && (cluster.retirements.isMarked(item.customerId()) || cluster.isMigrating(item));
         if (!claimed.equals(mapped) && !isAheadOfMap && !losesEntry) {
             throw new Violation(
                     "a claim names the home", item + " is claimed at " + claimed + ", and the map names " + mapped);

@@ -4,6 +4,7 @@ import io.foreshard.core.DefaultRule;
 import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
+import io.foreshard.core.customers.CustomerStore;
 import io.foreshard.core.store.BatchId;
 import io.foreshard.core.store.Bytes;
 import io.foreshard.core.store.ChangeLogPage;
@@ -54,7 +55,8 @@ public final class ModelPartitionStore implements PartitionStore {
     private final ModelReceipts receipts;
     private final StoreRules rules;
     private final Map<ItemId, ModelItem> items = new HashMap<>();
-    private final Map<String, Home> customers = new HashMap<>();
+    private final Map<String, Home> customers;
+    final ModelCustomers migrations;
     private final ModelListings listings;
     private final ModelChangeLog log = new ModelChangeLog();
     private @Nullable DefaultRule rule;
@@ -75,7 +77,9 @@ public final class ModelPartitionStore implements PartitionStore {
         this.clock = clock;
         this.receipts = new ModelReceipts(receipts, rules);
         this.rules = rules;
-        this.listings = new ModelListings(items, clock);
+        this.migrations = new ModelCustomers(this, log, rules);
+        this.customers = migrations.homes;
+        this.listings = new ModelListings(id, items, customers, clock);
     }
 
     @Override
@@ -219,6 +223,12 @@ public final class ModelPartitionStore implements PartitionStore {
             if (isLogged) {
                 log.append(ChangeLogPage.Kind.WRITE, write.item(), write.epoch(), held.version());
             }
+            if (migrations.isMigrating(held)) {
+                migrations.noteWrite(write.item());
+                held.untrack();
+                return new WriteOutcome.Accepted(
+                        accepted.reply(), accepted.version(), accepted.expiresAtMillis(), false);
+            }
         }
         return accepted;
     }
@@ -244,13 +254,13 @@ public final class ModelPartitionStore implements PartitionStore {
     }
 
     synchronized void setCustomer(String customerId, Home home) {
-        customers.put(customerId, home);
+        migrations.set(customerId, Optional.of(home));
     }
 
     /** Returns a step that takes all items and customers back to their present state. */
     synchronized Runnable backUp() {
         List<ModelItem> keptItems = items.values().stream().map(ModelItem::copy).toList();
-        Map<String, Home> keptCustomers = Map.copyOf(customers);
+        Runnable keptCustomers = migrations.backUp();
         Horizon keptHorizon = horizon;
         Runnable keptReceipts = receipts.backUp();
         return () -> {
@@ -259,8 +269,7 @@ public final class ModelPartitionStore implements PartitionStore {
             horizon = keptHorizon;
             items.clear();
             keptItems.stream().map(ModelItem::copy).forEach(this::restore);
-            customers.clear();
-            customers.putAll(keptCustomers);
+            keptCustomers.run();
         };
     }
 
@@ -404,7 +413,7 @@ public final class ModelPartitionStore implements PartitionStore {
         int erased = 0;
         int forgotten = 0;
         for (ModelItem held : List.copyOf(items.values())) {
-            erased += held.eraseIfExpired(clock.millis()) ? 1 : 0;
+            erased += !migrations.isMigrating(held) && held.eraseIfExpired(clock.millis()) ? 1 : 0;
             forgotten += forgetIfDue(held.id, forgetAfter) ? 1 : 0;
         }
         return new Sweep(erased, forgotten, ItemPage.END, Optional.of(Duration.ZERO));
@@ -414,8 +423,9 @@ public final class ModelPartitionStore implements PartitionStore {
     synchronized boolean forgetIfDue(ItemId item, Duration after) {
         ModelItem held = item(item);
         OwnerRecord inherited = effective(item, OwnerRecord.NONE);
-        if (!rules.hasEnded(held, inherited.role() == Role.OWNER)
-                || held.sinceEnd(clock.millis()).compareTo(after) < 0) {
+        boolean isHome = inherited.role() == Role.OWNER
+                && (!migrations.isMigrating(held) || rules.has(Bug.COPYING_HOME_FORGETS));
+        if (!rules.hasEnded(held, isHome) || held.sinceEnd(clock.millis()).compareTo(after) < 0) {
             return false;
         }
         items.remove(item);
@@ -433,8 +443,14 @@ public final class ModelPartitionStore implements PartitionStore {
         return new ModelRemoval(this, items, customers, log, clock, rules);
     }
 
+    @Override
+    public CustomerStore customers() {
+        return migrations;
+    }
+
     synchronized Horizon raiseHorizon(Horizon atLeast) {
         horizon = horizon.atLeast(atLeast);
+        migrations.removeFencesUpTo(horizon.moves());
         return horizon;
     }
 
@@ -453,7 +469,9 @@ public final class ModelPartitionStore implements PartitionStore {
                                 clock.millis(),
                                 OptionalLong.empty(),
                                 horizon.versionFloor(),
-                                located.tracks() && held.track())));
+                                located.tracks()
+                                        && (!migrations.isMigrating(held) || rules.has(Bug.TRACKED_DURING_COPY))
+                                        && held.track())));
     }
 
     private static ReadOutcome asRequested(Located located, ReadOutcome outcome) {
@@ -469,7 +487,7 @@ public final class ModelPartitionStore implements PartitionStore {
         return OwnerRules.effective(id, item.customerId(), own, customer, rule());
     }
 
-    private DefaultRule rule() {
+    DefaultRule rule() {
         DefaultRule held = rule;
         if (held == null) {
             throw new StoreException(

@@ -31,12 +31,16 @@ final class ModelRecords {
     /** The model's entries do not say who has written them, so the epochs of all moves and repairs are remembered. */
     private final Set<Long> epochsOfMoves = new HashSet<>();
 
+    private final Set<Long> epochsOfCustomers = new HashSet<>();
+
     ModelRecords(Cluster cluster) {
         this.cluster = cluster;
     }
 
     void noteMoves() {
-        cluster.records().forEach(stored -> epochsOfMoves.add(stored.epoch()));
+        cluster.records()
+                .forEach(stored ->
+                        (stored.record().isOfCustomer() ? epochsOfCustomers : epochsOfMoves).add(stored.epoch()));
     }
 
     long freshEpoch() {
@@ -82,6 +86,8 @@ final class ModelRecords {
             cluster.map.entry(item).ifPresent(home -> entries.put(item, entry(home)));
             cluster.record(item).or(() -> cluster.parked(item)).ifPresent(stored -> migrations.put(item, stored));
         }
+        ItemId all = ShardMapView.wholeCustomer(any);
+        cluster.record(all).or(() -> cluster.parked(all)).ifPresent(stored -> migrations.put(all, stored));
         boolean isReserved = cluster.etcd
                 .get(ModelHomeEffects.RESERVATIONS + any.customerId(), Reservation.class)
                 .isPresent();
@@ -90,7 +96,7 @@ final class ModelRecords {
         return new MapRecords(
                 any.customerId(),
                 Optional.of(any).filter(ModelRows::isOf).map(ItemId::itemId),
-                cluster.etcd.get(ShardMapView.customerKey(any), Home.class).map(this::entry),
+                cluster.etcd.get(ShardMapView.customerKey(any), Home.class).map(this::entryOfCustomer),
                 entries,
                 migrations,
                 0,
@@ -99,6 +105,11 @@ final class ModelRecords {
 
     private MapRecords.Entry entry(Home home) {
         return new MapRecords.Entry(home, epochsOfMoves.contains(home.epoch()), 0);
+    }
+
+    /** A later handover replaces the entry that a migration has written, and names its move too. */
+    private MapRecords.Entry entryOfCustomer(Home home) {
+        return new MapRecords.Entry(home, epochsOfCustomers.stream().anyMatch(epoch -> epoch <= home.epoch()), 0);
     }
 
     void apply(Correction correction) {
@@ -138,10 +149,13 @@ final class ModelRecords {
             write(ShardMapView.itemKey(item), Optional.empty());
             write(ShardMapView.customerKey(item), Optional.empty());
             forgetMigration(item);
+            if (cluster.world.migratesCustomers) {
+                forgetMigration(ShardMapView.wholeCustomer(item));
+            }
         }
     }
 
-    private void forgetMigration(ItemId item) {
+    void forgetMigration(ItemId item) {
         write(EtcdRecords.PREFIX + item.key(), Optional.empty());
         write(Parking.PREFIX + item.key(), Optional.empty());
     }

@@ -52,11 +52,20 @@ final class Planner extends Actor {
         afterBetween(1_000, world.retires ? 3 * MAX_GAP_MICROS : MAX_GAP_MICROS, this::plan);
     }
 
+    /** Asks for the migration of the item's whole customer to any other store. */
+    void requestCustomer(ItemId item) {
+        Home home = cluster.map.homeOfCustomer(item);
+        List<StoreServer> others = cluster.stores.stream()
+                .filter(store -> !store.id().equals(home.partition()))
+                .toList();
+        request(ShardMapView.wholeCustomer(item), home, dice.pick(others).id(), Optional.empty());
+    }
+
     /** Perhaps it was a mistake. */
     void onCommit(MigrationRecord record, Home home) {
         if (!over && dice.chance(regret)) {
             PartitionId back = record.sourceHome().partition();
-            Optional<String> reversed = Optional.of(record.migrationId());
+            Optional<String> reversed = Optional.of(record.migrationId()).filter(any -> !record.isOfCustomer());
             afterBetween(20_000, MAX_REGRET_MICROS, () -> {
                 if (!over) {
                     request(record.item(), home, back, reversed);

@@ -40,7 +40,7 @@ final class RequestQueue {
             Optional<String> reverses) {
 
         MigrationRecord firstRecord(String executor, Instant now) {
-            return new MigrationRecord(
+            MigrationRecord record = new MigrationRecord(
                     id,
                     item,
                     source,
@@ -58,6 +58,7 @@ final class RequestQueue {
                     Optional.empty(),
                     reverses,
                     Origin.UNKNOWN);
+            return ShardMapView.isWholeCustomer(item) ? record.ofCustomer() : record;
         }
     }
 

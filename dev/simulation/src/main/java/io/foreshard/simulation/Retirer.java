@@ -30,7 +30,8 @@ final class Retirer extends Actor {
             Bug.MARKS_IGNORED,
             Bug.CUSTOMER_RETIRED_AWAY_FROM_RULE,
             Bug.RETIRED_ENTRY_RESTORED,
-            Bug.AUDIT_IGNORES_RETIREMENTS);
+            Bug.AUDIT_IGNORES_RETIREMENTS,
+            Bug.OLD_COPY_RAISES_NO_FLOOR);
 
     private final long maxGapMicros = (long) dice.oneOf(200_000, 500_000, 1_500_000);
 

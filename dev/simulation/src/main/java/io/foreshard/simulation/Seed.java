@@ -73,6 +73,8 @@ final class Seed {
             rollback.run();
         } else if (world.endsWithStoreRollback) {
             storeRollback.run();
+        } else if (world.endsWithErasure && world.migratesCustomers) {
+            new LateErasure(cluster).run();
         }
     }
 

@@ -19,6 +19,11 @@ record ShardMapView(ModelEtcd etcd, DefaultRule rule) {
         return etcd.get(itemKey(item), Home.class);
     }
 
+    /** Returns the item's own entry, or else the one that it inherits. */
+    Optional<Home> entryFor(ItemId item) {
+        return entry(item).or(() -> etcd.get(customerKey(item), Home.class).filter(any -> !ModelRows.isOf(item)));
+    }
+
     /** Where the customer's new items are created. */
     Home homeOfCustomer(ItemId item) {
         return etcd.get(customerKey(item), Home.class).orElseGet(() -> rule.homeOf(item.customerId()));
@@ -28,6 +33,14 @@ record ShardMapView(ModelEtcd etcd, DefaultRule rule) {
     List<Compare> unchanged(ItemId item) {
         Compare own = etcd.unchanged(itemKey(item));
         return own.modified() > 0 ? List.of(own) : List.of(own, etcd.unchanged(customerKey(item)));
+    }
+
+    static ItemId wholeCustomer(ItemId item) {
+        return new ItemId(item.customerId(), ItemId.WHOLE_CUSTOMER);
+    }
+
+    static boolean isWholeCustomer(ItemId item) {
+        return item.itemId().equals(ItemId.WHOLE_CUSTOMER);
     }
 
     static String itemKey(ItemId item) {

@@ -31,9 +31,7 @@ final class Signals {
 
     /** A final copy without an answer takes nothing from the commit. */
     static Signal ofCutOver(Signal commit, Signal target) {
-        return commit instanceof Signal.Persisted persisted
-                ? new Signal.Persisted(persisted.ticket(), persisted.stored(), outcome(target))
-                : commit;
+        return commit instanceof Signal.Persisted persisted ? persisted.with(target) : commit;
     }
 
     /** Empty if it is not a store's answer to a command. */

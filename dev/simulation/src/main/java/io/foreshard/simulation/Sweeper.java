@@ -19,7 +19,10 @@ final class Sweeper extends Actor {
             Bug.CLOSED_HOME_FORGETS,
             Bug.MOVE_PINS_NOTHING,
             Bug.HANDOVER_PINS_NOTHING,
-            Bug.REFUSED_ASSIGNMENT_PINS_NOTHING);
+            Bug.REFUSED_ASSIGNMENT_PINS_NOTHING,
+            Bug.TARGET_NOT_CLEARED,
+            Bug.COPYING_HOME_FORGETS,
+            Bug.COPY_LOSES_PIN);
 
     private final StoreServer server;
     private final long maxGapMicros;

@@ -19,6 +19,8 @@ final class Tally {
     long events;
     long committed;
     long aborted;
+    long customers;
+    long gathered;
     long parked;
     long rolledBack;
     long forgotten;
@@ -41,6 +43,8 @@ final class Tally {
         events += other.events;
         committed += other.committed;
         aborted += other.aborted;
+        customers += other.customers;
+        gathered += other.gathered;
         parked += other.parked;
         rolledBack += other.rolledBack;
         forgotten += other.forgotten;
@@ -67,6 +71,7 @@ final class Tally {
                 forgotten,
                 retiredKeys,
                 retiredCustomers);
+        out.printf(Locale.ROOT, "%d whole customers migrated, who gathered %d keys%n", customers, gathered);
         out.printf("%-17s", "faults met");
         STATES.forEach(state -> out.printf("%13s", state));
         out.println();

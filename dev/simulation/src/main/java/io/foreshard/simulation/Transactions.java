@@ -21,7 +21,8 @@ import java.util.function.Consumer;
 final class Transactions extends Actor {
 
     /** Seeds with any other bug run no transactions, so that its search takes no longer. */
-    static final Set<Bug> BUGS = Set.of(Bug.PAUSED_TRANSACTION_COMMITS, Bug.SECOND_LIFE_TAKEN_FOR_MOVE);
+    static final Set<Bug> BUGS =
+            Set.of(Bug.PAUSED_TRANSACTION_COMMITS, Bug.SECOND_LIFE_TAKEN_FOR_MOVE, Bug.OLD_COPY_RAISES_NO_FLOOR);
 
     private static final String NAME = "a transaction";
     private static final long MAX_GAP_MICROS = 800_000;

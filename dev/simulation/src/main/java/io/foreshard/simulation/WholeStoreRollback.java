@@ -49,10 +49,12 @@ final class WholeStoreRollback {
             Bug.UNPROVEN_STORE_BELIEVED,
             Bug.CLAIM_FROM_BEFORE_AUDIT_COUNTS,
             Bug.CLAIM_FROM_AFTER_RESTORE_COUNTS,
-            Bug.REPAIR_IGNORES_OLD_COPIES);
+            Bug.REPAIR_IGNORES_OLD_COPIES,
+            Bug.COPY_LOSES_PIN);
 
     private static final long WATCHED_MICROS = 4_000_000;
     private static final long IN_TRANSIT_MICROS = 10_000;
+    private static final long MAX_STRETCH_MICROS = 25_000;
     private static final int MAX_PASSES = 100;
 
     private final Cluster cluster;
@@ -93,6 +95,8 @@ final class WholeStoreRollback {
         }
         if (world.retires && world.dice.chance(0.6)) {
             beginRetirement();
+        } else if (world.migratesCustomers && world.dice.chance(0.7)) {
+            beginMoveOfCustomer();
         } else {
             beginMove();
         }
@@ -114,6 +118,11 @@ final class WholeStoreRollback {
                 cluster.items().stream().collect(Collectors.toMap(item -> item, this::newestVersion));
         long lastEpochBefore = cluster.etcd.revision();
         repair();
+        if (world.migratesCustomers) {
+            // The repair leaves a customer alone while its migration can still end.
+            runUntil(() -> cluster.values().stream().noneMatch(cluster::isMigrating));
+            repair();
+        }
         requireNoSecondHome();
         // A home that has lost only writes has been serving all along, and keeps what it has.
         cluster.items()
@@ -145,6 +154,22 @@ final class WholeStoreRollback {
             long untilMicros = world.scheduler.nowMicros() + IN_TRANSIT_MICROS;
             runUntil(() -> world.scheduler.nowMicros() > untilMicros);
         });
+    }
+
+    /** Some stores return to a state within this migration. */
+    private void beginMoveOfCustomer() {
+        ItemId item = world.dice.pick(cluster.values());
+        cluster.planner.requestCustomer(item);
+        runUntil(() -> cluster.isMigrating(item));
+        Runnable proceed = () -> {
+            long untilMicros = world.scheduler.nowMicros() + world.dice.between(0, MAX_STRETCH_MICROS);
+            runUntil(() -> world.scheduler.nowMicros() >= untilMicros);
+        };
+        proceed.run();
+        if (world.dice.chance(0.5)) {
+            backUp();
+            proceed.run();
+        }
     }
 
     private void beginMove() {
@@ -185,7 +210,7 @@ final class WholeStoreRollback {
                         .forEach(records::abort);
             }
             if (world.retires && !world.has(Bug.AUDIT_IGNORES_RETIREMENTS)) {
-                new ModelCatchUp(cluster, store).run();
+                new ModelCatchUp(cluster, store, records).run();
             }
         }
 
@@ -285,7 +310,7 @@ final class WholeStoreRollback {
             return true;
         }
         Home mapped = cluster.map.home(item);
-        return cluster.retirements.isMarked(item.customerId())
+        return cluster.retirements.isMarked(item.customerId()) || cluster.isMigrating(item)
                 ? mapped.partition().equals(claimed.partition())
                 : mapped.equals(claimed);
     }

@@ -27,6 +27,9 @@ final class World {
     /** Another one ends with a {@link WholeStoreRollback}. */
     final boolean endsWithStoreRollback;
 
+    /** And another one with a {@link LateErasure}. */
+    final boolean endsWithErasure;
+
     /** In every seventh seed, processes are often late with the steps of a handover that a later handover can overtake. */
     final boolean hasSlowHandovers;
 
@@ -48,6 +51,9 @@ final class World {
     /** Wherever keys are forgotten, {@link Transactions} are paused for whole lives of them. */
     final boolean transacts;
 
+    /** In two of five seeds whole customers migrate too. */
+    final boolean migratesCustomers;
+
     /** Once a store has gone back in time, it may refuse commands that it would otherwise have to obey. */
     boolean hasRolledBack;
 
@@ -67,10 +73,12 @@ final class World {
         this.endsWithItemRollback = seed % 5 < 2;
         this.endsWithStoreRollback =
                 seed % 5 == 2 && bug.map(WholeStoreRollback.BUGS::contains).orElse(true);
+        this.endsWithErasure = seed % 5 == 3 && bug.isEmpty();
         this.hasSlowHandovers = seed % 7 == 0;
         this.handsOverDuringFreeze = seed % 7 == 1;
         this.refreshes = bug.map(Bug.REFRESH_WITHOUT_TOKEN::equals).orElse(true);
         this.looksUp = bug.map(ModelLookUps.BUGS::contains).orElse(true);
+        this.migratesCustomers = bug.map(CustomerCalls.BUGS::contains).orElse(seed % 13 < 5);
         this.retires = bug.map(Retirer.BUGS::contains).orElse(seed % 11 < 3);
         this.transacts = bug.map(Transactions.BUGS::contains).orElse(seed % 11 < 4);
         this.forgets =

@@ -49,6 +49,8 @@ class ProtocolSimulationTest {
         assertTrue(
                 report.tally().committed + report.tally().aborted >= 2 * FIXED_SEEDS,
                 () -> report.tally().committed + " commits");
+        assertTrue(report.tally().customers >= FIXED_SEEDS / 5, () -> report.tally().customers + " customers");
+        assertTrue(report.tally().gathered >= FIXED_SEEDS / 20, () -> report.tally().gathered + " gathered");
         assertTrue(report.tally().parked >= FIXED_SEEDS / 2, () -> report.tally().parked + " parked");
         assertTrue(report.tally().rolledBack >= FIXED_SEEDS / 10, () -> report.tally().rolledBack + " rollbacks");
         assertTrue(report.tally().forgotten >= FIXED_SEEDS / 10, () -> report.tally().forgotten + " forgotten");
