@@ -14,6 +14,7 @@ import io.foreshard.controlplane.homes.FollowedGroups;
 import io.foreshard.controlplane.members.Election;
 import io.foreshard.controlplane.members.Membership;
 import io.foreshard.controlplane.migrations.CleanUpObstacles;
+import io.foreshard.controlplane.migrations.KeyEntries;
 import io.foreshard.controlplane.migrations.LockClaims;
 import io.foreshard.controlplane.migrations.MigrationRecordStore;
 import io.foreshard.controlplane.migrations.ParkedRecords;
@@ -75,6 +76,7 @@ final class EtcdSession {
                 new LockClaims(client, lease, self.id()),
                 lease,
                 new ShardMap(client),
+                new KeyEntries(client),
                 new CleanUpObstacles(client),
                 new ControlKeys(client, "executor " + self.id()));
     }

@@ -8,6 +8,7 @@ import io.foreshard.controlplane.recovery.StoreRollbacks;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.Region;
 import io.foreshard.core.access.Staleness;
+import io.foreshard.core.policy.KeyPolicies;
 import io.foreshard.core.policy.PolicyCompliance;
 import io.foreshard.executor.publish.EtcdSizeWatch;
 import io.foreshard.executor.publish.ExecutorMetrics;
@@ -156,10 +157,10 @@ final class MigrationEngine {
     }
 
     /** From now on, checks the running migrations against the policies, and parks their cooldowns. */
-    void complyWith(PolicyCompliance compliance) {
+    void complyWith(PolicyCompliance compliance, KeyPolicies ofKeys) {
         var parking = new Parking(session.plane(), runner);
         Task.Round comply = () -> {
-            runner.comply(compliance);
+            runner.comply(at -> compliance.requiredAction(at).or(() -> ofKeys.requiredAction(at)));
             parking.run();
         };
         supervisor.start(Task.every("policy-compliance", COMPLY_EVERY, comply)

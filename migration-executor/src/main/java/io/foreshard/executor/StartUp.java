@@ -6,6 +6,7 @@ import io.foreshard.controlplane.controls.PolicyAcks;
 import io.foreshard.controlplane.members.Election;
 import io.foreshard.core.keys.KeyRules;
 import io.foreshard.core.policy.AllowedHomes;
+import io.foreshard.core.policy.KeyPolicies;
 import io.foreshard.core.policy.PolicyCompliance;
 import io.foreshard.executor.customers.CustomerHomes;
 import io.foreshard.executor.customers.CustomerMover;
@@ -134,12 +135,22 @@ final class StartUp {
                 () -> follower.hasAcknowledged() && engine.stores().areProbed();
         CustomerRequests customers =
                 resources.add(new CustomerRequests(session.client(), engine.reporter(), configuration.timeScale()));
-        var starter = new RequestStarter(policies, engine.stores(), engine.throttle(), engine.runner(), customers);
+        var keyPolicies = new KeyPolicies(new AllowedHomes(configuration.toTopology()), policies::ofSomeItems);
+        var homes = new CustomerHomes(
+                configuration,
+                session.client(),
+                engine.stores(),
+                engine.throttle(),
+                policies::of,
+                keyPolicies,
+                engine.sweeper());
+        var starter = new RequestStarter(
+                policies, keyPolicies, engine.stores(), engine.throttle(), engine.runner(), customers);
         var queue = new RequestQueue(
                 configuration, self.incarnation(), starter, engine.reporter(), deadLetterPublisher, directory, ready);
         var intake = new RequestIntake(configuration, self.region(), queue, engine.throttle(), ready);
-        enforce(policies, directory);
-        moveCustomers(policies, directory, ready);
+        enforce(policies, homes, directory);
+        moveCustomers(homes, directory, ready);
         intakeTask = supervisor.startLoop("intake", intake, intake::stop);
     }
 
@@ -153,9 +164,9 @@ final class StartUp {
     }
 
     /** Keeps this executor's migrations, and all items while it is elected, to the placement policies and the capacities of the partitions. */
-    private void enforce(PoliciesInForce policies, SchemaDirectory schemas) {
+    private void enforce(PoliciesInForce policies, CustomerHomes customers, SchemaDirectory schemas) {
         AllowedHomes homes = new AllowedHomes(configuration.toTopology());
-        engine.complyWith(new PolicyCompliance(homes, policies::of, session::isEvacuating));
+        engine.complyWith(new PolicyCompliance(homes, policies::of, session::isEvacuating), customers.keyPolicies());
         Election enforcing = session.election(PolicyEnforcer.ELECTION);
         engine.stores()
                 .byPartition()
@@ -174,11 +185,12 @@ final class StartUp {
                 }));
         var inForce = new PolicyEnforcer.Policies(obeyed::all, policies::of);
         var destinations = new Destinations(configuration, engine.stores(), session::controls, inForce);
-        relocate(destinations, enforcing, schemas);
+        relocate(destinations, customers, enforcing, schemas);
     }
 
     /** Starts the elected tasks that demand migrations. */
-    private void relocate(Destinations destinations, Election enforcing, SchemaDirectory schemas) {
+    private void relocate(
+            Destinations destinations, CustomerHomes customers, Election enforcing, SchemaDirectory schemas) {
         var events = new EventSource(configuration.kafka(), self.region(), schemas);
         Supplier<MandatoryMigrations> demands = () -> new MandatoryMigrations(
                 session.plane().map(),
@@ -199,14 +211,12 @@ final class StartUp {
         var retirements = new RetirementRounds(destinations, session.client(), keeping, supervisor.ticker());
         engine.metrics().watch(retirements);
         supervisor.start(retirements.task());
-        var rebalancer = new PartitionRebalancer(
-                destinations, retirements, session.client(), demands, keeping, supervisor.ticker());
+        var rebalancer =
+                new PartitionRebalancer(destinations, retirements, customers, demands, keeping, supervisor.ticker());
         supervisor.start(rebalancer.task());
     }
 
-    private void moveCustomers(PoliciesInForce policies, SchemaDirectory schemas, BooleanSupplier ready) {
-        var homes =
-                new CustomerHomes(configuration, session.client(), engine.stores(), engine.throttle(), policies::of);
+    private void moveCustomers(CustomerHomes homes, SchemaDirectory schemas, BooleanSupplier ready) {
         var events = new EventSource(configuration.kafka(), self.region(), schemas);
         var mover =
                 new CustomerMover(homes, session.election(CustomerMover.ELECTION), outbox, engine.reporter(), events);

@@ -1,11 +1,13 @@
 package io.foreshard.executor;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.foreshard.cli.Foreshard;
 import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.configuration.document.ConfigurationDocument;
+import io.foreshard.controlplane.migrations.MigrationRecordStore;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.keys.KeyRules;
@@ -83,23 +85,133 @@ class CustomerMoveIT {
     void migrateMovesPresentDeletedAndFutureItemsToARegion() {
         String customer = customerIn(EU, "whole");
         List<ItemId> items = put(customer, "cart", "deleted", "*");
-        var _ = client.write(items.get(1), new Mutation.Delete(false));
+        long tombstone = client.write(items.get(1), new Mutation.Delete(false)).version();
 
         String out = succeed("migrate", customer, "--to", "ap-south", "--wait");
 
-        assertTrue(out.contains(customer + ":cart: moved from eu-1 to ap-1"), out);
+        assertTrue(out.startsWith("requested the move of 2 keys (5 bytes) from eu-1, group operator-"), out);
+        assertTrue(out.contains(customer + ":*: moved from eu-1 to ap-1"), out);
+        assertEquals(List.of(), client.map().items(customer));
         assertTrue(out.endsWith(customer + ":*: moved; new items are created in ap-1\n"), out);
         assertAllIn(AP, items);
         assertAllIn(AP, put(customer, "later"));
         assertEquals(Optional.of("cart"), client.get(items.get(0)));
-        assertEquals(3, client.write(items.get(1), new Mutation.Add(1)).version());
+        assertEquals(
+                tombstone + 1, client.write(items.get(1), new Mutation.Add(1)).version());
         assertTrue(succeed("map", "list", customer).contains(customer + ":*\tap-1\t"));
         assertTrue(succeed("migrate", customer, "--to", "ap-1").contains("already at ap-1"));
 
-        // The item named * has an entry of its own by now, and a policy would request it with that home.
-        String id = client.send(client.request(items.get(2), EU).build());
-        assertEquals(EU, awaitEnd(id, MigrationState.DONE));
+        succeed("reverse", customer, "--wait");
         assertAllIn(EU, items);
+        assertEquals(Optional.of("*"), client.get(items.get(2)));
+    }
+
+    @Test
+    void keysWithHomesOfTheirOwnAreGathered_andNeedNoEntryAfterwards() {
+        String customer = customerIn(EU, "scattered");
+        List<ItemId> items = put(customer, "at-home", "early", "elsewhere");
+        succeed("migrate", items.get(1).key(), "--to", "ap-1", "--wait");
+        succeed("migrate", items.get(2).key(), "--to", "us-1", "--wait");
+
+        succeed("migrate", customer, "--to", "ap-1", "--wait");
+
+        assertAllIn(AP, items);
+        assertEquals(List.of(), client.map().items(customer));
+        items.forEach(item -> assertEquals(Optional.of(item.itemId()), client.get(item)));
+        succeed("migrate", customer, "--to", "us-1", "--wait");
+        assertAllIn(US, items);
+        TestClient.await(
+                "the deletion of all old copies",
+                SOON,
+                () -> new MigrationRecordStore(client.etcd())
+                        .ofCustomer(customer)
+                        .isEmpty());
+        Stream.of(EU, AP)
+                .forEach(id ->
+                        assertEquals(List.of(), client.store(id).list(customer, Optional.empty(), 10), id.name()));
+    }
+
+    @Test
+    void aKeyThatAPolicyKeepsNeverReachesTheTarget() {
+        String customer = customerIn(EU, "partly-bound");
+        List<ItemId> items = put(customer, "cart", "passport");
+        succeed("policy", "set", customer, "--customers", customer, "--items", "pass*", "--regions", "eu-west");
+
+        succeed("migrate", customer, "--to", "us-1", "--wait");
+
+        assertAllIn(US, items.subList(0, 1));
+        assertAllIn(EU, items.subList(1, 2));
+        assertEquals(Optional.empty(), client.store(US).inspect(items.get(1)).snapshot());
+        String id = client.send(client.request(new ItemId(customer, "*"), AP)
+                .setKeysAtHome(true)
+                .build());
+        assertEquals(AP, awaitEnd(id, MigrationState.REFUSED));
+    }
+
+    @Test
+    void aHeldCustomerIsServed_andCanBeCancelledAndRetried() {
+        String customer = customerIn(EU, "held-whole");
+        List<ItemId> items = put(customer, "a", "b");
+        succeed("hold", customer, "--reason", "a test");
+        CompletableFuture<Outcome> waiting = CompletableFuture.supplyAsync(
+                () -> run("migrate", customer, "--to", "ap-1", "--wait"), task -> new Thread(task).start());
+        awaitReady(customer);
+        client.put(items.get(0), "written during the hold");
+        Outcome reconciled = run("reconcile");
+
+        succeed("cancel", customer);
+
+        assertEquals(1, waiting.join().code());
+        assertFalse(reconciled.out().contains(customer + ":a"), reconciled.out());
+        assertAllIn(EU, items);
+        assertEquals(List.of(), client.store(AP).listKnown(customer));
+        succeed("hold", customer, "--end");
+        succeed("retry", customer, "--wait");
+        assertAllIn(AP, items);
+        assertEquals(Optional.of("written during the hold"), client.get(items.get(0)));
+    }
+
+    @Test
+    void anotherExecutorContinuesTheCopy_andAnErasureEndsIt() throws InterruptedException {
+        String continued = customerIn(AP, "continued");
+        String erased = customerIn(AP, "erased");
+        List<ItemId> items = put(continued, "a", "b");
+        put(erased, "secret");
+        for (String customer : List.of(continued, erased)) {
+            succeed("hold", customer, "--reason", "a test");
+            client.send(client.request(new ItemId(customer, "*"), EU)
+                    .setDeadline(client.eventMillis(Instant.now().plus(SOON)))
+                    .build());
+            awaitReady(customer);
+        }
+        client.put(items.get(0), "later");
+        client.put(new ItemId(erased, "secret"), "later");
+
+        succeed("erase", erased, "--yes");
+        executor.close();
+        succeed("hold", continued, "--end");
+        executor = RunningExecutor.start(configuration);
+
+        TestClient.await(
+                "the move",
+                SOON,
+                () -> client.store(EU).inspect(items.get(0)).effective().role() == Role.OWNER);
+        assertEquals(Optional.of("later"), client.get(items.get(0)));
+        for (PartitionId id : List.of(EU, US, AP)) {
+            assertEquals(List.of(), client.store(id).listKnown(erased));
+            assertEquals(
+                    Optional.empty(),
+                    client.store(id).customers().record(erased).transfer());
+        }
+    }
+
+    private void awaitReady(String customer) {
+        TestClient.await(
+                "the copy",
+                SOON,
+                () -> events.records().stream()
+                        .anyMatch(event ->
+                                event.getCustomerId().equals(customer) && event.getState() == MigrationState.READY));
     }
 
     @Test
@@ -165,7 +277,7 @@ class CustomerMoveIT {
     void aCustomerFollowsWhenTheLastOfItsItemsHasMoved() {
         String customer = customerIn(EU, "follower");
         List<ItemId> items = put(customer, "a", "b", "deleted");
-        var _ = client.write(items.get(2), new Mutation.Delete(false));
+        long tombstone = client.write(items.get(2), new Mutation.Delete(false)).version();
         String split = customerIn(EU, "split");
         List<ItemId> halves = put(split, "a", "b");
 
@@ -182,7 +294,10 @@ class CustomerMoveIT {
         TestClient.await(
                 "the handover", SOON, () -> client.map().customer(customer).isPresent());
         assertAllIn(US, put(customer, "later"));
-        assertEquals(3, client.write(items.get(2), new Mutation.Add(1)).version(), "it continues at its tombstone");
+        assertEquals(
+                tombstone + 1,
+                client.write(items.get(2), new Mutation.Add(1)).version(),
+                "it continues at its tombstone");
         assertAllIn(EU, put(split, "later"));
         assertEquals(Optional.empty(), client.map().customer(session.customerId()), "a session needs no second entry");
     }
@@ -227,12 +342,8 @@ class CustomerMoveIT {
         succeed("hold", item.key(), "--reason", "a test");
         CompletableFuture<Outcome> waiting = CompletableFuture.supplyAsync(
                 () -> run("migrate", customer, "--to", "us-1", "--wait"), task -> new Thread(task).start());
-        TestClient.await(
-                "the copy",
-                SOON,
-                () -> events.records().stream()
-                        .anyMatch(event ->
-                                event.getCustomerId().equals(customer) && event.getState() == MigrationState.READY));
+        awaitReady(customer);
+
         assertTrue(run("migrations", customer).err().contains("is being moved to us-1"));
 
         succeed("cancel", item.key());

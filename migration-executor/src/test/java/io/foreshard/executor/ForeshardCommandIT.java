@@ -239,7 +239,7 @@ class ForeshardCommandIT {
             Outcome dry = run("migrate", "dave", "--to", target.name(), "--dry-run");
             assertEquals(0, dry.code(), dry.out() + dry.err());
             Outcome asked = run("migrate", "dave", "--to", target.name());
-            assertTrue(asked.out().startsWith("requested 2 migrations, group operator-"), asked.out() + asked.err());
+            assertTrue(asked.out().startsWith("requested the move of 2 keys ("), asked.out() + asked.err());
             for (ItemId item : items) {
                 TestClient.await(
                         "the move", SOON, () -> client.home(item).partition().equals(target));

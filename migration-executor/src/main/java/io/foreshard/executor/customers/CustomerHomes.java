@@ -1,18 +1,24 @@
 package io.foreshard.executor.customers;
 
 import io.foreshard.configuration.ForeshardConfiguration;
+import io.foreshard.controlplane.client.ControlPlaneException;
 import io.foreshard.controlplane.client.EtcdClient;
+import io.foreshard.controlplane.migrations.MigrationRecordStore;
 import io.foreshard.controlplane.shardmap.ShardMap;
-import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.capacity.PartitionChooser;
+import io.foreshard.core.migration.StoredRecord;
+import io.foreshard.core.migration.Trigger;
+import io.foreshard.core.policy.KeyPolicies;
 import io.foreshard.core.policy.OperatorPolicy;
 import io.foreshard.core.relocation.Targets;
 import io.foreshard.core.store.PartitionStore;
 import io.foreshard.core.store.StoreException;
 import io.foreshard.executor.run.MigrationThrottle;
+import io.foreshard.executor.run.OldCopySweeper;
 import io.foreshard.executor.run.Stores;
+import io.foreshard.partitions.AsyncPartitionStore;
 import io.foreshard.runtime.VisibleText;
 import io.foreshard.workflows.homes.CustomerAssignments;
 import io.foreshard.workflows.homes.CustomerAssignments.Destination;
@@ -21,11 +27,12 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides whether the home of a customer's future items may change, and changes it. Thread-safe; calls block.
+ * Decides whether a customer's home may change, and whether its keys can go along in one migration. It hands over those whose keys cannot. Thread-safe; calls block.
  *
  * @param policies the one that counts for an item
  */
@@ -34,7 +41,9 @@ public record CustomerHomes(
         EtcdClient etcd,
         Stores stores,
         MigrationThrottle throttle,
-        Function<ItemId, Optional<OperatorPolicy>> policies) {
+        Function<ItemId, Optional<OperatorPolicy>> policies,
+        KeyPolicies keyPolicies,
+        OldCopySweeper sweeper) {
 
     private static final Logger LOG = LoggerFactory.getLogger(CustomerHomes.class);
 
@@ -42,7 +51,7 @@ public record CustomerHomes(
         return new ShardMap(etcd);
     }
 
-    CustomerItemFinder items() {
+    public CustomerItemFinder items() {
         return new CustomerItemFinder(map(), partition -> {
             PartitionStore store = stores.byPartition().get(partition);
             if (store == null) {
@@ -76,10 +85,29 @@ public record CustomerHomes(
                 : Optional.empty();
     }
 
-    Home handOver(String customerId, PartitionId target, String migrationId) {
-        Home home = new CustomerAssignments(etcd, stores.byPartition()).handOver(customerId, target, migrationId);
+    /** Returns false if a policy or an operator may keep some of the keys, and while a store still serves release 0.6, whose processes do not know such a migration. */
+    public boolean migratesAsOne(String customerId, PartitionId source, PartitionId target, Trigger trigger) {
+        Map<PartitionId, AsyncPartitionStore> all = stores.byPartition();
+        return keyPolicies.keepingFrom(customerId, target, trigger).isEmpty()
+                && !throttle.stopsKeyOf(customerId)
+                && Stream.of(source, target)
+                        .map(all::get)
+                        .filter(Objects::nonNull)
+                        .allMatch(store -> store.operationIds().areGone());
+    }
+
+    /** The customer's last migration must have ended, so its cooldown ends now, and a later call succeeds. */
+    public void handOver(String customerId, PartitionId target, String migrationId) {
+        ItemId all = new ItemId(customerId, ItemId.WHOLE_CUSTOMER);
+        Optional<StoredRecord> earlier = new MigrationRecordStore(etcd).get(all);
+        if (earlier.isPresent()) {
+            sweeper.endSoon(all);
+            throw new ControlPlaneException(
+                    ControlPlaneException.Code.OVERLOADED,
+                    "migration " + earlier.get().record().migrationId() + " of the customer has not ended");
+        }
+        var _ = new CustomerAssignments(etcd, stores.byPartition()).handOver(customerId, target, migrationId);
         log(customerId, target, migrationId);
-        return home;
     }
 
     void handOverAll(Map<String, Destination> wanted) {

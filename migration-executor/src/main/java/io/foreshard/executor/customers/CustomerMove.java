@@ -35,8 +35,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Moves one customer by the steps that {@link CustomerSteps} decides on. Each item is an ordinary migration with
- * its own request, so limits, pauses and policies apply to it. What is left to do is read from the map and the stores, so a successor can continue.
+ * Moves one customer by the steps that {@link CustomerSteps} decides on. The keys at its home take one migration, and
+ * each item with a home of its own takes another. What is left to do is read from the map and the stores, so a successor can continue.
  * It does not know which items have arrived before, and may bring one again that the planner has taken back.
  *
  * <p>{@link #advance} blocks, and one thread at a time may call it. Any thread may call {@link #onEvent}.
@@ -66,6 +66,8 @@ final class CustomerMove {
     /** These items were outside the target when this executor first looked. */
     private @Nullable Set<ItemId> firstItems;
 
+    private boolean requestsKeysAtHome;
+
     private volatile @Nullable String failure;
     private volatile Instant lastAnswer = Instant.EPOCH;
     private volatile Instant notBefore = Instant.MIN;
@@ -77,15 +79,23 @@ final class CustomerMove {
         /** Returns where the customer's future items are created. */
         Home home();
 
-        /** @param unread gets the reason for each table group that its store refuses, in which the customer may have rows */
-        Map<ItemId, Home> items(Consumer<String> unread);
+        /**
+         * @param withInherited whether the keys are included that have no entry of their own
+         * @param unread gets the reason for each table group that its store refuses, in which the customer may have rows
+         */
+        Map<ItemId, Home> items(boolean withInherited, Consumer<String> unread);
+
+        boolean hasKeys(Home home);
+
+        /** See {@link CustomerHomes#migratesAsOne}. */
+        boolean migratesAsOne(Home home);
 
         List<MigrationRecord> migrations();
 
         boolean isCleanUpBlocked(MigrationRecord migration);
 
-        /** Returns why the customer must not be handed over from this home now. */
-        Optional<String> obstacleToHandover(Home home);
+        /** Returns why the customer must not leave this home now. */
+        Optional<String> obstacleToLeaving(Home home);
 
         void handOver();
 
@@ -183,8 +193,9 @@ final class CustomerMove {
         }
         Home home = servers.home();
         List<String> unread = new ArrayList<>();
-        Map<ItemId, Home> all = servers.items(unread::add);
-        if (steps.isPointless(all.keySet())) {
+        boolean isAsOne = servers.migratesAsOne(home);
+        Map<ItemId, Home> all = servers.items(!isAsOne, unread::add);
+        if (steps.isPointless(all.keySet()) && !servers.hasKeys(home)) {
             end(unread.isEmpty() ? servers.reportNoData() : servers.reportStopped(String.join("; ", unread)));
             return;
         }
@@ -192,10 +203,12 @@ final class CustomerMove {
         Set<ItemId> first = firstItems == null ? Set.copyOf(left.keySet()) : firstItems;
         firstItems = first;
         CustomerSteps.Step step = steps.next(home.partition(), left, first);
+        requestsKeysAtHome = step instanceof CustomerSteps.ChangeHome;
         if (step instanceof CustomerSteps.MoveItems due) {
             plan(due.items());
-        } else if (step instanceof CustomerSteps.HandOver) {
-            servers.obstacleToHandover(home).ifPresentOrElse(this::waitOrFail, servers::handOver);
+        } else if (step instanceof CustomerSteps.ChangeHome) {
+            Runnable migrate = () -> plan(Map.of(new ItemId(move.customerId(), ItemId.WHOLE_CUSTOMER), home));
+            servers.obstacleToLeaving(home).ifPresentOrElse(this::waitOrFail, isAsOne ? migrate : servers::handOver);
         } else {
             end(servers.reportMoved(home));
         }
@@ -250,6 +263,7 @@ final class CustomerMove {
                 .setId(move.id() + CompatibleTexts.PART_SEPARATOR + UUID.randomUUID())
                 .setGroup(move.id())
                 .setPartOfCustomerMove(true)
+                .setKeysAtHome(requestsKeysAtHome)
                 .build();
     }
 

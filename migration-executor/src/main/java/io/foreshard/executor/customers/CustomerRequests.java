@@ -50,7 +50,9 @@ public final class CustomerRequests implements AutoCloseable {
 
     /** Whether it asks for a whole customer. An item may be named {@code *} too; it moves with its customer, by a request that says so. */
     public static boolean isForCustomer(MigrationRequest request) {
-        return request.getItemId().equals(ItemId.WHOLE_CUSTOMER) && !request.getPartOfCustomerMove();
+        return request.getItemId().equals(ItemId.WHOLE_CUSTOMER)
+                && !request.getPartOfCustomerMove()
+                && !request.getKeysAtHome();
     }
 
     /** How many requests wait for etcd. */

@@ -7,6 +7,7 @@ import io.foreshard.controlplane.migrations.MigrationRecordStore;
 import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.migration.MigrationRecord;
+import io.foreshard.core.migration.Trigger;
 import io.foreshard.executor.publish.MigrationReporter;
 import io.foreshard.executor.publish.Outbox;
 import io.foreshard.runtime.VisibleText;
@@ -17,6 +18,7 @@ import io.foreshard.schemas.codec.Topic;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -35,13 +37,25 @@ record CustomerServers(Move move, CustomerHomes homes, Outbox outbox, MigrationR
     }
 
     @Override
-    public Map<ItemId, Home> items(Consumer<String> unread) {
-        Map<ItemId, Home> items = homes.items().values(move.customerId());
+    public Map<ItemId, Home> items(boolean withInherited, Consumer<String> unread) {
+        Map<ItemId, Home> items = withInherited
+                ? homes.items().values(move.customerId())
+                : new TreeMap<>(homes.map().homesOfValues(move.customerId()));
         items.putAll(homes.items().rows(move.customerId(), (rows, why) -> {
             LOG.warn("{} is left out: {}", VisibleText.of(rows), why.getMessage());
             unread.accept(rows + " could not be read: " + why.getMessage());
         }));
         return items;
+    }
+
+    @Override
+    public boolean hasKeys(Home home) {
+        return homes.items().hasKeys(move.customerId(), home.partition());
+    }
+
+    @Override
+    public boolean migratesAsOne(Home home) {
+        return homes.migratesAsOne(move.customerId(), home.partition(), move.target(), Trigger.named(move.trigger()));
     }
 
     @Override
@@ -58,7 +72,7 @@ record CustomerServers(Move move, CustomerHomes homes, Outbox outbox, MigrationR
     }
 
     @Override
-    public Optional<String> obstacleToHandover(Home home) {
+    public Optional<String> obstacleToLeaving(Home home) {
         return homes.obstacle(move.customerId(), home.partition(), move.target());
     }
 

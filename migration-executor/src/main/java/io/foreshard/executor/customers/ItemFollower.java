@@ -1,6 +1,7 @@
 package io.foreshard.executor.customers;
 
 import io.foreshard.controlplane.client.ControlPlaneException;
+import io.foreshard.controlplane.migrations.MigrationRecordStore;
 import io.foreshard.controlplane.shardmap.ShardMap;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
@@ -149,7 +150,10 @@ public final class ItemFollower {
         PartitionId present = customer.home().partition();
         if (customer.isBeingMoved()
                 || !HomeChoice.mayFollow(moved.item(), target, present, customer.values(), startsAtHash(moved.item()))
-                || homes.obstacle(customer.id(), present, target).isPresent()) {
+                || homes.obstacle(customer.id(), present, target).isPresent()
+                || new MigrationRecordStore(homes.etcd())
+                        .get(new ItemId(customer.id(), ItemId.WHOLE_CUSTOMER))
+                        .isPresent()) {
             return false;
         }
         try {

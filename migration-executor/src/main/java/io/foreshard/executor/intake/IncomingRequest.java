@@ -46,7 +46,7 @@ record IncomingRequest(
 
     /** The record to create: its times are clock times. */
     MigrationRecord toRecord(String executor, TimeScale scale, Instant now) {
-        return new MigrationRecord(
+        MigrationRecord record = new MigrationRecord(
                 request.getId(),
                 item,
                 new Home(source, request.getExpectedEpoch()),
@@ -66,5 +66,6 @@ record IncomingRequest(
                 Optional.ofNullable(request.getGroup()),
                 Optional.ofNullable(request.getReverses()),
                 new Origin(MoveRequests.triggerOf(request).name(), request.getReason()));
+        return request.getKeysAtHome() ? record.ofCustomer() : record;
     }
 }

@@ -44,6 +44,10 @@ record RequestRules(Topology topology, ControlGroup controlGroup, TimeScale time
         if (partition(request.getTargetPartition()).isEmpty()) {
             return unknown(request.getTargetPartition());
         }
+        if (request.getKeysAtHome() && !request.getItemId().equals(ItemId.WHOLE_CUSTOMER)) {
+            return refuse(
+                    RequestRefusal.Cause.INVALID_REQUEST, "keysAtHome: expected the item " + ItemId.WHOLE_CUSTOMER);
+        }
         // Some items of a customer may have to move although its home is the target already.
         boolean staysPut = request.getSourcePartition().equals(request.getTargetPartition())
                 && !CustomerRequests.isForCustomer(request);

@@ -2,12 +2,16 @@ package io.foreshard.executor.intake;
 
 import io.foreshard.configuration.policies.PoliciesInForce;
 import io.foreshard.core.migration.MigrationRecord;
+import io.foreshard.core.policy.KeyPolicies;
+import io.foreshard.core.policy.OperatorPolicy;
 import io.foreshard.executor.customers.CustomerRequests;
 import io.foreshard.executor.run.Limit;
 import io.foreshard.executor.run.MigrationRunner;
 import io.foreshard.executor.run.MigrationThrottle;
 import io.foreshard.executor.run.StartResult;
 import io.foreshard.executor.run.Stores;
+import io.foreshard.workflows.residency.MoveRequests;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -15,6 +19,7 @@ import java.util.function.Supplier;
 public final class RequestStarter {
 
     private final PoliciesInForce policies;
+    private final KeyPolicies keyPolicies;
     private final Stores stores;
     private final MigrationThrottle throttle;
     private final MigrationRunner runner;
@@ -22,11 +27,13 @@ public final class RequestStarter {
 
     public RequestStarter(
             PoliciesInForce policies,
+            KeyPolicies keyPolicies,
             Stores stores,
             MigrationThrottle throttle,
             MigrationRunner runner,
             CustomerRequests customers) {
         this.policies = policies;
+        this.keyPolicies = keyPolicies;
         this.stores = stores;
         this.throttle = throttle;
         this.runner = runner;
@@ -65,14 +72,24 @@ public final class RequestStarter {
     }
 
     /**
-     * @param record is asked only for the request of a single item
+     * @param record is asked only for a request that becomes a migration
      * @param answer is called once, on any thread
      */
     void start(IncomingRequest incoming, Supplier<MigrationRecord> record, Consumer<StartResult> answer) {
         if (CustomerRequests.isForCustomer(incoming.request())) {
             customers.accept(incoming.request(), answer);
-        } else {
-            runner.start(record.get(), incoming.heldBy(), answer);
+            return;
         }
+        MigrationRecord wanted = record.get();
+        Optional<OperatorPolicy> keeping = wanted.isOfCustomer()
+                ? keyPolicies.keepingFrom(
+                        wanted.item().customerId(), wanted.target(), MoveRequests.triggerOf(incoming.request()))
+                : Optional.empty();
+        keeping.ifPresentOrElse(
+                policy -> answer.accept(new StartResult(
+                        StartResult.Kind.REFUSED,
+                        RequestRefusal.Cause.POLICY_REGION.name(),
+                        "policy " + policy.id() + " keeps some keys from " + wanted.target())),
+                () -> runner.start(wanted, incoming.heldBy(), answer));
     }
 }

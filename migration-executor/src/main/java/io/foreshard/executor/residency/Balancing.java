@@ -19,6 +19,7 @@ import io.foreshard.core.store.PartitionStore.ItemPage;
 import io.foreshard.core.store.PartitionStore.Listed;
 import io.foreshard.core.store.Role;
 import io.foreshard.core.store.StoreException;
+import io.foreshard.executor.customers.CustomerHomes;
 import io.foreshard.executor.run.StoreStatus;
 import io.foreshard.partitions.AsyncPartitionStore;
 import io.foreshard.runtime.CurrentTask;
@@ -54,6 +55,7 @@ final class Balancing {
     private static final Duration PAUSE_WITHOUT_ROOM = Duration.ofMinutes(2);
 
     private final Destinations destinations;
+    private final CustomerHomes customers;
     private final EtcdClient etcd;
     private final Supplier<MandatoryMigrations> migrations;
     private final BooleanSupplier elected;
@@ -67,13 +69,14 @@ final class Balancing {
 
     Balancing(
             Destinations destinations,
-            EtcdClient etcd,
+            CustomerHomes customers,
             Supplier<MandatoryMigrations> migrations,
             BooleanSupplier elected,
             Ticker ticker,
             PartitionConfiguration partition) {
         this.destinations = destinations;
-        this.etcd = etcd;
+        this.customers = customers;
+        this.etcd = customers.etcd();
         this.migrations = migrations;
         this.elected = elected;
         this.ticker = ticker;
@@ -227,14 +230,14 @@ final class Balancing {
     }
 
     private void move(CapacityMoves plan) throws InterruptedException {
-        List<String> customers = plan.customers();
+        List<String> leaving = plan.customers();
         LOG.info(
                 "{} is over its capacity and hands {} customers to other partitions of {}",
                 partition.id(),
-                customers.size(),
+                leaving.size(),
                 partition.region());
-        try (RelocationRunner relocationRunner = RelocationRunner.of(destinations, etcd, migrations.get(), elected)) {
-            relocationRunner.moveCustomers(partition.id(), customers, plan::of, () -> {});
+        try (RelocationRunner relocationRunner = RelocationRunner.of(destinations, migrations.get(), elected)) {
+            relocationRunner.moveCustomers(new StoredCustomers(customers), partition.id(), leaving, plan::of, () -> {});
             relocationRunner.failure().ifPresent(failure::add);
             List<String> obstacles = relocationRunner.obstacles(1);
             if (!obstacles.isEmpty()) {

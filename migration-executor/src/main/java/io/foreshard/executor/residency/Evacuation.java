@@ -11,6 +11,7 @@ import io.foreshard.core.PartitionId;
 import io.foreshard.core.relocation.EvacuationMoves;
 import io.foreshard.core.relocation.Relocation;
 import io.foreshard.core.store.StoreException;
+import io.foreshard.executor.customers.CustomerHomes;
 import io.foreshard.runtime.Backoff;
 import io.foreshard.runtime.DeferredFailure;
 import io.foreshard.runtime.Ticker;
@@ -44,6 +45,7 @@ final class Evacuation {
 
     private final Destinations destinations;
     private final RetirementRounds retirements;
+    private final CustomerHomes customers;
     private final EtcdClient etcd;
     private final Supplier<MandatoryMigrations> migrations;
     private final BooleanSupplier elected;
@@ -62,14 +64,15 @@ final class Evacuation {
     Evacuation(
             Destinations destinations,
             RetirementRounds retirements,
-            EtcdClient etcd,
+            CustomerHomes customers,
             Supplier<MandatoryMigrations> migrations,
             BooleanSupplier elected,
             Ticker ticker,
             PartitionId partition) {
         this.destinations = destinations;
         this.retirements = retirements;
-        this.etcd = etcd;
+        this.customers = customers;
+        this.etcd = customers.etcd();
         this.migrations = migrations;
         this.elected = elected;
         this.ticker = ticker;
@@ -144,9 +147,9 @@ final class Evacuation {
         if (isEmpty) {
             return false;
         }
-        try (RelocationRunner relocationRunner =
-                RelocationRunner.of(destinations, etcd, migrations.get(), this::isWanted)) {
+        try (RelocationRunner relocationRunner = RelocationRunner.of(destinations, migrations.get(), this::isWanted)) {
             relocationRunner.moveCustomers(
+                    new StoredCustomers(customers),
                     partition,
                     residents.first(),
                     this::relocationOf,

@@ -136,20 +136,32 @@ public final class MandatoryMigrations implements TopicHandler<MigrationEvent>, 
     /** Has no effect if the map names another home than the source. */
     @Override
     public void request(Relocation.Wanted move) {
-        String id = MoveRequests.newId(move.trigger());
-        underWay.put(id, clock.instant());
-        lookUps.execute(() -> send(id, move));
+        request(move, /* keysAtHome= */ false);
     }
 
-    private void send(String id, Relocation.Wanted move) {
+    @Override
+    public void requestKeysAtHome(Relocation.Wanted move) {
+        request(move, /* keysAtHome= */ true);
+    }
+
+    private void request(Relocation.Wanted move, boolean keysAtHome) {
+        String id = MoveRequests.newId(move.trigger());
+        underWay.put(id, clock.instant());
+        lookUps.execute(() -> send(id, move, keysAtHome));
+    }
+
+    private void send(String id, Relocation.Wanted move, boolean keysAtHome) {
         try {
-            Home home = map.locate(move.item()).home();
+            Home home = keysAtHome
+                    ? map.homeOfCustomer(move.item().customerId())
+                    : map.locate(move.item()).home();
             if (!home.partition().equals(move.source())) {
                 underWay.remove(id);
                 return;
             }
             MigrationRequest request = requests.of(move.trigger(), move.item(), home, move.target(), move.reason())
                     .setId(id)
+                    .setKeysAtHome(keysAtHome)
                     .build();
             byte[] key = RecordKeys.ofCustomer(request.getCustomerId());
             Callbacks.whenDone(outbox.send(Topic.MIGRATION_REQUESTS, key, codec.encode(request)), (sent, failure) -> {

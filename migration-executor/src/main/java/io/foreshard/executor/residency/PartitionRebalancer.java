@@ -6,6 +6,7 @@ import io.foreshard.controlplane.client.EtcdClient;
 import io.foreshard.controlplane.homes.EvacuationRegister;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.store.StoreException;
+import io.foreshard.executor.customers.CustomerHomes;
 import io.foreshard.runtime.Backoff;
 import io.foreshard.runtime.DeferredFailure;
 import io.foreshard.runtime.Leadership;
@@ -29,6 +30,7 @@ public final class PartitionRebalancer {
 
     private final Destinations destinations;
     private final RetirementRounds retirements;
+    private final CustomerHomes customers;
     private final EtcdClient etcd;
     private final Supplier<MandatoryMigrations> migrations;
     private final Leadership election;
@@ -40,13 +42,14 @@ public final class PartitionRebalancer {
     public PartitionRebalancer(
             Destinations destinations,
             RetirementRounds retirements,
-            EtcdClient etcd,
+            CustomerHomes customers,
             Supplier<MandatoryMigrations> migrations,
             Leadership election,
             Ticker ticker) {
         this.destinations = destinations;
         this.retirements = retirements;
-        this.etcd = etcd;
+        this.customers = customers;
+        this.etcd = customers.etcd();
         this.migrations = migrations;
         this.election = election;
         this.ticker = ticker;
@@ -71,7 +74,8 @@ public final class PartitionRebalancer {
         for (PartitionId partition : leaving) {
             Evacuation evacuation = evacuations.computeIfAbsent(
                     partition,
-                    id -> new Evacuation(destinations, retirements, etcd, migrations, this::isElected, ticker, id));
+                    id -> new Evacuation(
+                            destinations, retirements, customers, migrations, this::isElected, ticker, id));
             attempt(evacuation::advance, failure);
         }
         for (PartitionConfiguration partition :
@@ -79,7 +83,7 @@ public final class PartitionRebalancer {
             if (partition.capacityBytes() > 0 && !leaving.contains(partition.id())) {
                 Balancing balancing = balancings.computeIfAbsent(
                         partition.id(),
-                        id -> new Balancing(destinations, etcd, migrations, this::isElected, ticker, partition));
+                        id -> new Balancing(destinations, customers, migrations, this::isElected, ticker, partition));
                 attempt(balancing::advance, failure);
             }
         }

@@ -25,6 +25,7 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -52,7 +53,7 @@ public final class PolicyEnforcer {
     private static final int MAX_OBSTACLES = 10;
 
     private final AllowedHomes homes;
-    private final EtcdClient etcd;
+
     private final Policies policies;
     private final Destinations destinations;
     private final Supplier<MandatoryMigrations> demands;
@@ -91,7 +92,7 @@ public final class PolicyEnforcer {
         this.homes = new AllowedHomes(destinations.configuration().toTopology());
         this.policies = destinations.policies();
         this.destinations = destinations;
-        this.etcd = etcd;
+
         this.demands = demands;
         this.sweeper = sweeper;
         this.metrics = metrics;
@@ -184,19 +185,25 @@ public final class PolicyEnforcer {
         Map<PartitionId, List<ItemId>> copies = violations.stream()
                 .filter(violation -> violation.role() == Role.RELEASED)
                 .collect(Collectors.groupingBy(
-                        ResidencyViolation::at, Collectors.mapping(ResidencyViolation::item, Collectors.toList())));
+                        ResidencyViolation::at, Collectors.flatMapping(PolicyEnforcer::movedAs, Collectors.toList())));
         int ended = 0;
         for (Map.Entry<PartitionId, List<ItemId>> some : copies.entrySet()) {
-            ended += sweeper.endEarly(some.getKey(), some.getValue());
+            ended += sweeper.endEarly(
+                    some.getKey(), some.getValue().stream().distinct().toList());
         }
         return ended > 0;
+    }
+
+    /** An old copy is that of the item's own migration, or that of its customer's. */
+    private static Stream<ItemId> movedAs(ResidencyViolation violation) {
+        return Stream.of(violation.item(), new ItemId(violation.item().customerId(), ItemId.WHOLE_CUSTOMER));
     }
 
     /** Returns whether anything was moved. */
     private boolean migrate(Set<OperatorPolicy> inForce, List<ResidencyViolation> violations)
             throws InterruptedException {
         try (RelocationRunner relocationRunner =
-                RelocationRunner.of(destinations, etcd, demands.get(), () -> goesOn(inForce))) {
+                RelocationRunner.of(destinations, demands.get(), () -> goesOn(inForce))) {
             relocationRunner.moveItems(
                     violations.stream().filter(ResidencyViolation::isHome).toList(),
                     violation -> destinations.relocations().of(violation));

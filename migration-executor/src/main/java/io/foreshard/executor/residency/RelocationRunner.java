@@ -1,11 +1,11 @@
 package io.foreshard.executor.residency;
 
 import io.foreshard.controlplane.client.ControlPlaneException;
-import io.foreshard.controlplane.client.EtcdClient;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.relocation.Relocation;
 import io.foreshard.core.store.StoreException;
+import io.foreshard.executor.customers.CustomerHomes;
 import io.foreshard.runtime.CurrentTask;
 import io.foreshard.runtime.DaemonThreads;
 import io.foreshard.runtime.DeferredFailure;
@@ -35,7 +35,7 @@ final class RelocationRunner implements AutoCloseable {
     private static final int THREADS = 8;
 
     private final UnaryOperator<Relocation> unlessStopped;
-    private final Customers customers;
+
     private final BooleanSupplier continues;
     private final Migrations migrations;
     private final DeferredFailure failure = new DeferredFailure();
@@ -53,6 +53,9 @@ final class RelocationRunner implements AutoCloseable {
         /** @param unread gets the failure of each table group that its store cannot serve */
         Set<ItemId> itemsAt(PartitionId source, String customer, Consumer<StoreException> unread);
 
+        /** See {@link CustomerHomes#migratesAsOne}. */
+        boolean migratesAsOne(Relocation.Wanted move);
+
         void handOver(Relocation.Wanted move);
     }
 
@@ -65,6 +68,9 @@ final class RelocationRunner implements AutoCloseable {
 
         void request(Relocation.Wanted move);
 
+        /** Requests the one migration of the keys at a customer's home. */
+        void requestKeysAtHome(Relocation.Wanted move);
+
         void awaitAll(BooleanSupplier continues) throws InterruptedException;
 
         long moved();
@@ -76,23 +82,14 @@ final class RelocationRunner implements AutoCloseable {
     }
 
     /** @param migrations is closed together with this */
-    static RelocationRunner of(
-            Destinations destinations, EtcdClient etcd, Migrations migrations, BooleanSupplier continues) {
-        return new RelocationRunner(
-                destinations::admit,
-                new StoredCustomers(etcd, destinations.stores().byPartition()),
-                migrations,
-                continues);
+    static RelocationRunner of(Destinations destinations, Migrations migrations, BooleanSupplier continues) {
+        return new RelocationRunner(destinations::admit, migrations, continues);
     }
 
     /** @param unlessStopped applies the operators' present holds and pauses */
-    RelocationRunner(
-            UnaryOperator<Relocation> unlessStopped,
-            Customers customers,
-            Migrations migrations,
-            BooleanSupplier continues) {
+    RelocationRunner(UnaryOperator<Relocation> unlessStopped, Migrations migrations, BooleanSupplier continues) {
         this.unlessStopped = unlessStopped;
-        this.customers = customers;
+
         this.continues = continues;
         this.migrations = migrations;
     }
@@ -114,13 +111,14 @@ final class RelocationRunner implements AutoCloseable {
     }
 
     /**
-     * Moves customers out of one partition: first the home of their future items, which gives every existing item an entry in the map, and then these items. What
+     * Moves customers out of one partition: each with the keys at its home, and then the items that have entries. What
      * a customer has elsewhere stays there. It returns when the migrations have committed or failed.
      *
      * @param relocationOf returns empty for an item that need not leave; the item {@link ItemId#WHOLE_CUSTOMER} stands for the future ones
      * @param meanwhile runs about every second
      */
     void moveCustomers(
+            Customers customers,
             PartitionId source,
             List<String> leaving,
             Function<ItemId, Optional<Relocation>> relocationOf,
@@ -131,7 +129,7 @@ final class RelocationRunner implements AutoCloseable {
         }
         ExecutorService threads = Executors.newFixedThreadPool(THREADS, DaemonThreads.named("reconciler"));
         try {
-            leaving.forEach(customer -> threads.execute(() -> attempt(source, customer, relocationOf)));
+            leaving.forEach(customer -> threads.execute(() -> attempt(customers, source, customer, relocationOf)));
             threads.shutdown();
             while (!threads.awaitTermination(1, TimeUnit.SECONDS)) {
                 if (steps.getAndSet(0) > 0) {
@@ -146,9 +144,13 @@ final class RelocationRunner implements AutoCloseable {
         }
     }
 
-    private void attempt(PartitionId source, String customer, Function<ItemId, Optional<Relocation>> relocationOf) {
+    private void attempt(
+            Customers customers,
+            PartitionId source,
+            String customer,
+            Function<ItemId, Optional<Relocation>> relocationOf) {
         try {
-            if (migrations.awaitRoom(continues) && move(source, customer, relocationOf)) {
+            if (migrations.awaitRoom(continues) && move(customers, source, customer, relocationOf)) {
                 departed.incrementAndGet();
             }
         } catch (StoreException | ControlPlaneException e) {
@@ -160,15 +162,18 @@ final class RelocationRunner implements AutoCloseable {
     }
 
     /** Returns whether all of the customer is on its way. */
-    private boolean move(PartitionId source, String customer, Function<ItemId, Optional<Relocation>> relocationOf)
+    private boolean move(
+            Customers customers,
+            PartitionId source,
+            String customer,
+            Function<ItemId, Optional<Relocation>> relocationOf)
             throws InterruptedException {
         boolean complete = true;
         if (customers.homeOf(customer).equals(source)) {
-            Optional<Relocation.Wanted> handover = relocationOf
+            Optional<Relocation.Wanted> ofHome = relocationOf
                     .apply(new ItemId(customer, ItemId.WHOLE_CUSTOMER))
                     .flatMap(this::admit);
-            handover.ifPresent(this::handOver);
-            complete = handover.isPresent();
+            complete = ofHome.isPresent() && changeHome(customers, ofHome.get());
         }
         for (ItemId item : customers.itemsAt(source, customer, this::fail)) {
             complete &= request(relocationOf.apply(item));
@@ -185,9 +190,17 @@ final class RelocationRunner implements AutoCloseable {
         return follows;
     }
 
-    private void handOver(Relocation.Wanted move) {
-        customers.handOver(move);
-        handedOver.incrementAndGet();
+    /** Returns whether that is done or requested. A handover gives every existing key an entry. */
+    private boolean changeHome(Customers customers, Relocation.Wanted move) throws InterruptedException {
+        if (!customers.migratesAsOne(move)) {
+            customers.handOver(move);
+            handedOver.incrementAndGet();
+        } else if (migrations.awaitRoom(continues)) {
+            migrations.requestKeysAtHome(move);
+        } else {
+            return false;
+        }
+        return true;
     }
 
     /** Returns whether a migration was requested. */

@@ -1,35 +1,29 @@
 package io.foreshard.executor.residency;
 
-import io.foreshard.controlplane.client.EtcdClient;
 import io.foreshard.controlplane.shardmap.ShardMap;
 import io.foreshard.controlplane.shardmap.ShardMapChange;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.relocation.Relocation;
 import io.foreshard.core.store.StoreException;
-import io.foreshard.partitions.AsyncPartitionStore;
-import io.foreshard.workflows.homes.CustomerAssignments;
+import io.foreshard.executor.customers.CustomerHomes;
 import io.foreshard.workflows.homes.CustomerItemFinder;
-import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /** Finds customers in the shard map and the stores, and hands them over. Thread-safe; calls block. */
-record StoredCustomers(EtcdClient etcd, Map<PartitionId, AsyncPartitionStore> stores)
-        implements RelocationRunner.Customers {
+record StoredCustomers(CustomerHomes homes) implements RelocationRunner.Customers {
 
     @Override
     public PartitionId homeOf(String customer) {
-        return new ShardMap(etcd).homeOfCustomer(customer).partition();
+        return new ShardMap(homes.etcd()).homeOfCustomer(customer).partition();
     }
 
     /** The rows of a table group have no entry while they are in the partition that was adopted. */
     @Override
     public Set<ItemId> itemsAt(PartitionId source, String customer, Consumer<StoreException> unread) {
-        CustomerItemFinder items =
-                new CustomerItemFinder(new ShardMap(etcd), id -> Objects.requireNonNull(stores.get(id)));
+        CustomerItemFinder items = homes.items();
         Set<ItemId> found = new TreeSet<>();
         for (ShardMapChange.OfItem one : items.map().items(customer)) {
             one.entry()
@@ -47,8 +41,13 @@ record StoredCustomers(EtcdClient etcd, Map<PartitionId, AsyncPartitionStore> st
     }
 
     @Override
+    public boolean migratesAsOne(Relocation.Wanted move) {
+        return homes.migratesAsOne(move.item().customerId(), move.source(), move.target(), move.trigger());
+    }
+
+    @Override
     public void handOver(Relocation.Wanted move) {
         String id = move.trigger().idPrefix() + move.source();
-        var _ = new CustomerAssignments(etcd, stores).handOver(move.item().customerId(), move.target(), id);
+        homes.handOver(move.item().customerId(), move.target(), id);
     }
 }

@@ -72,7 +72,7 @@ record ConflictResolver(
         }
         String detail = why instanceof Signal.Declined declined ? declined.why() : "the record vanished";
         return plane.map()
-                .entry(wanted.item())
+                .entryFor(wanted)
                 .thenApply(entry -> entry.flatMap(MapEntry::migrationId).equals(Optional.of(wanted.migrationId()))
                         ? StartResult.REPEATED
                         : StartResult.mapChanged(detail));

@@ -3,6 +3,7 @@ package io.foreshard.executor.run;
 import io.foreshard.controlplane.client.SessionLease;
 import io.foreshard.controlplane.controls.ControlKeys;
 import io.foreshard.controlplane.migrations.CleanUpObstacles;
+import io.foreshard.controlplane.migrations.KeyEntries;
 import io.foreshard.controlplane.migrations.LockClaims;
 import io.foreshard.controlplane.migrations.MigrationRecordStore;
 import io.foreshard.controlplane.migrations.ParkedRecords;
@@ -15,5 +16,6 @@ public record ControlPlane(
         LockClaims claims,
         SessionLease lease,
         ShardMap map,
+        KeyEntries keyEntries,
         CleanUpObstacles obstacles,
         ControlKeys controls) {}

@@ -14,6 +14,7 @@ import io.foreshard.core.migration.Signal;
 import io.foreshard.core.migration.Signal.Answer;
 import io.foreshard.core.store.CommandOutcome;
 import io.foreshard.core.store.Holding;
+import io.foreshard.core.store.OwnerRules;
 import io.foreshard.core.store.PartitionStore.Held;
 import io.foreshard.core.store.StoreCommand;
 import io.foreshard.core.store.StoreException;
@@ -31,6 +32,7 @@ import java.util.function.Supplier;
 record EffectRunner(
         ControlPlane plane,
         Map<PartitionId, AsyncPartitionStore> stores,
+        CustomerEffectRunner customers,
         MigrationThrottle throttle,
         MigrationObserver observer,
         InstantSource clock) {
@@ -43,9 +45,7 @@ record EffectRunner(
     CompletableFuture<Answer> perform(Effect effect, Migration at) {
         CompletableFuture<Answer> answer;
         try {
-            answer = effect instanceof Effect.Delete deletion
-                    ? delete(deletion, at)
-                    : answer(effect, at.epoch(), at.ticket());
+            answer = effect instanceof Effect.Delete deletion ? delete(deletion, at) : answer(effect, at);
         } catch (RuntimeException e) {
             answer = CompletableFuture.failedFuture(e);
         }
@@ -72,15 +72,20 @@ record EffectRunner(
         throw new CompletionException(cause);
     }
 
-    private CompletableFuture<Answer> answer(Effect effect, long epoch, long ticket) {
+    private CompletableFuture<Answer> answer(Effect effect, Migration at) {
         MigrationRecordStore records = plane.records();
+        long ticket = at.ticket();
+        Optional<CompletableFuture<Answer>> onKeys = customers.perform(effect, at);
+        if (onKeys.isPresent()) {
+            return onKeys.get();
+        }
         if (effect instanceof Effect.Send send) {
-            return execute(send).thenApply(outcome -> answer(send.command().kind(), outcome, ticket));
+            return execute(send, at).thenApply(outcome -> answer(send.command().kind(), outcome, ticket));
         }
         if (effect instanceof Effect.SendBoth both) {
-            return execute(both.first())
+            return execute(both.first(), at)
                     .thenCombine(
-                            execute(both.second()),
+                            execute(both.second(), at),
                             (first, second) -> answer(first.done() && !second.done() ? second : first, ticket));
         }
         if (effect instanceof Effect.Inspect inspect) {
@@ -95,14 +100,14 @@ record EffectRunner(
                     .thenApply(creation -> answer(creation, ticket));
         }
         if (effect instanceof Effect.PersistRecord persist) {
-            return records.replace(persist.record(), epoch, persist.revision())
+            return records.replace(persist.record(), at.epoch(), persist.revision())
                     .thenApply(update -> answer(update, ticket));
         }
         if (effect instanceof Effect.Commit commit) {
             return commit(commit, ticket);
         }
         if (effect instanceof Effect.CutOver both) {
-            return cutOver(both, ticket);
+            return cutOver(both, at);
         }
         if (effect instanceof Effect.RemoveRecord remove) {
             return records.end(remove.item(), remove.revision(), plane.claims())
@@ -116,44 +121,54 @@ record EffectRunner(
 
     private CompletableFuture<Answer> delete(Effect.Delete deletion, Migration at) {
         Effect.Send send = deletion.send();
-        return store(send.partition())
-                .holdingAsync(send.item())
-                .thenCompose(copy -> evidence(deletion, copy, deletion.home(), deletion.ownedSince()))
+        return holding(send.partition(), at)
+                .thenCompose(copy -> evidence(deletion, at, copy, deletion.home(), deletion.ownedSince()))
                 .thenCompose(evidence -> DeletionGuard.objection(deletion, evidence, throttle.isPaused(at), at.ticket())
                         .map(CompletableFuture::<Answer>completedFuture)
                         .orElseGet(() -> deleteConfirmed(deletion, evidence.copy(), at)));
     }
 
     private CompletableFuture<Answer> deleteConfirmed(Effect.Delete deletion, Holding copy, Migration at) {
-        Supplier<CompletableFuture<Answer>> command = () -> answer(deletion.send(), at.epoch(), at.ticket());
+        Supplier<CompletableFuture<Answer>> command = () -> answer(deletion.send(), at);
         return DeletionGuard.inheritedCleanUp(deletion, copy)
-                .map(first -> execute(first).thenCompose(outcome -> command.get()))
+                .map(first -> execute(first, at).thenCompose(outcome -> command.get()))
                 .orElseGet(command);
     }
 
     /** Asks a home. The standbys come first: if the home fails over between the two questions, the second one is then answered by the new primary. */
-    private CompletableFuture<Evidence> evidence(Effect.Delete deletion, Holding copy, Home home, Instant ownedSince) {
-        AsyncPartitionStore store = store(home.partition());
-        return store.standbys()
+    private CompletableFuture<Evidence> evidence(
+            Effect.Delete deletion, Migration at, Holding copy, Home home, Instant ownedSince) {
+        return store(home.partition())
+                .standbys()
                 .behind(ownedSince)
-                .thenCompose(behind -> store.holdingAsync(deletion.send().item())
-                        .thenApply(atHome -> new Evidence(copy, home, atHome, behind)))
+                .thenCompose(behind ->
+                        holding(home.partition(), at).thenApply(atHome -> new Evidence(copy, home, atHome, behind)))
                 .thenCompose(evidence -> DeletionGuard.lacksHome(deletion, evidence)
-                        ? evidenceOfLaterHome(deletion, evidence)
+                        ? evidenceOfLaterHome(deletion, at, evidence)
                         : CompletableFuture.completedFuture(evidence));
     }
 
     /** Returns the earlier evidence unless the shard map names a later home than the one that was asked. */
-    private CompletableFuture<Evidence> evidenceOfLaterHome(Effect.Delete deletion, Evidence earlier) {
+    private CompletableFuture<Evidence> evidenceOfLaterHome(Effect.Delete deletion, Migration at, Evidence earlier) {
         return plane.map()
-                .entry(deletion.send().item())
+                .entryFor(at.record())
                 .thenCompose(entry -> entry.map(MapEntry::home)
-                        .filter(present -> present.epoch() > earlier.home().epoch())
-                        .map(present -> evidence(deletion, earlier.copy(), present, clock.instant()))
+                        .filter(present -> present.epoch() > earlier.home().epoch()
+                                && !present.partition().equals(OwnerRules.CLOSED))
+                        .map(present -> evidence(deletion, at, earlier.copy(), present, clock.instant()))
                         .orElseGet(() -> CompletableFuture.completedFuture(earlier)));
     }
 
-    private CompletableFuture<CommandOutcome> execute(Effect.Send effect) {
+    private CompletableFuture<Holding> holding(PartitionId partition, Migration at) {
+        return at.record().isOfCustomer()
+                ? customers.holding(partition, at)
+                : store(partition).holdingAsync(at.record().item());
+    }
+
+    private CompletableFuture<CommandOutcome> execute(Effect.Send effect, Migration at) {
+        if (at.record().isOfCustomer()) {
+            return customers.execute(effect, at);
+        }
         long begin = System.nanoTime();
         CompletableFuture<CommandOutcome> answer =
                 store(effect.partition()).executeAsync(effect.item(), effect.command());
@@ -169,6 +184,10 @@ record EffectRunner(
     }
 
     private AsyncPartitionStore store(PartitionId id) {
+        return configured(stores, id);
+    }
+
+    static AsyncPartitionStore configured(Map<PartitionId, AsyncPartitionStore> stores, PartitionId id) {
         AsyncPartitionStore store = stores.get(id);
         if (store == null) {
             throw new StoreException(
@@ -247,21 +266,23 @@ record EffectRunner(
     }
 
     /** Commits while the final copy travels. A target that does not answer cannot stop the commit, and gets the copy again afterwards. */
-    private CompletableFuture<Answer> cutOver(Effect.CutOver both, long ticket) {
-        CompletableFuture<Optional<CommandOutcome>> prepared =
-                execute(both.prepare()).thenApply(Optional::of).exceptionally(failure -> Optional.empty());
-        return commit(both.commit(), ticket)
+    private CompletableFuture<Answer> cutOver(Effect.CutOver both, Migration at) {
+        CompletableFuture<Answer> prepared = answer(both.prepare(), at)
+                .exceptionally(failure -> new Signal.Failed(at.ticket(), String.valueOf(failure.getMessage())));
+        return commit(both.commit(), at.ticket())
                 .thenCombine(
                         prepared,
-                        (committed, target) -> committed instanceof Signal.Persisted persisted
-                                ? new Signal.Persisted(ticket, persisted.stored(), target)
-                                : committed);
+                        (committed, target) ->
+                                committed instanceof Signal.Persisted persisted ? persisted.with(target) : committed);
     }
 
     /** Returns how many round trips to other regions an effect takes from the executor's region. */
     static long roundTrips(Effect effect, RunSettings settings) {
         if (effect instanceof Effect.Send send) {
             return distant(send.partition(), settings);
+        }
+        if (effect instanceof Effect.OnKeys onKeys) {
+            return distant(onKeys.partition(), settings);
         }
         if (effect instanceof Effect.Delete deletion) {
             return 2

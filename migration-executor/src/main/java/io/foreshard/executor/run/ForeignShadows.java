@@ -14,7 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 
 /**
- * Ends probations that another executor holds. A customer's requests all go to one executor, so this is needed only after executors have come or gone.
+ * Ends the probations that stand in the way of a customer, and those that another executor holds. A customer's requests all go to one executor, so the latter is needed only after executors have come or gone.
  * Thread-safe; nothing blocks the caller.
  */
 final class ForeignShadows implements AutoCloseable {
@@ -37,8 +37,12 @@ final class ForeignShadows implements AutoCloseable {
     CompletableFuture<StartResult> decide(StoredRecord shadow, MigrationRecord wanted) {
         return CompletableFuture.completedFuture(shadow.record())
                 .thenApplyAsync(
-                        record -> record.target().equals(wanted.target()) ? confirm(shadow) : overrule(record),
-                        threads);
+                        record -> record.target().equals(wanted.target()) ? confirm(shadow) : cancel(record), threads);
+    }
+
+    /** Has a shadow dropped, whichever executor holds it. */
+    CompletableFuture<StartResult> overrule(MigrationRecord shadow) {
+        return CompletableFuture.completedFuture(shadow).thenApplyAsync(this::cancel, threads);
     }
 
     /** The store counts a read as demand, which the holder sees at its next look. */
@@ -50,7 +54,7 @@ final class ForeignShadows implements AutoCloseable {
                 : StartResult.LATER;
     }
 
-    private StartResult overrule(MigrationRecord shadow) {
+    private StartResult cancel(MigrationRecord shadow) {
         Cancellation earlier = controls.read().cancelled().get(shadow.item());
         if (earlier != null && earlier.migrationId().equals(shadow.migrationId())) {
             return StartResult.LATER;

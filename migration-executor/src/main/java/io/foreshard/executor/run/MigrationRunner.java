@@ -16,7 +16,6 @@ import io.foreshard.core.migration.Phase;
 import io.foreshard.core.migration.Signal;
 import io.foreshard.core.migration.StoredRecord;
 import io.foreshard.core.migration.Verdict;
-import io.foreshard.core.policy.PolicyCompliance;
 import io.foreshard.partitions.AsyncPartitionStore;
 import io.foreshard.runtime.Callbacks;
 import io.foreshard.runtime.DaemonThreads;
@@ -40,6 +39,7 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -84,12 +84,19 @@ public final class MigrationRunner implements AutoCloseable {
             MigrationObserver observer) {
         this.plane = plane;
         this.throttle = throttle;
-        this.conflicts = new ConflictResolver(plane, new ForeignShadows(plane.controls(), stores), this::endCooldown);
+        var shadows = new ForeignShadows(plane.controls(), stores);
+        this.conflicts = new ConflictResolver(plane, shadows, this::endCooldown);
         timer.setRemoveOnCancelPolicy(true);
         InstantSource clock = InstantSource.system();
         this.context = new RunnerContext(
                 new MigrationProtocol(settings.limits()),
-                new EffectRunner(plane, stores, throttle, observer, clock),
+                new EffectRunner(
+                        plane,
+                        stores,
+                        new CustomerEffectRunner(plane, stores, shadows, clock),
+                        throttle,
+                        observer,
+                        clock),
                 throttle,
                 observer,
                 settings,
@@ -173,9 +180,9 @@ public final class MigrationRunner implements AutoCloseable {
     }
 
     /** Aborts, hurries or cleans up the migrations that conflict with the policies. Call it about once per second. */
-    public void comply(PolicyCompliance compliance) {
+    public void comply(Function<Migration, Optional<Signal>> requiredAction) {
         for (RunningMigration own : running.values()) {
-            own.migration().flatMap(compliance::requiredAction).ifPresent(own::accept);
+            own.migration().flatMap(requiredAction).ifPresent(own::accept);
         }
     }
 

@@ -8,6 +8,7 @@ import io.foreshard.core.PartitionId;
 import io.foreshard.core.Region;
 import io.foreshard.core.migration.Effect;
 import io.foreshard.core.migration.Migration;
+import io.foreshard.core.migration.MigrationState;
 import io.foreshard.core.migration.Phase;
 import io.foreshard.core.migration.Verdict;
 import io.foreshard.core.store.ItemSnapshot;
@@ -18,6 +19,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -77,7 +79,8 @@ public final class MigrationThrottle {
     }
 
     boolean isPaused(Migration at) {
-        return isPaused(at.record().item(), at.source(), at.target());
+        return isPaused(at.record().item(), at.source(), at.target())
+                || namesKeyOf(at, controls.get().items().keySet());
     }
 
     /** Returns whether an operator has stopped migrations into a partition. */
@@ -105,8 +108,30 @@ public final class MigrationThrottle {
     }
 
     /** Returns whether an operator holds the item, so that it may be copied but not frozen. */
-    boolean isHeld(ItemId item) {
-        return controls.get().isHeld(item);
+    boolean isHeld(Migration at) {
+        return controls.get().isHeld(at.record().item())
+                || namesKeyOf(at, controls.get().held().keySet());
+    }
+
+    /** Returns whether an operator has paused or holds a single key of the customer. */
+    public boolean stopsKeyOf(String customerId) {
+        OperatorControls now = controls.get();
+        return namesKey(customerId, now.items().keySet())
+                || namesKey(customerId, now.held().keySet());
+    }
+
+    /** A pause or a hold of one key stops its customer too, which would take the key along. */
+    private boolean namesKeyOf(Migration at, Set<ItemId> items) {
+        return at.record().isOfCustomer()
+                && at.state().compareTo(MigrationState.FROZEN) < 0
+                && namesKey(at.record().item().customerId(), items);
+    }
+
+    private boolean namesKey(String customerId, Set<ItemId> items) {
+        return items.stream()
+                .anyMatch(item -> item.customerId().equals(customerId)
+                        && !item.itemId().equals(ItemId.WHOLE_CUSTOMER)
+                        && !settings.topology().isTableGroup(item));
     }
 
     /** Returns the migrations that operators have cancelled, by item. */
@@ -116,7 +141,7 @@ public final class MigrationThrottle {
 
     /** Returns how long a migration has to wait before it asks again, if an operator keeps it from freezing its item or the executor is stopping. */
     Optional<Hold> operatorHold(Migration at) {
-        return stopping || isHeld(at.record().item()) || isPaused(at)
+        return stopping || isHeld(at) || isPaused(at)
                 ? Optional.of(new Hold(PAUSED_POLL, Optional.empty()))
                 : Optional.empty();
     }
@@ -147,6 +172,10 @@ public final class MigrationThrottle {
     /** Returns how long a copy has to wait, if at all. The copy of a frozen item never waits, but its bytes count. */
     Optional<Hold> copyHold(Effect effect, Migration at) {
         Effect sent = effect instanceof Effect.CutOver both ? both.prepare() : effect;
+        if (sent instanceof Effect.WriteKeys keys) {
+            Duration byBytes = pace(keys.partition()).reserveBytes(keys.page().bytes(), bytesPerSecond());
+            return at.state().compareTo(MigrationState.FROZEN) < 0 ? longer(byBytes, at) : Optional.empty();
+        }
         if (!(sent instanceof Effect.Send copy) || copy.command().carried().isEmpty()) {
             return Optional.empty();
         }
@@ -158,8 +187,12 @@ public final class MigrationThrottle {
         if (copy.command().kind() != StoreCommand.Kind.INSTALL_SHADOW) {
             return Optional.empty();
         }
+        return longer(byBytes, at);
+    }
+
+    private Optional<Hold> longer(Duration byBytes, Migration at) {
         // A slower store delays new copies only, not the refreshing of those it has.
-        Duration byLatency = at.phase() == Phase.COPYING ? pace.reserveCopy() : Duration.ZERO;
+        Duration byLatency = at.phase() == Phase.COPYING ? pace(at.target()).reserveCopy() : Duration.ZERO;
         boolean slower = byLatency.compareTo(byBytes) > 0;
         Duration delay = slower ? byLatency : byBytes;
         return delay.isZero()

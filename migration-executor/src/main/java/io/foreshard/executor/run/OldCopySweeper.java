@@ -136,6 +136,13 @@ public final class OldCopySweeper {
         return ended;
     }
 
+    /** Ends the cooldown of one item if it is parked, and its partition is not busy with deletions. */
+    public void endSoon(ItemId item) {
+        plane.parked()
+                .get(List.of(item))
+                .forEach(parked -> resume(parked.stored().record().sourceHome().partition(), List.of(parked)));
+    }
+
     /** Resumes as many as there is room for, and returns their number. */
     private synchronized int resume(PartitionId source, List<ParkedRecord> due) {
         int room = room(source);

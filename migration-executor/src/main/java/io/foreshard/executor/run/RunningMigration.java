@@ -228,7 +228,7 @@ final class RunningMigration {
     private void follow(Migration before, Step step, Optional<Signal> signal) {
         Migration next = step.next();
         migration = next;
-        if (before.phase() == Phase.CREATING && next.phase() == Phase.READING) {
+        if (before.phase() == Phase.CREATING && (next.phase() == Phase.READING || next.phase() == Phase.AWAITING)) {
             listener.onRegistered();
         }
         step.transition().ifPresent(transition -> reporter.report(next, transition));
@@ -273,7 +273,7 @@ final class RunningMigration {
         held = at != null
                 && at.phase() == Phase.INTENDING
                 && !freeze.isHeld()
-                && context.throttle().isHeld(at.record().item());
+                && context.throttle().isHeld(at);
         if ((held || before) && !ended) {
             // Once more after the end of the hold: the item may freeze only then.
             wake = context.after(HELD_POLL, this::wake);
@@ -360,10 +360,12 @@ final class RunningMigration {
         // Rows may take minutes to delete, and the store's refusal would be lost if the wait ended before it came.
         boolean deletesRows = RetryTracker.deletes(at.phase())
                 && context.settings().topology().isTableGroup(at.record().item());
-        Duration timeout = deletesRows
+        // One effect on a customer may take a call for each page of its keys, and each call has its own limit.
+        boolean takesLong = deletesRows || at.record().isOfCustomer();
+        Duration timeout = takesLong
                 ? context.settings().executor().migrationDeadline()
                 : context.settings().executor().stepTimeout();
-        String option = deletesRows ? "executor.migrationDeadline" : "executor.stepTimeout";
+        String option = takesLong ? "executor.migrationDeadline" : "executor.stepTimeout";
         synchronized (this) {
             if (!isCurrent(at)) {
                 return;

@@ -61,6 +61,7 @@ class CustomerMoveTest {
         final List<String> steps = new ArrayList<>();
         Home home = SOURCE;
         Optional<String> obstacle = Optional.empty();
+        boolean migratesAsOne;
         boolean storeAnswers = true;
         boolean kafkaAnswers = true;
 
@@ -70,11 +71,21 @@ class CustomerMoveTest {
         }
 
         @Override
-        public Map<ItemId, Home> items(Consumer<String> unread) {
+        public Map<ItemId, Home> items(boolean withInherited, Consumer<String> unread) {
             if (!storeAnswers) {
                 throw new StoreException(StoreException.Code.UNREACHABLE, "no answer", null);
             }
             return Map.copyOf(items);
+        }
+
+        @Override
+        public boolean hasKeys(Home at) {
+            return true;
+        }
+
+        @Override
+        public boolean migratesAsOne(Home from) {
+            return migratesAsOne;
         }
 
         @Override
@@ -88,7 +99,7 @@ class CustomerMoveTest {
         }
 
         @Override
-        public Optional<String> obstacleToHandover(Home from) {
+        public Optional<String> obstacleToLeaving(Home from) {
             return obstacle;
         }
 
@@ -185,6 +196,33 @@ class CustomerMoveTest {
 
         assertEquals(List.of("move cart", "hand over", "move late", "moved", "remove record"), servers.steps);
         assertFalse(move.isDue());
+    }
+
+    @Test
+    void theKeysAtHomeTakeOneMigration_afterThoseWithHomesOfTheirOwn() {
+        servers.migratesAsOne = true;
+        move.advance();
+        answerLastRequest(MigrationState.COOLDOWN, "");
+        move.advance();
+        servers.home = TARGET;
+        answerLastRequest(MigrationState.COOLDOWN, "");
+        move.advance();
+
+        assertEquals(List.of("move cart", "move *", "moved", "remove record"), servers.steps);
+        assertEquals(
+                List.of(false, true),
+                servers.requests.stream().map(MigrationRequest::getKeysAtHome).toList());
+    }
+
+    @Test
+    void aMoveThatFollowsDemandLeavesAKeyInAThirdPartition() {
+        servers.migratesAsOne = true;
+        servers.items.put(CART, new Home(new PartitionId("ap-1"), 5));
+        move = moveFor("RUN");
+
+        move.advance();
+
+        assertEquals(List.of("move *"), servers.steps);
     }
 
     @Test

@@ -36,8 +36,7 @@ class RelocationRunnerTest {
     private final FakeServers servers = new FakeServers();
     private final Set<ItemId> held = new HashSet<>();
     private volatile boolean continues = true;
-    private final RelocationRunner relocationRunner =
-            new RelocationRunner(this::unlessHeld, servers, servers, () -> continues);
+    private final RelocationRunner relocationRunner = new RelocationRunner(this::unlessHeld, servers, () -> continues);
 
     /** Every customer is at home in the source, and has a cart there. */
     private static final class FakeServers implements RelocationRunner.Customers, RelocationRunner.Migrations {
@@ -45,6 +44,7 @@ class RelocationRunnerTest {
         final List<String> steps = new CopyOnWriteArrayList<>();
         final Set<String> unreachable = ConcurrentHashMap.newKeySet();
         boolean kafkaAnswers = true;
+        boolean migratesAsOne;
         Runnable waitForRoom = () -> {};
 
         @Override
@@ -58,6 +58,16 @@ class RelocationRunnerTest {
         @Override
         public Set<ItemId> itemsAt(PartitionId source, String customer, Consumer<StoreException> unread) {
             return Set.of(cartOf(customer));
+        }
+
+        @Override
+        public boolean migratesAsOne(Relocation.Wanted move) {
+            return migratesAsOne;
+        }
+
+        @Override
+        public void requestKeysAtHome(Relocation.Wanted move) {
+            steps.add("move the keys of " + move.item().customerId());
         }
 
         @Override
@@ -113,7 +123,8 @@ class RelocationRunnerTest {
     }
 
     private void moveCustomers(String... customers) throws InterruptedException {
-        relocationRunner.moveCustomers(SOURCE, List.of(customers), item -> Optional.of(wanted(item)), () -> {});
+        relocationRunner.moveCustomers(
+                servers, SOURCE, List.of(customers), item -> Optional.of(wanted(item)), () -> {});
     }
 
     @Test
@@ -123,6 +134,16 @@ class RelocationRunnerTest {
         assertEquals(List.of("hand over ann", "move ann:cart"), servers.steps);
         assertEquals(1, relocationRunner.departed());
         assertEquals(Optional.empty(), relocationRunner.failure());
+    }
+
+    @Test
+    void aCustomerWhoseKeysMayAllLeaveNeedsNoHandover() throws InterruptedException {
+        servers.migratesAsOne = true;
+
+        moveCustomers("ann");
+
+        assertEquals(List.of("move the keys of ann", "move ann:cart"), servers.steps);
+        assertEquals(1, relocationRunner.departed());
     }
 
     @Test

@@ -11,6 +11,7 @@ import io.foreshard.controlplane.client.SessionLease;
 import io.foreshard.controlplane.controls.ControlKeys;
 import io.foreshard.controlplane.controls.OperatorControls;
 import io.foreshard.controlplane.migrations.CleanUpObstacles;
+import io.foreshard.controlplane.migrations.KeyEntries;
 import io.foreshard.controlplane.migrations.LockClaims;
 import io.foreshard.controlplane.migrations.MigrationRecordStore;
 import io.foreshard.controlplane.migrations.ParkedRecords;
@@ -189,6 +190,7 @@ class RunningMigrationTest {
                 new LockClaims(etcd, lease, "executor-2"),
                 lease,
                 new ShardMap(etcd),
+                new KeyEntries(etcd),
                 new CleanUpObstacles(etcd),
                 new ControlKeys(etcd));
         MigrationLimits limits = new MigrationLimits(
@@ -212,7 +214,13 @@ class RunningMigrationTest {
         InstantSource clock = InstantSource.system();
         return new RunnerContext(
                 new MigrationProtocol(limits),
-                new EffectRunner(plane, stores, held, new Unobserved(), clock),
+                new EffectRunner(
+                        plane,
+                        stores,
+                        new CustomerEffectRunner(plane, stores, new ForeignShadows(plane.controls(), stores), clock),
+                        held,
+                        new Unobserved(),
+                        clock),
                 held,
                 new Unobserved(),
                 settings,

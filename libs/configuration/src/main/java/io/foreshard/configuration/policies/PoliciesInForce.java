@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The policies that a process obeys now. Thread-safe. */
@@ -34,6 +35,12 @@ public final class PoliciesInForce {
     public Optional<OperatorPolicy> of(ItemId item) {
         PolicySet policies = inForce;
         return policies == null ? Optional.empty() : policies.of(item);
+    }
+
+    /** See {@link PolicySet#ofSomeItems}. */
+    public Stream<OperatorPolicy> ofSomeItems(String customerId) {
+        PolicySet policies = inForce;
+        return policies == null ? Stream.empty() : policies.ofSomeItems(customerId);
     }
 
     /**

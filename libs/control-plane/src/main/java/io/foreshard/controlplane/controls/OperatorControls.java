@@ -83,7 +83,7 @@ public record OperatorControls(
 
     /** Whether no migration of this item between these regions may begin or freeze. */
     public boolean isPaused(ItemId item, Region source, Region target) {
-        return allPaused || items.containsKey(item) || regions.containsKey(source) || regions.containsKey(target);
+        return allPaused || names(items, item) || regions.containsKey(source) || regions.containsKey(target);
     }
 
     /** Returns zero without a pause, and for one that a clock which is ahead has dated. */
@@ -96,7 +96,13 @@ public record OperatorControls(
 
     /** Whether the item waits at READY for an operator. */
     public boolean isHeld(ItemId item) {
-        return held.containsKey(item);
+        return names(held, item);
+    }
+
+    /** What is set for a customer counts for all its items. */
+    private static boolean names(Map<ItemId, String> set, ItemId item) {
+        return !set.isEmpty()
+                && (set.containsKey(item) || set.containsKey(new ItemId(item.customerId(), ItemId.WHOLE_CUSTOMER)));
     }
 
     public boolean isDraining(PartitionId partition) {

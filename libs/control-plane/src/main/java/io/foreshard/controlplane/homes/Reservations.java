@@ -117,11 +117,15 @@ public record Reservations(EtcdClient client) {
         EtcdKeys keys = client.keys();
         CustomerView view = wanted.view();
         String key = keys.assignment(view.customerId());
+        ItemId all = new ItemId(view.customerId(), ItemId.WHOLE_CUSTOMER);
         return Ops.nested(
                 List.of(
                         Ops.unchanged(key, 0),
                         Ops.unchanged(keys.mapCustomer(view.customerId()), view.presentRevision()),
                         Ops.unchanged(keys.retirementMark(view.customerId()), 0),
+                        // The next home could be a store that has copies of the customer's migration.
+                        Ops.unchanged(keys.record(all), 0),
+                        Ops.unchanged(keys.parkedRecord(all), 0),
                         // A sidecar may not know yet, and the partition may have been found empty already.
                         Ops.unchanged(keys.evacuate(wanted.next()), 0),
                         Ops.unchanged(keys.epochFloor(), view.offset().revision())),

@@ -75,6 +75,9 @@ public final class MigrationCodec {
                 .put("cause", record.cause())
                 .put("dropsShadow", record.dropsShadow());
         record.predictedArrival().map(Instant::toEpochMilli).ifPresent(at -> node.put("predictedArrival", at));
+        if (record.isOfCustomer()) {
+            node.put("ofCustomer", true);
+        }
         record.group().ifPresent(group -> node.put("group", group));
         record.reverses().ifPresent(reversed -> node.put("reverses", reversed));
         if (!record.origin().equals(Origin.UNKNOWN)) {
@@ -132,6 +135,7 @@ public final class MigrationCodec {
                 Json.optionalText(node, "group"),
                 Json.optionalText(node, "reverses"),
                 new Origin(trigger, Json.optionalText(node, "reason").orElse("")),
-                dropsShadow);
+                dropsShadow,
+                node.path("ofCustomer").asBoolean());
     }
 }

@@ -104,15 +104,15 @@ public final class MigrationRecordStore {
         ItemId item = record.item();
         List<Op> reads = new ArrayList<>(lookups(item));
         reads.add(claims.read(item));
-        retirementMarks(item).map(Ops::get).forEach(reads::add);
+        reads.add(Ops.get(keys.record(wholeCustomer(item))));
+        blockers(record).map(Ops::get).forEach(reads::add);
         return client.readAll("what a migration starts from", reads).thenCompose(before -> {
             Optional<Creation> obstacle = obstacle(record, before);
             if (obstacle.isPresent()) {
                 return CompletableFuture.completedFuture(obstacle.get());
             }
             Cmp free = claims.isStillFree(item, Ops.found(before, 6))
-                    .filter(_ -> Ops.found(before, 7).isEmpty()
-                            && Ops.found(before, 8).isEmpty())
+                    .filter(_ -> !isBlocked(record, before))
                     .orElseThrow(() -> notNow(item));
             return replacedBy(record, before)
                     .map(beforeReplacing)
@@ -123,9 +123,9 @@ public final class MigrationRecordStore {
 
     private CompletableFuture<Creation> create(MigrationRecord record, TxnResponse before, Cmp free, Op lock) {
         ItemId item = record.item();
-        ShardMap.Seen seen = map.seen(before);
+        ShardMap.Seen seen = seen(record, before);
         EpochBase base = EpochBase.of(keys.epochFloor(), Ops.found(before, 4));
-        List<Cmp> compares = new ArrayList<>(seen.unchanged(keys, item));
+        List<Cmp> compares = unchanged(record, seen);
         Optional<StoredRecord> replaced = replacedBy(record, before);
         compares.addAll(List.of(
                 Ops.unchanged(keys.record(item), 0),
@@ -134,7 +134,10 @@ public final class MigrationRecordStore {
                         replaced.map(StoredRecord::revision).orElse(0L)),
                 base.unchanged(),
                 free));
-        retirementMarks(item).forEach(mark -> compares.add(Ops.unchanged(mark, 0)));
+        blockers(record).forEach(key -> compares.add(Ops.unchanged(key, 0)));
+        compares.add(Ops.unchanged(
+                keys.record(wholeCustomer(item)),
+                Ops.found(before, 7).map(KeyValue::getModRevision).orElse(0L)));
         List<Op> changes = new ArrayList<>(
                 List.of(lock, Ops.put(keys.record(item), MigrationCodec.encodeNew(record, base.value()))));
         replaced.ifPresent(parked -> changes.add(ParkedRecords.removing(keys, parked)));
@@ -149,10 +152,44 @@ public final class MigrationRecordStore {
                 });
     }
 
-    /** Returns the keys of which one exists while the item, or its whole customer, is being retired. */
-    private Stream<String> retirementMarks(ItemId item) {
-        return Stream.of(item, new ItemId(item.customerId(), ItemId.WHOLE_CUSTOMER))
-                .map(keys::retirementMark);
+    /** Returns the keys of which one exists while the item or its customer is being retired. A customer also waits for an assignment, and for its keys' retirement. */
+    private Stream<String> blockers(MigrationRecord record) {
+        ItemId item = record.item();
+        return record.isOfCustomer()
+                ? Stream.of(keys.retirementMark(item.customerId()), keys.assignment(item.customerId()))
+                : Stream.of(item, wholeCustomer(item)).map(keys::retirementMark);
+    }
+
+    /** No key begins to move while its customer does. */
+    private boolean isBlocked(MigrationRecord record, TxnResponse before) {
+        boolean followsCustomer = Ops.found(before, 7)
+                .map(stored -> MigrationCodec.decode(stored).record())
+                .filter(other -> other.isOfCustomer()
+                        && other.isUnsettled()
+                        && !map.seen(before).rule().isOfTables(record.item()))
+                .isPresent();
+        return followsCustomer
+                || Ops.found(before, 8).isPresent()
+                || Ops.found(before, 9).isPresent();
+    }
+
+    private static ItemId wholeCustomer(ItemId item) {
+        return new ItemId(item.customerId(), ItemId.WHOLE_CUSTOMER);
+    }
+
+    /** The entry of a key that is named like a whole customer does not count for that customer. */
+    private ShardMap.Seen seen(MigrationRecord record, TxnResponse found) {
+        ShardMap.Seen seen = map.seen(found);
+        return record.isOfCustomer()
+                ? new ShardMap.Seen(
+                        Optional.empty(), seen.customer(), seen.rule(), seen.ruleRevision(), seen.revision())
+                : seen;
+    }
+
+    private List<Cmp> unchanged(MigrationRecord record, ShardMap.Seen seen) {
+        return record.isOfCustomer()
+                ? seen.inheritanceUnchanged(keys, record.item())
+                : seen.unchanged(keys, record.item());
     }
 
     /** Returns what prevents the migration, according to the item's {@link #lookups}. */
@@ -161,7 +198,7 @@ public final class MigrationRecordStore {
         if (existing.isPresent() && replacedBy(record, found).isEmpty()) {
             return Optional.of(new Creation.InProgress(existing.get()));
         }
-        Home home = map.seen(found).located(record.item()).home();
+        Home home = seen(record, found).located(record.item()).home();
         return home.equals(record.sourceHome()) ? Optional.empty() : Optional.of(new Creation.MapMoved(home));
     }
 
@@ -178,7 +215,7 @@ public final class MigrationRecordStore {
     private static ControlPlaneException notNow(ItemId item) {
         return new ControlPlaneException(
                 ControlPlaneException.Code.OVERLOADED,
-                "another executor holds the lock of " + item + ", or retires it; try again");
+                "another executor holds the lock of " + item + ", retires it, or moves its customer; try again");
     }
 
     /**
@@ -230,7 +267,7 @@ public final class MigrationRecordStore {
     private CompletableFuture<Commit> commit(
             MigrationRecord committed, long revision, Home newHome, TxnResponse before) {
         ItemId item = committed.item();
-        ShardMap.Seen seen = map.seen(before);
+        ShardMap.Seen seen = seen(committed, before);
         Home current = seen.located(item).home();
         Optional<StoredRecord> record = decode(before.getGetResponses().get(3));
         if (!current.equals(committed.sourceHome()) || !isAt(record, revision)) {
@@ -240,7 +277,7 @@ public final class MigrationRecordStore {
             if (answer.isSucceeded()) {
                 return done(committed, newHome, answer);
             }
-            Home moved = map.seen(answer).located(item).home();
+            Home moved = seen(committed, answer).located(item).home();
             return lost(decode(answer.getGetResponses().get(3)), revision, moved);
         });
     }
@@ -248,15 +285,19 @@ public final class MigrationRecordStore {
     private CompletableFuture<TxnResponse> tryCommit(
             MigrationRecord committed, long revision, Home newHome, ShardMap.Seen seen) {
         ItemId item = committed.item();
-        List<Cmp> compares = new ArrayList<>(seen.unchanged(keys, item));
+        List<Cmp> compares = unchanged(committed, seen);
         compares.add(Ops.unchanged(keys.record(item), revision));
-        MapEntry entry = new MapEntry(
-                newHome, Optional.of(committed.sourceHome().partition()), Optional.of(committed.migrationId()), 0);
+        // A customer's entry names the move that was requested, of which this migration is a part.
+        String name = committed.group().filter(move -> committed.isOfCustomer()).orElse(committed.migrationId());
+        MapEntry entry =
+                new MapEntry(newHome, Optional.of(committed.sourceHome().partition()), Optional.of(name), 0);
         return client.transact(
                 "commit migration " + committed.migrationId(),
                 compares,
                 List.of(
-                        Ops.put(keys.mapItem(item), MapCodec.encode(entry)),
+                        Ops.put(
+                                committed.isOfCustomer() ? keys.mapCustomer(item.customerId()) : keys.mapItem(item),
+                                MapCodec.encode(entry)),
                         Ops.put(keys.record(item), MigrationCodec.encode(committed, newHome.epoch()))),
                 lookups(item));
     }

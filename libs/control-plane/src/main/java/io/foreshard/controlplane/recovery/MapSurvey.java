@@ -38,8 +38,8 @@ import java.util.stream.Stream;
  */
 public record MapSurvey(EtcdClient client, DefaultRule rule, Optional<String> group) {
 
-    /** By default etcd takes 128 operations in a transaction, and a customer needs eight. */
-    private static final int CUSTOMERS_PER_TRANSACTION = 16;
+    /** By default etcd takes 128 operations in a transaction, and a customer needs up to ten. */
+    private static final int CUSTOMERS_PER_TRANSACTION = 12;
 
     private static final int CUSTOMERS_PER_PAGE = 200;
 
@@ -58,6 +58,13 @@ public record MapSurvey(EtcdClient client, DefaultRule rule, Optional<String> gr
 
     /** @param item is empty for all items of the customer */
     private record Subject(String customer, Optional<String> item) {
+        /** The migration of a customer concerns each of its keys. */
+        List<Subject> withCustomer() {
+            return item.isEmpty()
+                    ? List.of(this)
+                    : List.of(this, new Subject(customer, Optional.of(ItemId.WHOLE_CUSTOMER)));
+        }
+
         PagedRange within(String prefix, long revision) {
             return item.map(id -> PagedRange.only(prefix + id, revision))
                     .orElseGet(() -> PagedRange.of(prefix, revision));
@@ -134,8 +141,10 @@ public record MapSurvey(EtcdClient client, DefaultRule rule, Optional<String> gr
     private List<Op> allReads(Subject subject) {
         String customer = subject.customer();
         List<Op> reads = new ArrayList<>(entryReads(subject));
-        migrationPrefixes(customer)
-                .forEach(prefix -> reads.add(subject.within(prefix, 0).firstPage()));
+        for (Subject migrating : subject.withCustomer()) {
+            migrationPrefixes(customer)
+                    .forEach(prefix -> reads.add(migrating.within(prefix, 0).firstPage()));
+        }
         Stream.of(
                         keys().erased(customer, group),
                         keys().erasure(customer),
@@ -150,8 +159,9 @@ public record MapSurvey(EtcdClient client, DefaultRule rule, Optional<String> gr
         String customer = subject.customer();
         MapRecords entries = entries(subject, answers);
         Map<ItemId, StoredRecord> migrations = new HashMap<>();
-        for (String prefix : migrationPrefixes(customer)) {
-            answers.range(subject, prefix).stream()
+        for (Subject migrating : subject.withCustomer()) {
+            migrationPrefixes(customer).stream()
+                    .flatMap(prefix -> answers.range(migrating, prefix).stream())
                     .map(MigrationCodec::decode)
                     .forEach(stored -> migrations.put(stored.record().item(), stored));
         }

@@ -17,6 +17,7 @@ import io.foreshard.core.DefaultRule;
 import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
+import io.foreshard.core.migration.MigrationRecord;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -129,6 +130,17 @@ public final class ShardMap {
     public CompletableFuture<Optional<MapEntry>> entry(ItemId item) {
         return client.get(keys.mapItem(item), GetOption.DEFAULT)
                 .thenApply(answer -> Ops.first(answer).map(MapCodec::entry));
+    }
+
+    /** Returns the entry that a migration has written or will write, or else that which its item inherits. Does not block. */
+    public CompletableFuture<Optional<MapEntry>> entryFor(MigrationRecord migration) {
+        ItemId item = migration.item();
+        return client.readAll("the shard map", lookups(keys, item))
+                .thenApply(this::seen)
+                .thenApply(seen -> seen.item()
+                        .filter(own -> !migration.isOfCustomer())
+                        .or(() ->
+                                seen.customer().filter(inherited -> !seen.rule().isOfTables(item))));
     }
 
     /** An epoch that is not below any that was given so far, and not above any that is given later. */
@@ -277,15 +289,19 @@ public final class ShardMap {
         }
 
         public List<Cmp> unchanged(EtcdKeys keys, ItemId id) {
-            List<Cmp> compares = new ArrayList<>();
+            List<Cmp> compares = item.isEmpty() ? inheritanceUnchanged(keys, id) : new ArrayList<>();
             compares.add(Ops.unchanged(
                     keys.mapItem(id), item.map(MapEntry::modRevision).orElse(0L)));
-            if (item.isEmpty()) {
-                compares.add(Ops.unchanged(
-                        keys.mapCustomer(id.customerId()),
-                        customer.map(MapEntry::modRevision).orElse(0L)));
-            }
-            if (item.isEmpty() && (customer.isEmpty() || rule.isOfTables(id))) {
+            return compares;
+        }
+
+        /** Returns the compares for the home that the item has unless it has an entry. */
+        public List<Cmp> inheritanceUnchanged(EtcdKeys keys, ItemId id) {
+            List<Cmp> compares = new ArrayList<>();
+            compares.add(Ops.unchanged(
+                    keys.mapCustomer(id.customerId()),
+                    customer.map(MapEntry::modRevision).orElse(0L)));
+            if (customer.isEmpty() || rule.isOfTables(id)) {
                 compares.add(Ops.unchanged(keys.rule(), ruleRevision));
             }
             return compares;

@@ -14,6 +14,7 @@ import io.foreshard.core.homes.RuleChange;
 import io.foreshard.core.migration.MigrationRecord;
 import io.foreshard.core.migration.StoredRecord;
 import io.foreshard.core.retirement.RetirementHead;
+import io.foreshard.core.store.MoveMarker;
 import io.foreshard.core.store.PartitionStore.ItemPage;
 import io.foreshard.core.store.StoreException;
 import io.foreshard.partitions.AsyncPartitionStore;
@@ -174,7 +175,7 @@ public final class RuleHandover {
             Map<String, Home> byRule = page.customers().stream()
                     .filter(change::affects)
                     .collect(Collectors.toMap(customer -> customer, customer -> here));
-            copyHomes(store(leaving).noteHomes(byRule, here.epoch(), since.epoch()), change, since);
+            copyHomes(atRest(store(leaving).noteHomes(byRule, here.epoch(), since.epoch())), change, since);
             cursor = page.next();
             CurrentTask.reportProgress();
         } while (!cursor.equals(ItemPage.END));
@@ -198,9 +199,16 @@ public final class RuleHandover {
 
     private void copyHomes(Map<String, Home> homes, RuleChange change, Beginning since) {
         change.redirections(homes)
-                .forEach((heir, redirections) ->
-                        store(heir).noteHomes(redirections, change.present().epoch(), since.epoch()));
+                .forEach((heir, redirections) -> atRest(
+                        store(heir).noteHomes(redirections, change.present().epoch(), since.epoch())));
         evacuations.addCustomers(Maps.filterValues(homes, home -> leaving.equals(home.partition())), since.head());
+    }
+
+    /** The abort of a customer's migration restores the record from before it, which may be none. */
+    private Map<String, Home> atRest(Map<String, Home> noted) {
+        noted.forEach((customerId, home) ->
+                require(MoveMarker.of(Optional.of(home)).isEmpty(), "customer " + customerId + " is being moved"));
+        return noted;
     }
 
     private void copyRows(DefaultRule rule, String group, PartitionId heir, Map<String, OptionalLong> customers) {

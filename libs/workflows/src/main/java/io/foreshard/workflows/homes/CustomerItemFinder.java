@@ -28,6 +28,11 @@ public record CustomerItemFinder(ShardMap map, Function<PartitionId, PartitionSt
         return homes;
     }
 
+    /** Returns whether the customer's home knows a key of it, which may be deleted or live elsewhere. */
+    public boolean hasKeys(String customerId, PartitionId home) {
+        return !stores.apply(home).listKnown(customerId, Optional.empty(), 1).isEmpty();
+    }
+
     /**
      * The adopted table groups in which the customer has rows.
      *
