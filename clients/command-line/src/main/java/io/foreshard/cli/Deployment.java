@@ -148,6 +148,11 @@ public final class Deployment {
         }
     }
 
+    /** Reads CUSTOMER:ITEM as {@link #item} does. A name without a colon stands for a whole customer. */
+    public ItemId itemOrCustomer(String name) {
+        return name.contains(":") ? item(name) : new ItemId(name, ItemId.WHOLE_CUSTOMER);
+    }
+
     public TopicReading reading(Topic topic) {
         guards().brokers().requireListening();
         return new TopicReading(configuration().kafka(), region(), topic);

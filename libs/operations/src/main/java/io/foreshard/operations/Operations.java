@@ -192,15 +192,12 @@ public final class Operations implements AutoCloseable {
 
     /** Lets migrations copy the item, but not switch its home. */
     public ActionResult hold(ItemId item, Author author) {
-        String limit = item.itemId().equals(ItemId.WHOLE_CUSTOMER)
-                ? ". That does not hold the customer's other items: name each, or pin the customer with a policy"
-                : "";
         return set(
                 ControlEntry.Kind.HOLD,
                 item.key(),
                 author,
                 keys -> keys.hold(item, author.reason()),
-                item + " is held: migrations copy it and wait" + limit);
+                item + " is held: migrations copy it and wait");
     }
 
     /** Ends the hold of an item. */

@@ -9,10 +9,10 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "cancel",
-        description = "Aborts the migration of an item that is not committed yet, and waits for its end.")
+        description = "Aborts the migration of an item or a customer that is not committed yet, and waits for its end.")
 public final class CancelCommand extends ActionCommand {
 
-    @Parameters(paramLabel = "CUSTOMER:ITEM")
+    @Parameters(paramLabel = "CUSTOMER[:ITEM]")
     private String item = "";
 
     @Option(names = "--timeout", paramLabel = "SECONDS", description = "How long to wait; default: ${DEFAULT-VALUE}")
@@ -24,7 +24,7 @@ public final class CancelCommand extends ActionCommand {
     @Override
     String run(Operations operations) {
         return operations
-                .cancel(deployment.item(item), author.author(), Duration.ofSeconds(timeoutSeconds))
+                .cancel(deployment.itemOrCustomer(item), author.author(), Duration.ofSeconds(timeoutSeconds))
                 .text();
     }
 }

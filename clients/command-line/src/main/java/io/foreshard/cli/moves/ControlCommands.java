@@ -29,10 +29,12 @@ public final class ControlCommands {
 
     private ControlCommands() {}
 
-    @Command(name = "hold", description = "Lets migrations copy an item, but not switch its home until the hold ends.")
+    @Command(
+            name = "hold",
+            description = "Lets migrations copy an item or a customer, but not switch its home until the hold ends.")
     public static final class Hold extends ActionCommand {
 
-        @Parameters(paramLabel = "CUSTOMER:ITEM")
+        @Parameters(paramLabel = "CUSTOMER[:ITEM]")
         private String item = "";
 
         @Option(names = "--end", description = "Ends the hold: migrations that are ready complete")
@@ -43,7 +45,7 @@ public final class ControlCommands {
 
         @Override
         String run(Operations operations) {
-            ItemId id = deployment.item(item);
+            ItemId id = deployment.itemOrCustomer(item);
             return end
                     ? operations.release(id, author.author()).text()
                     : operations.hold(id, author.author()).text() + "; end it with --end";
@@ -68,7 +70,7 @@ public final class ControlCommands {
             }
             return scope.apply(
                             region -> operations.pause(region, by),
-                            item -> operations.pauseItem(deployment.item(item), by))
+                            item -> operations.pauseItem(deployment.itemOrCustomer(item), by))
                     + "; end it with: foreshard resume";
         }
     }
@@ -90,7 +92,7 @@ public final class ControlCommands {
             }
             return scope.apply(
                             region -> operations.resume(region, by),
-                            item -> operations.resumeItem(deployment.item(item), by))
+                            item -> operations.resumeItem(deployment.itemOrCustomer(item), by))
                     + "; foreshard status shows those that remain";
         }
     }
@@ -176,7 +178,7 @@ public final class ControlCommands {
         @Option(names = "--region", paramLabel = "REGION", description = "Only migrations from or to this region")
         private String region = "";
 
-        @Option(names = "--item", paramLabel = "CUSTOMER:ITEM", description = "Only this item")
+        @Option(names = "--item", paramLabel = "CUSTOMER[:ITEM]", description = "Only this item or customer")
         private String item = "";
 
         @Option(

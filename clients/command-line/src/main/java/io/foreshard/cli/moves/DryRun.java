@@ -40,9 +40,11 @@ record DryRun(Deployment deployment, EtcdClient etcd, ItemId item, Home home, Pa
         Topology topology = deployment.configuration().toTopology();
         PartitionId source = home.partition();
         out.println(VisibleText.of(item) + ": from " + source + " at epoch " + home.epoch() + " to " + target);
-        Optional<PartitionStore.Held> held = look(source, obstacles);
+        boolean isCustomer = item.itemId().equals(ItemId.WHOLE_CUSTOMER);
+        // For a customer, the looks only show whether the stores answer.
+        Optional<PartitionStore.Held> held = look(source, obstacles).filter(any -> !isCustomer);
         Optional<ItemSnapshot> copy = held.flatMap(PartitionStore.Held::snapshot);
-        Optional<PartitionStore.Held> there = look(target, obstacles);
+        Optional<PartitionStore.Held> there = look(target, obstacles).filter(any -> !isCustomer);
         copy.ifPresent(found -> out.println(describe(found)));
         if (held.isPresent() && copy.isEmpty()) {
             obstacles.add(VisibleText.of(item) + " does not exist in " + source + ": it was never written, or deleted");
@@ -64,7 +66,8 @@ record DryRun(Deployment deployment, EtcdClient etcd, ItemId item, Home home, Pa
                 .get(item)
                 .flatMap(found -> obstacleBy(found.record()))
                 .ifPresent(obstacles::add);
-        printSteps(out, topology.isTableGroup(item) ? stepsOfRows(source) : stepsOfValue(source, copy));
+        List<String> ofItem = topology.isTableGroup(item) ? stepsOfRows(source) : stepsOfValue(source, copy);
+        printSteps(out, isCustomer ? stepsOfCustomer(source) : ofItem);
         if (topology.isTableGroup(item)) {
             out.println("NOT CHECKED  a dry run copies and compares no rows, so the stores may still refuse the move;"
                     + " check the tables with: foreshard tables check " + item.itemId());
@@ -85,7 +88,7 @@ record DryRun(Deployment deployment, EtcdClient etcd, ItemId item, Home home, Pa
         Optional<String> blocked = new CleanUpObstacles(etcd).get(other);
         if (blocked.isEmpty()
                 && other.state() == MigrationState.COOLDOWN
-                && other.sourceHome().partition().equals(target)) {
+                && (other.isOfCustomer() || other.sourceHome().partition().equals(target))) {
             return Optional.empty();
         }
         return Optional.of("migration " + other.migrationId() + " is under way, in state " + other.state()
@@ -103,6 +106,14 @@ record DryRun(Deployment deployment, EtcdClient etcd, ItemId item, Home home, Pa
                         ? target + ": take the final copy; then etcd: COMMITTED, and the map names " + target
                         : "etcd: COMMITTED, and the map names " + target + "; " + target
                                 + ": take the final copy (together)");
+    }
+
+    private List<String> stepsOfCustomer(PartitionId source) {
+        return List.of(
+                target + ": take the keys in pages, while " + source + " notes which are written meanwhile",
+                "etcd: record FROZEN",
+                source + ": freeze the customer, wait for the writes in flight, return the keys that were written last",
+                target + ": take these keys; etcd: COMMITTED, and the map names " + target);
     }
 
     private List<String> stepsOfRows(PartitionId source) {

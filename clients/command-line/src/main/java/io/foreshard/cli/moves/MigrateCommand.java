@@ -4,7 +4,6 @@ import io.foreshard.cli.CommandFailure;
 import io.foreshard.cli.Deployment;
 import io.foreshard.cli.KeyNotes;
 import io.foreshard.cli.policy.PolicyRecords;
-import io.foreshard.configuration.PartitionConfiguration;
 import io.foreshard.controlplane.client.EtcdClient;
 import io.foreshard.controlplane.homes.ErasureRegister;
 import io.foreshard.controlplane.shardmap.ShardMap;
@@ -13,11 +12,14 @@ import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.policy.PolicySet;
 import io.foreshard.core.store.PartitionStore;
+import io.foreshard.core.store.Role;
 import io.foreshard.core.store.StoreException;
+import io.foreshard.operations.Words;
 import io.foreshard.operations.actions.OperatorRequests;
 import io.foreshard.runtime.VisibleText;
 import io.foreshard.schemas.MigrationRequest;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -31,8 +33,6 @@ import picocli.CommandLine.Parameters;
         description =
                 "Asks the executors to move one item, or a whole customer with the items that it creates later. A customer's rows in a table group are the item CUSTOMER:GROUP.")
 public final class MigrateCommand extends RequestCommand {
-
-    private static final int PAGE = 1_000;
 
     @Parameters(paramLabel = "CUSTOMER[:ITEM]")
     private String item = "";
@@ -64,7 +64,7 @@ public final class MigrateCommand extends RequestCommand {
 
     @Override
     int run(EtcdClient client) {
-        ItemId id = item.contains(":") ? deployment.item(item) : new ItemId(item, ItemId.WHOLE_CUSTOMER);
+        ItemId id = deployment.itemOrCustomer(item);
         KeyNotes.of(deployment.configuration()).about(id).ifPresent(err()::println);
         noteIfNotAdopted(client, id.itemId());
         PartitionId target = MoveTarget.named(deployment, to).partitionFor(id, client);
@@ -115,48 +115,54 @@ public final class MigrateCommand extends RequestCommand {
     private int migrateCustomer(EtcdClient client, ItemId all, PartitionId target) {
         String customer = all.customerId();
         ShardMap map = new ShardMap(client);
-        Map<ItemId, Home> homes = homesOfCustomer(map, customer);
+        Home home = map.homeOfCustomer(customer);
+        Map<ItemId, Home> homes = new TreeMap<>(map.homesOfValues(customer));
+        LongSummaryStatistics atHome = sizesAt(home.partition(), customer);
         homes.putAll(homesOfRows(map, customer));
-        if (homes.isEmpty() && map.customer(customer).isEmpty()) {
+        if (homes.isEmpty() && atHome.getCount() == 0 && map.customer(customer).isEmpty()) {
             throw new CommandFailure("customer " + customer + " has no items"
                     + (deployment.configuration().tables().isEmpty() ? "" : " and no rows in a table group")
                     + "; one item is CUSTOMER:ITEM");
         }
-        homes.values().removeIf(home -> home.partition().equals(target));
-        Home home = map.homeOfCustomer(customer);
-        if (homes.isEmpty() && home.partition().equals(target)) {
+        homes.values().removeIf(own -> own.partition().equals(target));
+        boolean leavesHome = !home.partition().equals(target);
+        if (homes.isEmpty() && !leavesHome) {
             return reportArrived(client, all, target);
         }
+        String ofHome = Words.count(atHome.getCount(), "key") + " (" + Words.count(atHome.getSum(), "byte") + ") from "
+                + home.partition();
+        String ofOthers = Words.count(homes.size(), "separate item");
+        String summary = homes.isEmpty() ? ofHome : (leavesHome ? ofHome + " and " : "") + ofOthers;
         if (dryRun) {
+            out().println(VisibleText.of(customer) + ": " + summary + " would move to " + target);
             int code = dryRun(client, homes, target);
-            out().println(VisibleText.of(all) + ": new items would then be created in " + target);
-            return code;
+            return leavesHome ? Math.max(code, dryRun(client, Map.of(all, home), target)) : code;
         }
         MigrationRequest whole = requests().of(all, home, target);
-        return request(client, List.of(whole), homes.size() + " migrations, group " + whole.getId());
+        return request(client, List.of(whole), "the move of " + summary + ", group " + whole.getId());
     }
 
-    /** The home of each item that its home partition holds; copies and shadows elsewhere are left out. */
-    private Map<ItemId, Home> homesOfCustomer(ShardMap map, String customerId) {
-        Map<ItemId, Home> homes = new TreeMap<>();
-        for (PartitionConfiguration partition :
-                deployment.configuration().partitions().values()) {
-            try (PartitionStore store = deployment.store(partition)) {
-                Optional<String> after = Optional.empty();
-                List<PartitionStore.Listed> page;
-                do {
-                    page = store.list(customerId, after, PAGE);
-                    for (PartitionStore.Listed listed : page) {
-                        Home home = map.locate(listed.item()).home();
-                        if (home.partition().equals(store.id())) {
-                            homes.put(listed.item(), home);
-                        }
-                        after = Optional.of(listed.item().itemId());
-                    }
-                } while (page.size() == PAGE);
-            }
+    /** Returns the sizes of the values that live in a partition through their customer. */
+    private LongSummaryStatistics sizesAt(PartitionId home, String customerId) {
+        LongSummaryStatistics sizes = new LongSummaryStatistics();
+        try (PartitionStore store = deployment.store(deployment
+                .configuration()
+                .partition(Deployment.known(deployment.configuration(), home.name()))
+                .orElseThrow())) {
+            List<PartitionStore.Listed> page = List.of();
+            do {
+                page = store.list(
+                        customerId,
+                        page.isEmpty()
+                                ? Optional.empty()
+                                : Optional.of(page.getLast().item().itemId()),
+                        PartitionStore.MAX_PAGE);
+                page.stream()
+                        .filter(listed -> listed.role() == Role.INHERIT)
+                        .forEach(listed -> sizes.accept(listed.bytes()));
+            } while (page.size() == PartitionStore.MAX_PAGE);
         }
-        return homes;
+        return sizes;
     }
 
     /** The home of each table group in which the customer has rows; stores do not list these among the items. */

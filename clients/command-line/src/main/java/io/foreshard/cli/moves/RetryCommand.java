@@ -13,6 +13,7 @@ import io.foreshard.schemas.MigrationEvent;
 import io.foreshard.schemas.MigrationRequest;
 import io.foreshard.schemas.MigrationState;
 import io.foreshard.schemas.MoveOutcome;
+import io.foreshard.schemas.moves.OutcomeRules;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -21,12 +22,12 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "retry",
         description = {
-            "Asks the executors once more for the latest migration of an item, if that was aborted or refused.",
+            "Asks the executors once more for the latest migration of an item or a customer, if that was aborted or refused.",
             "It starts from where the item is now; the control group does not matter, policies do, like any request of an operator."
         })
 public final class RetryCommand extends RequestCommand {
 
-    @Parameters(paramLabel = "CUSTOMER:ITEM")
+    @Parameters(paramLabel = "CUSTOMER[:ITEM]")
     private String item = "";
 
     @Mixin
@@ -34,15 +35,20 @@ public final class RetryCommand extends RequestCommand {
 
     @Override
     int run(EtcdClient client) {
-        ItemId id = deployment.item(item);
+        ItemId id = deployment.itemOrCustomer(item);
         MigrationEvent latest = MigrationHistory.ofCustomer(deployment, id.customerId())
                 .latestByItem()
                 .get(id.itemId());
         if (latest == null) {
             throw new CommandFailure("no migration of " + item + " is on record");
         }
-        Home home = new ShardMap(client).locate(id).home();
-        if (home.partition().name().equals(latest.getTargetPartition())) {
+        boolean isCustomer = id.itemId().equals(ItemId.WHOLE_CUSTOMER);
+        Home home = isCustomer
+                ? new ShardMap(client).homeOfCustomer(id.customerId())
+                : new ShardMap(client).locate(id).home();
+        // A customer's home may have arrived while some of its items have not.
+        if (home.partition().name().equals(latest.getTargetPartition())
+                && !(isCustomer && OutcomeRules.endsWithoutMove(latest))) {
             return reportArrived(client, id, home.partition());
         }
         MigrationState state = stateOf(latest, id, client);

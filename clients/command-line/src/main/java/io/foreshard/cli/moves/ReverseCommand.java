@@ -12,12 +12,12 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "reverse",
         description = {
-            "Asks the executors to reverse the latest migration of an item.",
+            "Asks the executors to reverse the latest migration of an item or a customer.",
             "The move back need not wait for the end of the cooldown."
         })
 public final class ReverseCommand extends RequestCommand {
 
-    @Parameters(paramLabel = "CUSTOMER:ITEM")
+    @Parameters(paramLabel = "CUSTOMER[:ITEM]")
     private String item = "";
 
     @Mixin
@@ -26,7 +26,7 @@ public final class ReverseCommand extends RequestCommand {
     @Override
     int run(EtcdClient client) {
         MigrationRequest request = OperatorRequests.by(deployment.configuration(), author.author())
-                .reversal(new ShardMap(client), deployment.item(item));
+                .reversal(new ShardMap(client), deployment.itemOrCustomer(item));
         return request(
                 client,
                 List.of(request),

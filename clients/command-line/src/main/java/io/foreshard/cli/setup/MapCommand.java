@@ -59,7 +59,7 @@ public final class MapCommand extends CommandGroup {
             @Mixin Deployment deployment,
             @Parameters(paramLabel = "CUSTOMER[:ITEM]") String subject,
             @Option(names = "--json", description = AS_JSON) boolean json) {
-        ItemId item = subject.contains(":") ? deployment.item(subject) : new ItemId(subject, ItemId.WHOLE_CUSTOMER);
+        ItemId item = deployment.itemOrCustomer(subject);
         try (EtcdClient client = deployment.etcd()) {
             KeyNotes.of(deployment.configuration())
                     .about(item)

@@ -1,6 +1,7 @@
 package io.foreshard.operations.actions;
 
 import io.foreshard.controlplane.controls.ControlKeys;
+import io.foreshard.controlplane.migrations.CustomerMoveRecords;
 import io.foreshard.controlplane.migrations.MigrationRecordStore;
 import io.foreshard.controlplane.shardmap.ShardMap;
 import io.foreshard.core.ItemId;
@@ -31,24 +32,43 @@ public record MoveActions(Servers servers) {
 
     public String cancel(ItemId item, Author author, Duration timeout) {
         MigrationRecordStore records = new MigrationRecordStore(servers.etcd());
-        MigrationRecord found = records.get(item)
-                .map(StoredRecord::record)
+        MigrationRecord found = partOfMove(records, item)
+                .or(() -> records.get(item).map(StoredRecord::record))
                 .orElseThrow(() -> OperationException.refused("no migration of " + item + " is under way"));
         requireUndecided(found);
         ControlKeys keys = new ControlKeys(servers.etcd(), author.name());
-        long revision = keys.cancel(item, found.migrationId(), author.reason());
+        long revision = keys.cancel(found.item(), found.migrationId(), author.reason());
         try {
             awaitEnd(records, found, timeout);
         } catch (InterruptedException e) {
-            keys.endCancel(item, revision);
+            keys.endCancel(found.item(), revision);
             Thread.currentThread().interrupt();
             throw OperationException.unavailable("interrupted; the cancellation was withdrawn", e);
         } finally {
             if (!Thread.currentThread().isInterrupted()) {
-                keys.endCancel(item, revision);
+                keys.endCancel(found.item(), revision);
             }
         }
-        return "migration " + found.migrationId() + " of " + item + " is aborted";
+        return "migration " + found.migrationId() + " of " + found.item() + " is aborted";
+    }
+
+    /** The move of a customer ends with the first of its migrations that is aborted. */
+    private Optional<MigrationRecord> partOfMove(MigrationRecordStore records, ItemId item) {
+        if (!item.itemId().equals(ItemId.WHOLE_CUSTOMER)) {
+            return Optional.empty();
+        }
+        return new CustomerMoveRecords(servers.etcd())
+                .of(item.customerId())
+                .map(
+                        move -> records.ofCustomer(item.customerId()).stream()
+                                .map(StoredRecord::record)
+                                .filter(part -> part.group().equals(Optional.of(move.id()))
+                                        && part.state().compareTo(MigrationState.COMMITTED) < 0)
+                                .findFirst()
+                                .orElseThrow(
+                                        () -> OperationException.refused(
+                                                "the move " + move.id()
+                                                        + " has no migration at present that can be aborted; hold the customer, and try again")));
     }
 
     private static void awaitEnd(MigrationRecordStore records, MigrationRecord cancelled, Duration timeout)

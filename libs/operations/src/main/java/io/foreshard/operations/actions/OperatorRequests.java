@@ -34,13 +34,20 @@ public record OperatorRequests(ForeshardConfiguration configuration, String reas
     }
 
     /**
-     * Returns the request that moves an item back to its former home.
+     * Returns the request that moves an item or a customer back to its former home.
      *
      * @throws OperationException if it has none
      */
     public MigrationRequest reversal(ShardMap map, ItemId item) {
-        MapEntry entry = map.entryOf(item)
-                .orElseThrow(() -> OperationException.refused(item + " was never moved: it has no entry of its own"));
+        MapEntry entry = item.itemId().equals(ItemId.WHOLE_CUSTOMER)
+                ? map.customer(item.customerId())
+                        .filter(own -> own.migrationId().isPresent())
+                        .orElseThrow(
+                                () -> OperationException.refused("customer " + item.customerId() + " was never moved"))
+                : map.entryOf(item)
+                        .orElseThrow(() -> OperationException.refused(item
+                                + " was never moved alone: it has no entry of its own; to move its customer back, run: foreshard reverse "
+                                + item.customerId()));
         PartitionId back = entry.previous()
                 .orElseThrow(
                         () -> OperationException.refused("the entry of " + item + " names no home before this one"));
