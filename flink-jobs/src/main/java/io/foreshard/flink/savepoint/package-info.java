@@ -10,6 +10,7 @@
  *   <li>Up to 0.4, the analyzer listed all due times of a customer in its agenda, however many there were.
  *   <li>Up to 0.4, the planner kept all {@code RecentIds} in the open page.
  *   <li>Up to 0.4, the planner had one timer for a customer's earliest item. It serves as the first sweep of {@code CustomerItems}.
+ *   <li>An {@code ItemPlacement} ends with its {@code MoveDamping} only if that holds something. Up to 0.6, none did.
  *   <li>{@code OpenRequests} with a single id are stored as that id.
  * </ul>
  *

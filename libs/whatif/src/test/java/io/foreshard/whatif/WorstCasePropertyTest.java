@@ -32,6 +32,7 @@ class WorstCasePropertyTest {
     private static final long BEGIN_MILLIS = 1_767_571_200_000L;
     private static final long[] GAPS_MILLIS = {10, 1_000, 120_000, 3_600_000, 86_400_000, 604_800_000};
     private static final long MAX_SPAN_MILLIS = 400 * 86_400_000L;
+    private static final long MINUTE_MILLIS = 60_000;
     private static final int MAX_ACCESSES = 3_000;
     private static final double EXTRA_MOVES = 15;
 
@@ -94,6 +95,7 @@ class WorstCasePropertyTest {
         return accesses;
     }
 
+    /** The bound leaves out what is held back, here the accesses in the minute after two moves within a minute. {@link ContentionTest} limits that wait. */
     private static double cost(List<Access> accesses, List<StrategyCosts.Move> moves) {
         Region place = accesses.get(0).region();
         double cost = moves.size() * MOVE;
@@ -102,7 +104,10 @@ class WorstCasePropertyTest {
             while (done < moves.size() && moves.get(done).timeMillis() < access.timestampMillis()) {
                 place = moves.get(done++).target();
             }
-            cost += access.region().equals(place) ? 0 : 1;
+            boolean damped = done >= 2
+                    && moves.get(done - 1).timeMillis() - moves.get(done - 2).timeMillis() < MINUTE_MILLIS
+                    && access.timestampMillis() - moves.get(done - 1).timeMillis() < MINUTE_MILLIS;
+            cost += access.region().equals(place) || damped ? 0 : 1;
         }
         return cost;
     }

@@ -78,7 +78,12 @@ final class AdaptiveDecider implements PlacementDecider {
                 .map(region -> item.moves.millisUnderWay(region, now.toEpochMilli()))
                 .orElse(OptionalLong.empty());
         boolean asked = item.pendingTarget(now).isPresent();
+        int former = item.homeIndex();
         if (gate.takeHome(item, home, now)) {
+            // The entry of a new customer's first home may come after its first access, and is no move.
+            if (item.homeIndex() != former && (asked || item.virtual.visits(former) > 0)) {
+                item.damping.moved(now.toEpochMilli() - took.orElse(0), now.toEpochMilli());
+            }
             if (asked) {
                 item.need.moved(now.toEpochMilli());
             }

@@ -15,7 +15,7 @@ import io.foreshard.core.placement.prices.RegionPrices;
 import io.foreshard.core.placement.prices.RegionTable;
 import io.foreshard.core.placement.rules.LearnedRule;
 import io.foreshard.core.placement.rules.VirtualPlacements;
-import java.io.DataInput;
+import java.io.DataInputStream;
 import java.io.DataOutput;
 import java.io.IOException;
 import java.time.Instant;
@@ -45,6 +45,7 @@ public final class ItemPlacement {
     public final RunProgress run = new RunProgress();
     final ItemPrice price = new ItemPrice();
     final MoveState moves = new MoveState();
+    final MoveDamping damping = new MoveDamping();
     final HomeNeed need = new HomeNeed();
     final ItemHints hints = new ItemHints();
     final StayReasons reasons = new StayReasons();
@@ -227,6 +228,9 @@ public final class ItemPlacement {
         out.writeLong(quietUntil);
         need.writeTo(out);
         hints.writeTo(out);
+        if (!damping.isIdle()) {
+            damping.writeTo(out);
+        }
     }
 
     /** @throws IllegalArgumentException if the bytes are cut off or of another version */
@@ -234,7 +238,7 @@ public final class ItemPlacement {
         return StateBytes.unpack(bytes, "item placement", VERSION, ItemPlacement::readFrom);
     }
 
-    private static ItemPlacement readFrom(DataInput in) throws IOException {
+    private static ItemPlacement readFrom(DataInputStream in) throws IOException {
         ItemId item = new ItemId(in.readUTF(), in.readUTF());
         Home home = new Home(new PartitionId(in.readUTF()), in.readLong());
         ItemPlacement placement = new ItemPlacement(item, home, new Region(in.readUTF()));
@@ -253,6 +257,9 @@ public final class ItemPlacement {
         placement.quietUntil = in.readLong();
         placement.need.readFrom(in);
         placement.hints.readFrom(in);
+        if (in.available() > 0) {
+            placement.damping.readFrom(in);
+        }
         return placement;
     }
 }

@@ -92,6 +92,7 @@ record MoveProposer(DecisionGate gate, BenefitEstimator benefits, Population pop
             ItemPlacement item, Wish wish, HorizonPlan plan, AccessCosts prices, Instant now) {
         Region target = item.regions.region(wish.target());
         Optional<Obstacle> obstacle = gate.obstacle(item, target, now)
+                .or(() -> item.damping.obstacle(target, now.toEpochMilli()))
                 .or(() -> gate.obstacleOfScore(item, score(item, wish)))
                 .or(() -> obstacleOfSingleReads(item, wish))
                 .or(() -> obstacleOfShortVisits(item, wish.target(), prices))

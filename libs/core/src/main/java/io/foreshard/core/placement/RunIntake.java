@@ -163,6 +163,12 @@ record RunIntake(RegionPrices configured, double moveCostPerMiB, Population popu
         if (increment.before() == 0 ? single : afterSingle) {
             population.singleReads.book(increment);
         }
+        item.damping.book(
+                item.regions.region(increment.region()),
+                increment.count(),
+                increment.fromMillis(),
+                increment.untilMillis(),
+                increment.untilMillis() + delayMillis);
         item.learned.book(increment, prices, statistics(item));
         if (single) {
             item.virtual.bookSingleRead(increment, prices, statistics(item));

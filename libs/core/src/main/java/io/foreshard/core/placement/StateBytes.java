@@ -21,7 +21,7 @@ public final class StateBytes {
     }
 
     public interface Reader<T> {
-        T readFrom(DataInput in) throws IOException;
+        T readFrom(DataInputStream in) throws IOException;
     }
 
     /** The version, then the state. */

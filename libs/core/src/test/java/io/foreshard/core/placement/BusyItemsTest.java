@@ -98,9 +98,10 @@ class BusyItemsTest {
         fixture = new Fixture(Fixture.SETTINGS);
         fixture.roundTripsPerAccess = roundTripsPerAccess;
         now = START;
+        Duration gap = Duration.ofSeconds(20); // quicker turns would be damped
         int moves = 0;
         for (int turn = 0; turn < 40; turn++) {
-            int made = visit(EU, 30, SECOND).size() + visit(AP, 5, SECOND).size();
+            int made = visit(EU, 30, gap).size() + visit(AP, 5, gap).size();
             moves += turn < 20 ? 0 : made;
         }
         return moves;

@@ -65,6 +65,18 @@ class ContendedItemsTest {
         assertFalse(shared.item.virtual.isContended());
     }
 
+    @Test
+    void bursts_do_not_make_the_shared_customer_commute_across_restarts() {
+        int moves = 0;
+        for (int turn = 0; turn < 240; turn++) {
+            now = now.plusMillis(1_230);
+            moves += use(shared, turn % 2 == 0 ? EU : AP, 20, Duration.ofMillis(1));
+            shared.item = ItemPlacement.fromBytes(shared.item.toBytes());
+        }
+
+        assertEquals(2, moves, "there and back");
+    }
+
     private void assertVisitorsAreFollowedImmediately(int visitors) {
         for (int visitor = 0; visitor < visitors; visitor++) {
             assertEquals(1, accessesUntilAVisitorIsFollowed(), "visitor " + visitor);

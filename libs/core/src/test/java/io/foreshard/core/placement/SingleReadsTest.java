@@ -158,6 +158,7 @@ class SingleReadsTest {
             key.waitUntil(now.plus(Duration.ofHours(5)));
             key.write(region, 20);
         }
+        key.waitUntil(now.plus(Duration.ofMinutes(5)));
         moves.clear();
 
         key.read(US);

@@ -138,7 +138,8 @@ public final class VirtualPlacements {
         return best;
     }
 
-    double visits(int region) {
+    /** Returns the accesses from a region, faded over about a year. */
+    public double visits(int region) {
         return visits[region];
     }
 
