@@ -18,6 +18,7 @@ import java.time.Instant;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.PriorityQueue;
 import java.util.Queue;
@@ -40,6 +41,7 @@ final class CoupledJobs implements AutoCloseable {
     private final Replay.Moves moves;
     private final Set<String> customers = new HashSet<>();
     private final Map<ItemId, MigrationRequest> onProbation = new HashMap<>();
+    private final Map<ItemId, String> entries = new HashMap<>();
     private final Queue<Transition> transitions = new PriorityQueue<>(Comparator.comparingLong(Transition::millis));
     private long nowMillis = AnalysisHarness.START;
     private long epoch = 1;
@@ -134,11 +136,27 @@ final class CoupledJobs implements AutoCloseable {
         onProbation.remove(itemOf(request), request);
         planner.read(
                 TestCustomers.event(request, transition.state(), ++epoch, Instant.ofEpochMilli(transition.millis())));
-        if (transition.state() == MigrationState.COMMITTED) {
+        if (transition.state() == MigrationState.COMMITTED
+                && request.getItemId().equals(ItemId.WHOLE_CUSTOMER)) {
+            commitCustomer(request);
+        } else if (transition.state() == MigrationState.COMMITTED) {
+            entries.put(itemOf(request), request.getTargetPartition());
             analyzer.map(
                     MapScope.ITEM, request.getCustomerId(), request.getItemId(), request.getTargetPartition(), epoch);
         }
         forward();
+    }
+
+    /** The keys at the source and at the target lose their entries. */
+    private void commitCustomer(MigrationRequest request) throws Exception {
+        analyzer.map(MapScope.CUSTOMER, request.getCustomerId(), null, request.getTargetPartition(), epoch);
+        Set<String> partitions = Set.of(request.getSourcePartition(), request.getTargetPartition());
+        for (ItemId key : List.copyOf(entries.keySet())) {
+            if (key.customerId().equals(request.getCustomerId()) && partitions.contains(entries.get(key))) {
+                entries.remove(key);
+                analyzer.map(MapScope.ITEM, key.customerId(), key.itemId(), null, 0);
+            }
+        }
     }
 
     private static ItemId itemOf(MigrationRequest request) {

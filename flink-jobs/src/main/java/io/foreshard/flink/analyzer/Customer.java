@@ -1,10 +1,13 @@
 package io.foreshard.flink.analyzer;
 
+import io.foreshard.analysis.CustomerContext;
 import io.foreshard.analysis.Due;
 import io.foreshard.analysis.TrackedItem;
 import io.foreshard.core.DefaultRule;
 import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
+import io.foreshard.core.mobility.RunSamples;
+import io.foreshard.core.placement.CustomerKeys;
 import io.foreshard.flink.state.BoundedVisits;
 import io.foreshard.flink.state.CachedValueState;
 import io.foreshard.flink.state.StateCache;
@@ -50,6 +53,7 @@ final class Customer {
     private long revision;
     private boolean mapped;
     private @Nullable Home commonHome;
+    private @Nullable RunSamples samples;
 
     private Customer(String id, Store store, CustomerAgenda agenda) {
         this.id = id;
@@ -80,6 +84,9 @@ final class Customer {
 
         private final CachedValueState<ShardMapChange> entry;
 
+        /** Holds {@link RunSamples#due} while it is above 0. */
+        private final CachedValueState<Integer> dueSamples;
+
         Store(RuntimeContext context, StateLimits limits) {
             cache = new StateCache(context, limits.cachedEntries());
             agendas = cache.valueState(AGENDA);
@@ -89,6 +96,7 @@ final class Customer {
             RecordType<ShardMapChange> change = RecordType.ofRecord(ShardMapChange.class);
             itemEntries = context.getMapState(new MapStateDescriptor<>("item-entries", Types.STRING, change));
             entry = cache.valueState(new ValueStateDescriptor<>("customer-entry", change));
+            dueSamples = cache.valueState(new ValueStateDescriptor<>("due-samples", Types.INT));
         }
 
         /** @param customerId the current key */
@@ -109,6 +117,22 @@ final class Customer {
         Optional<Home> own = MapCheck.home(store.itemEntries.get(item.itemId()));
         Optional<Home> found = own.isPresent() || rule.isOfTables(item) ? own : MapCheck.home(store.entry.value());
         return found.orElseGet(() -> rule.homeOf(item));
+    }
+
+    /** Returns what the runs of the customer's items say about it, or empty if it has too few items to be moved as a whole. */
+    Optional<CustomerContext> context(DefaultRule rule) throws Exception {
+        if (itemCount() < CustomerKeys.MIN_COUNT) {
+            return Optional.empty();
+        }
+        if (samples == null) {
+            samples = new RunSamples(storedSamples());
+        }
+        Optional<Home> own = mapped ? MapCheck.home(store.entry.value()) : Optional.empty();
+        return Optional.of(new CustomerContext(own.orElseGet(() -> rule.homeOf(id)), samples));
+    }
+
+    private int storedSamples() throws Exception {
+        return Objects.requireNonNullElse(store.dueSamples.value(), 0);
     }
 
     /** Stores a change of the shard map; false if a newer one of this entry is known. */
@@ -291,6 +315,7 @@ final class Customer {
 
     /** Leaves the timer as it is. Most accesses do not change the agenda, which is then not written. */
     void save() throws Exception {
+        saveSamples();
         if (dues instanceof ListedDueTimes && dues.size() > store.maxListedItems) {
             dues = IndexedDueTimes.of(store.index, dues.all());
         }
@@ -302,10 +327,24 @@ final class Customer {
             return;
         }
         saved = agenda;
+        if (dues.size() == 0) {
+            store.dueSamples.clear();
+        }
         if (dues.size() == 0 && !mapped) {
             store.agendas.clear();
         } else {
             store.agendas.update(agenda);
+        }
+    }
+
+    private void saveSamples() throws Exception {
+        if (samples == null || samples.due() == storedSamples()) {
+            return;
+        }
+        if (samples.due() == 0 || dues.size() == 0) {
+            store.dueSamples.clear();
+        } else {
+            store.dueSamples.update(samples.due());
         }
     }
 }

@@ -3,6 +3,7 @@ package io.foreshard.flink.analyzer;
 import static java.util.Objects.requireNonNull;
 
 import io.foreshard.analysis.AccessSegment;
+import io.foreshard.analysis.CustomerContext;
 import io.foreshard.analysis.Due;
 import io.foreshard.analysis.FirstUseHomes;
 import io.foreshard.analysis.ItemContext;
@@ -242,7 +243,9 @@ record CustomerVisit(
     private ItemContext context(String itemId, TrackedItem item, DefaultRule byRule) throws Exception {
         ItemId id = new ItemId(customer.id, itemId);
         Home home = homes == HomeSource.SHARD_MAP ? customer.homeOf(id, byRule) : firstUseOf(item);
-        return new ItemContext(id, item, home, operatorTime, results);
+        CustomerContext whole =
+                homes == HomeSource.SHARD_MAP ? customer.context(byRule).orElse(null) : null;
+        return new ItemContext(id, item, home, operatorTime, results, whole);
     }
 
     private static Home firstUseOf(TrackedItem item) {

@@ -3,6 +3,7 @@ package io.foreshard.flink.planner;
 import static java.util.Objects.requireNonNullElse;
 
 import io.foreshard.core.ItemId;
+import io.foreshard.core.placement.CustomerPlacement;
 import io.foreshard.flink.state.CachedMapState;
 import io.foreshard.flink.state.CachedValueState;
 import io.foreshard.flink.state.CustomerQueue;
@@ -10,6 +11,7 @@ import io.foreshard.flink.state.StateCache;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -35,6 +37,7 @@ final class CustomerItems {
     private final CachedMapState<String, StoredItem> items;
     private final ValueState<Integer> count;
     private final CachedValueState<Long> nextSweep;
+    private final CachedValueState<CustomerPlacement> customer;
     private final ItemTimers itemTimers;
     private final RecentIds recentIds;
     private final CustomerQueue advised;
@@ -46,6 +49,7 @@ final class CustomerItems {
         this.items = cache.mapState(
                 new MapStateDescriptor<>("items", context.createSerializer(Types.STRING), new PlannedItemSerializer()));
         this.count = context.getState(countDescriptor());
+        this.customer = cache.valueState(new ValueStateDescriptor<>("customer", new CustomerPlacementSerializer()));
         this.itemTimers = new ItemTimers(context);
         this.nextSweep = cache.valueState(new ValueStateDescriptor<>("timer", Types.LONG));
         this.recentIds = new RecentIds(cache);
@@ -78,6 +82,16 @@ final class CustomerItems {
     /** A record of this id has been taken in. Only for a customer with items, or nothing would ever clear the memory. */
     void remember(String id) throws Exception {
         recentIds.add(id);
+    }
+
+    /** Returns the customer as a whole, which is known only after an access from afar. */
+    Optional<CustomerPlacement> customer() throws Exception {
+        return Optional.ofNullable(customer.value());
+    }
+
+    /** Only for a customer with items, or nothing would ever clear it. */
+    void put(CustomerPlacement changed) throws Exception {
+        customer.update(changed);
     }
 
     Optional<PlannedItem> find(String itemId) throws Exception {
@@ -157,6 +171,7 @@ final class CustomerItems {
         nextSweep.clear();
         itemTimers.clear();
         count.clear();
+        customer.clear();
         recentIds.clear();
         advised.remove();
         unfollowed.remove();
@@ -172,6 +187,16 @@ final class CustomerItems {
                 .limit(limit)
                 .map(entry -> entry.getValue().open())
                 .toList();
+    }
+
+    /** Returns at most so many items, and reads no others. */
+    List<PlannedItem> any(int limit) throws Exception {
+        List<PlannedItem> some = new ArrayList<>();
+        Iterator<Map.Entry<String, StoredItem>> all = items.entries().iterator();
+        while (some.size() < limit && all.hasNext()) {
+            some.add(all.next().getValue().open());
+        }
+        return some;
     }
 
     /** All items but one. */

@@ -1,8 +1,10 @@
 package io.foreshard.flink.planner;
 
+import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.Region;
 import io.foreshard.core.migration.Verdict;
+import io.foreshard.core.placement.CustomerPlacement;
 import io.foreshard.core.placement.PlacementConstraints;
 import io.foreshard.core.placement.PlacementDecision;
 import io.foreshard.core.placement.PlacementDecision.Move;
@@ -17,7 +19,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -54,24 +55,32 @@ final class DecisionEmitter {
         this.now = now;
     }
 
-    /**
-     * Takes the decisions about one item.
-     *
-     * @param group id that the item's move gets, if it does not go alone
-     * @return the move that is asked for, if any
-     */
-    Optional<Move> take(PlannedItem item, List<? extends PlacementDecision> decisions, @Nullable String group) {
-        Optional<Move> asked = Optional.empty();
+    /** Takes the decisions about one item. */
+    void take(PlannedItem item, List<PlacementDecision> decisions) {
         for (PlacementDecision decision : decisions) {
-            if (decision instanceof Move move && move(item, move, group)) {
-                asked = Optional.of(move);
+            if (decision instanceof Move move) {
+                move(item, move);
             } else if (decision instanceof Prefetch prefetch) {
                 prefetch(item, prefetch);
             } else if (decision instanceof Stay stay) {
                 stay(item, stay);
             }
         }
-        return asked;
+    }
+
+    /** Returns whether a move of this item would become a request. */
+    boolean mayRequest(ItemId item) {
+        return mode == Mode.ACT && demands.unfollowedGroupsOf(item).isEmpty();
+    }
+
+    /** Takes the move of a whole customer that {@link #mayRequest may be requested}. */
+    void request(CustomerPlacement customer, Move move) {
+        metrics.movesDecided.inc();
+        PartitionId target =
+                constraints.partitionFor(move.item(), move.target()).orElseThrow();
+        MigrationRequest request = DecisionRecords.of(move, Optional.empty(), target, now);
+        customer.requested(request.getId());
+        requests.add(request);
     }
 
     /** Returns whether a move or a hint has become advice because of the mode. */
@@ -84,25 +93,24 @@ final class DecisionEmitter {
         return awaitsApplication;
     }
 
-    private boolean move(PlannedItem item, Move move, @Nullable String group) {
+    private void move(PlannedItem item, Move move) {
         Optional<PartitionId> target = constraints.partitionFor(move.item(), move.target());
         if (mode == Mode.LEARN || target.isEmpty()) {
             metrics.decisionsWithheld.inc();
             item.placement().withdrawMove();
-            return false;
+            return;
         }
-        if (mode == Mode.ADVISE || !demands.unfollowedGroupsOf(move.item()).isEmpty()) {
+        if (!mayRequest(move.item())) {
             advised |= mode == Mode.ADVISE;
             awaitsApplication |= mode == Mode.ACT;
             advise(item, move, target.get());
-            return false;
+            return;
         }
         metrics.movesDecided.inc();
-        MigrationRequest request = DecisionRecords.of(move, item, target.get(), group, now);
+        MigrationRequest request = DecisionRecords.of(move, item.soleRequest(), target.get(), now);
 
         item.requested(OpenRequests.after(request), move.benefit().meanMillis());
         requests.add(request);
-        return true;
     }
 
     private void advise(PlannedItem item, Move move, PartitionId target) {

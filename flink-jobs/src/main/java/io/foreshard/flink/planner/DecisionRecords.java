@@ -18,7 +18,6 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 
 /** Decisions as records of the topics, with ids that are the same for the same input. Pure functions. */
 final class DecisionRecords {
@@ -28,9 +27,9 @@ final class DecisionRecords {
 
     private DecisionRecords() {}
 
-    /** @param group id of the moves that belong together, if this one does not go alone */
-    static MigrationRequest of(Move move, PlannedItem item, PartitionId target, @Nullable String group, Instant now) {
-        Optional<String> confirmed = move.confirms() ? item.soleRequest() : Optional.empty();
+    /** @param open the id of the request that the move may confirm */
+    static MigrationRequest of(Move move, Optional<String> open, PartitionId target, Instant now) {
+        Optional<String> confirmed = move.confirms() ? open : Optional.empty();
         return MigrationRequest.newBuilder()
                 .setId(confirmed
                         .map(id -> id + CompatibleTexts.CONFIRMATION_SUFFIX)
@@ -63,7 +62,6 @@ final class DecisionRecords {
                 .setDeadline(move.deadline().toEpochMilli())
                 .setPredictedArrival(
                         move.predictedArrival().map(Instant::toEpochMilli).orElse(null))
-                .setGroup(group)
                 .setReason(move.reason())
                 .build();
     }

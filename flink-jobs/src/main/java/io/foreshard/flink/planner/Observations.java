@@ -111,6 +111,11 @@ final class Observations {
                 status.getDraining());
     }
 
+    static Optional<Home> customerHome(AccessRun run) {
+        return Optional.ofNullable(run.getCustomerHome())
+                .flatMap(named -> home(named.getPartition(), named.getEpoch()));
+    }
+
     /** The home that a record names, or empty if it names none. */
     static Optional<Home> home(@Nullable String partition, long epoch) {
         return partition == null || partition.isEmpty() || epoch < 1

@@ -1,18 +1,12 @@
 package io.foreshard.flink.planner;
 
-import static java.util.Objects.requireNonNull;
-
 import io.foreshard.configuration.PlannerConfiguration;
-import io.foreshard.core.ItemId;
 import io.foreshard.core.Region;
 import io.foreshard.core.migration.Cause;
 import io.foreshard.core.migration.Trigger;
-import io.foreshard.core.placement.GroupMoves;
-import io.foreshard.core.placement.ItemPlacement;
-import io.foreshard.core.placement.MoveUnit;
+import io.foreshard.core.placement.CustomerDecider;
 import io.foreshard.core.placement.PlacementDecider;
 import io.foreshard.core.placement.PlacementDecision;
-import io.foreshard.core.placement.PlacementDecision.Move;
 import io.foreshard.core.placement.PlacementExplainer;
 import io.foreshard.flink.queries.ErasureMemory;
 import io.foreshard.flink.queries.Queries;
@@ -28,9 +22,7 @@ import io.foreshard.schemas.QueryKind;
 import io.foreshard.schemas.ReportingJob;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -68,7 +60,7 @@ final class PlacementFunction
     private transient CustomerItems items;
     private transient PlacementDecider decider;
     private transient ItemIntake intake;
-    private transient GroupMoves groups;
+    private transient CustomerIntake customers;
     private transient Ledger ledger;
     private transient PlannerMetrics metrics;
     private transient ErasureMemory erasures;
@@ -109,10 +101,10 @@ final class PlacementFunction
         cache = new StateCache(getRuntimeContext(), cacheCapacity);
         items = new CustomerItems(getRuntimeContext(), cache, settings.itemTimeToLive(), settings.maximumItems());
         demands.constraints().protect(StoredNamedItems.of(settings, items));
-        MoveUnit unit = settings.planner().groupMoves() ? MoveUnit.GROUP : MoveUnit.ITEM;
-        decider = PlacementDecider.of(settings.placement(), demands.constraints(), population.population(), unit);
+        decider = PlacementDecider.of(settings.placement(), demands.constraints(), population.population());
         intake = new ItemIntake(settings.topology(), decider);
-        groups = new GroupMoves(settings.placement(), demands.constraints());
+        customers = new CustomerIntake(
+                settings.topology(), new CustomerDecider(settings.placement(), demands.constraints()), items);
         metrics = new PlannerMetrics(getRuntimeContext().getMetricGroup());
         ledger = new Ledger(settings, population.population(), metrics, startWithoutState());
         moves = new RecentMoves(getRuntimeContext(), settings.itemTimeToLive());
@@ -179,7 +171,7 @@ final class PlacementFunction
             } else {
                 Instant now = item.advance(context.currentWatermark());
                 DecisionEmitter emitter = new DecisionEmitter(demands, metrics, DecisionEmitter.Mode.ACT, now);
-                finish(item, decider.onTick(item.placement(), now), now, emitter, items::putWithoutTimer);
+                lookAt(item, now, emitter, items::putWithoutTimer);
                 emitter.requests().forEach(out::collect);
                 emitter.hints().forEach(hint -> context.output(PlannerGraph.HINTS, hint));
                 emitter.entries().forEach(entry -> context.output(PlannerGraph.ENTRIES, entry));
@@ -269,11 +261,14 @@ final class PlacementFunction
             moves.add(event);
         }
         if (record.removesItem()) {
-            items.remove(record.itemId(), context.timerService());
-            moves.forget(record.itemId());
+            if (stored.isEmpty() || !customers.gathers(stored.get())) {
+                items.remove(record.itemId(), context.timerService());
+                moves.forget(record.itemId());
+            }
             return;
         }
         long eventMillis = record.eventTimeMillis().orElse(context.currentWatermark());
+        customers.take(record, Instant.ofEpochMilli(eventMillis));
         if (record.endsItem()) {
             // The score may be repeated or overtaken after the item has been created again.
             if (stored.isPresent() && stored.get().newsMillis() < eventMillis) {
@@ -302,7 +297,7 @@ final class PlacementFunction
                 || !demands.unfollowedGroupsOf(item.placement().item()).isEmpty()) {
             item.placement().holdBack();
         }
-        Optional<Region> asked = item.askedFor(now);
+        Optional<Region> asked = customers.carriedTo(item, record).or(() -> item.askedFor(now));
         long epochBefore = item.placement().home().epoch();
         List<PlacementDecision> decisions = intake.take(item, record, now);
         if (followed.isEmpty() || item.placement().home().epoch() != epochBefore) {
@@ -310,7 +305,10 @@ final class PlacementFunction
         }
         DecisionEmitter emitter = new DecisionEmitter(demands, metrics, mode, now);
         emitter.book(ledger.observe(item, record, asked, now));
-        finish(item, decisions, now, emitter, changed -> items.put(changed, context.timerService()));
+        List<PlacementDecision> standing = record.value() instanceof AccessRun run
+                ? customers.reviewRun(item, run, decisions, now, emitter)
+                : customers.review(item, decisions, now, emitter);
+        finish(item, standing, now, emitter, changed -> items.put(changed, context.timerService()));
         items.remember(record.id());
         send(emitter, context, out);
     }
@@ -373,7 +371,6 @@ final class PlacementFunction
         DecisionEmitter emitter =
                 new DecisionEmitter(demands, metrics, mode(now, context.currentProcessingTime()), now);
         for (String itemId : items.wokenAt(timestamp, context.timerService())) {
-            // One by one: an item that is moved with another one changes while the others are looked at.
             Optional<PlannedItem> item = items.find(itemId);
             if (item.isPresent() && item.get().wakeAt(settings.itemTimeToLive()) <= timestamp) {
                 tick(item.get(), eventMillis, emitter, context.timerService());
@@ -391,7 +388,11 @@ final class PlacementFunction
             return;
         }
         Instant now = item.advance(eventMillis);
-        finish(item, decider.onTick(item.placement(), now), now, emitter, changed -> items.put(changed, timers));
+        lookAt(item, now, emitter, changed -> items.put(changed, timers));
+    }
+
+    private void lookAt(PlannedItem item, Instant now, DecisionEmitter emitter, ItemWriter writer) throws Exception {
+        finish(item, customers.review(item, decider.onTick(item.placement(), now), now, emitter), now, emitter, writer);
     }
 
     private void forget(String itemId, TimerService timers) throws Exception {
@@ -408,7 +409,7 @@ final class PlacementFunction
         return lag.compareTo(settings.catchUpBound()) > 0 ? DecisionEmitter.Mode.LEARN : configured;
     }
 
-    /** Dispatches the decisions for an item and for the items that move with it, and stores the item. */
+    /** Dispatches the decisions for an item, and stores the item. */
     private void finish(
             PlannedItem item,
             List<PlacementDecision> decisions,
@@ -416,38 +417,14 @@ final class PlacementFunction
             DecisionEmitter emitter,
             ItemWriter writer)
             throws Exception {
-        Optional<String> group = decisions.stream()
-                .filter(decision ->
-                        decision instanceof Move && settings.planner().groupMoves())
-                .map(decision -> GroupMoves.groupId((Move) decision, now))
-                .findFirst();
-        Optional<Move> leader = emitter.take(item, decisions, group.orElse(null));
+        emitter.take(item, decisions);
         item.tickAt(decider.nextTick(item.placement(), now));
         writer.write(item);
-        if (leader.isPresent() && group.isPresent()) {
-            follow(leader.get(), group.get(), now, emitter, writer);
-        }
         if (emitter.hasAdvised()) {
             items.advised().add();
         }
         if (emitter.awaitsApplication()) {
             items.unfollowed().add();
-        }
-    }
-
-    private void follow(Move leader, String group, Instant now, DecisionEmitter emitter, ItemWriter writer)
-            throws Exception {
-        Map<ItemId, PlannedItem> others = new HashMap<>();
-        for (PlannedItem other : items.others(leader.item())) {
-            other.advance(now.toEpochMilli());
-            others.put(other.placement().item(), other);
-        }
-        List<ItemPlacement> placements =
-                others.values().stream().map(PlannedItem::placement).toList();
-        for (Move move : groups.followers(leader, placements, now)) {
-            PlannedItem follower = requireNonNull(others.get(move.item()));
-            emitter.take(follower, List.of(move), group);
-            writer.write(follower);
         }
     }
 

@@ -34,6 +34,7 @@ final class PlannerSources {
     static RecordSource<AccessRun> runs() {
         return RecordSource.of(AccessRun.class, Topic.ACCESS_RUNS).checkedBy(run -> {
             readable(Observations.of(run), Observations.home(run.getHomePartition(), run.getHomeEpoch()));
+            readable(Observations.customerHome(run));
             return identity(run.getCustomerId(), run.getItemId());
         });
     }

@@ -12,7 +12,6 @@ import io.foreshard.schemas.PartitionStatus;
 import io.foreshard.schemas.PlacementPolicy;
 import io.foreshard.schemas.QueryKind;
 import java.time.Instant;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.apache.flink.runtime.checkpoint.OperatorSubtaskState;
@@ -216,16 +215,14 @@ class AdviceHarnessTest {
 
     @Test
     void keysMoveBesideAnUnfollowedGroupAndTakeNoRowsAlong() throws Exception {
-        Map<String, Object> settings = new HashMap<>(withGroups());
-        settings.put("planner.groupMoves", true);
-        try (PlacementHarness harness = QueriesHarnessTest.usedAtHome(settings, DOC)) {
+        try (PlacementHarness harness = QueriesHarnessTest.usedAtHome(withGroups(), DOC)) {
             ItemId rows = new ItemId(DOC.customerId(), "shop");
             harness.give(QueriesHarnessTest.run(rows, "eu-west", MIDNIGHT, 2));
             harness.reach(VISIT.plusSeconds(1)).give(QueriesHarnessTest.run(DOC, "us-east", VISIT, 64));
             assertEquals(
                     List.of("doc"),
                     harness.requests().stream().map(MigrationRequest::getItemId).toList());
-            assertEquals(List.of("us-east"), advised(harness));
+            assertEquals(List.of(), advised(harness));
 
             harness.ask(QueryKind.ERASE, DOC.customerId());
             assertEquals(0, harness.stateEntries());

@@ -314,25 +314,6 @@ class PlacementFunctionHarnessTest {
     }
 
     @Test
-    void items_of_one_customer_move_as_a_group_if_that_is_wanted() throws Exception {
-        ItemId quiet = new ItemId(DOC.customerId(), "archive");
-        try (PlacementHarness harness = PlacementHarness.open(Map.of("planner.groupMoves", true))) {
-            AccessRun once = Turns.of(quiet, "eu-west-1", 3, BEGIN, BEGIN.plus(Duration.ofHours(1)))
-                    .get(0);
-            harness.reach(BEGIN).give(PlannerRecord.of(once));
-            harness.turns(List.of(DOC), "eu-west-1", 3, BEGIN, MIDNIGHT);
-            MigrationRequest follower = harness.requests().stream()
-                    .filter(request -> request.getItemId().equals("archive"))
-                    .findFirst()
-                    .orElseThrow();
-            assertTrue(harness.requests().stream()
-                    .anyMatch(request -> request.getItemId().equals("doc")
-                            && follower.getGroup().equals(request.getGroup())
-                            && request.getTargetPartition().equals(follower.getTargetPartition())));
-        }
-    }
-
-    @Test
     void the_ledger_says_once_why_an_item_stays() throws Exception {
         try (PlacementHarness harness = taught(DEFAULTS, new ItemId(TestCustomers.control("control"), "doc"))) {
             List<LedgerEntry> reasons = harness.ledger().stream()

@@ -19,6 +19,7 @@ import io.foreshard.schemas.AccessRun;
 import io.foreshard.schemas.AnomalyKind;
 import io.foreshard.schemas.AnomalyUpdate;
 import io.foreshard.schemas.Benefit;
+import io.foreshard.schemas.CustomerHome;
 import io.foreshard.schemas.ItemAnswers;
 import io.foreshard.schemas.ItemDemand;
 import io.foreshard.schemas.MobilityScore;
@@ -203,7 +204,13 @@ public final class AnalyzerRecords {
                 home.partition().name(),
                 home.epoch(),
                 context.state().roundTripsPerAccess(),
-                answers(context.tracked().answers));
+                answers(context.tracked().answers),
+                context.customer().map(AnalyzerRecords::customerHome).orElse(null));
+    }
+
+    private static CustomerHome customerHome(CustomerContext customer) {
+        return new CustomerHome(
+                customer.home().partition().name(), customer.home().epoch());
     }
 
     private static ItemAnswers answers(AnswerTally tally) {

@@ -165,6 +165,7 @@ public final class ItemEvaluation {
         // They may have been counted together when the configured window was longer.
         long first = Math.max(segment.firstMillis(), windows.startOf(windows.indexOf(segment.lastMillis())));
         Accesses accesses = new Accesses(region, first, segment.lastMillis(), segment.reads(), segment.writes());
+        long beforeMillis = item.state().lastAccessMillis().orElse(0L);
         AccessFacts facts = analyzer.onAccesses(item.state(), accesses, profiles.of(region));
         if (facts.tooLate()) {
             item.results().omitted(Omission.OLDER_THAN_HISTORY);
@@ -189,6 +190,9 @@ public final class ItemEvaluation {
                     .measure(answers.timed(), meanMillis, remote ? topology.roundTripMillis(home.get(), region) : 0);
         }
         Optional<RunChange> run = facts.run().or(() -> analyzer.progress(item.state(), accesses, remote));
+        if (recent && item.customer().isPresent()) {
+            run = item.customer().get().samples().complete(run, item.state(), accesses, beforeMillis, remote);
+        }
         (facts.runs().isEmpty() ? run.stream().toList() : facts.runs()).forEach(runs::changed);
         if ((recent && facts.newItem()) || !facts.anomalies().isEmpty()) {
             publish(item, facts, segment);

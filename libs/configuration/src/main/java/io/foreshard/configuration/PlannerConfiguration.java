@@ -21,9 +21,6 @@ public record PlannerConfiguration(
                 text = "Share of a partition's capacity above which nothing is moved into it")
         double capacityHeadroom,
 
-        @Setting(value = "false", text = "Whether all items of a customer move together")
-        boolean groupMoves,
-
         @Setting(value = "1", range = "1..1024", text = "Parallel instances of the planner job")
         int parallelism,
 

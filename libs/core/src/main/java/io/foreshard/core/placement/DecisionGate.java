@@ -10,16 +10,11 @@ import java.time.Instant;
 import java.util.Optional;
 
 /** Checks what operators demand before an item moves: policies, the control group, capacity, the cooldown and the threshold of the mobility score. */
-record DecisionGate(PlacementSettings settings, PlacementConstraints constraints, MoveUnit unit) {
+record DecisionGate(PlacementSettings settings, PlacementConstraints constraints) {
 
-    DecisionGate(PlacementSettings settings, PlacementConstraints constraints) {
-        this(settings, constraints, MoveUnit.ITEM);
-    }
-
-    /** Returns whether a shadow can decide the item's move. Those of tables and whole customers answer no reads, and one shadow cannot decide for a group. */
+    /** Returns whether a shadow can decide the item's move. Those of tables and whole customers answer no reads. */
     boolean hasProbation(ItemId item) {
-        return unit == MoveUnit.ITEM
-                && !item.itemId().equals(ItemId.WHOLE_CUSTOMER)
+        return !item.itemId().equals(ItemId.WHOLE_CUSTOMER)
                 && !constraints.topology().isTableGroup(item);
     }
 
@@ -80,10 +75,18 @@ record DecisionGate(PlacementSettings settings, PlacementConstraints constraints
 
     /** Returns the mobility score from which this item may move. */
     double scoreThreshold(ItemPlacement item) {
+        return scoreThreshold(item.item());
+    }
+
+    double scoreThreshold(ItemId item) {
         return policyOf(item).map(OperatorPolicy::scoreThresholdOrNull).orElse(settings.scoreHigh());
     }
 
     Duration cooldown(ItemPlacement item) {
+        return cooldown(item.item());
+    }
+
+    Duration cooldown(ItemId item) {
         return policyOf(item).map(OperatorPolicy::cooldownOrNull).orElse(settings.cooldown());
     }
 
@@ -102,7 +105,7 @@ record DecisionGate(PlacementSettings settings, PlacementConstraints constraints
         return true;
     }
 
-    private Optional<OperatorPolicy> policyOf(ItemPlacement item) {
-        return constraints.policies().of(item.item());
+    private Optional<OperatorPolicy> policyOf(ItemId item) {
+        return constraints.policies().of(item);
     }
 }

@@ -19,12 +19,7 @@ public interface PlacementDecider {
 
     /** A decider by the rules of the settings. */
     static PlacementDecider of(PlacementSettings settings, PlacementConstraints constraints, Population population) {
-        return of(settings, constraints, population, MoveUnit.ITEM);
-    }
-
-    static PlacementDecider of(
-            PlacementSettings settings, PlacementConstraints constraints, Population population, MoveUnit unit) {
-        DecisionGate gate = new DecisionGate(settings, constraints, unit);
+        DecisionGate gate = new DecisionGate(settings, constraints);
         return switch (settings.rules()) {
             case ADAPTIVE -> new AdaptiveDecider(gate, population);
             case FOLLOW_LAST -> new FollowLastDecider(gate);

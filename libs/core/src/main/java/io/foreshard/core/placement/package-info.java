@@ -4,7 +4,7 @@
  *
  * <p>{@link PlacementDecider} decides for one item at a time on an {@link ItemPlacement} (its bounded state) and a
  * {@link Population} (what all items have shown). {@code PartitionChooser} turns the region into a partition, and
- * {@link GroupMoves} one item's move into its customer's.
+ * {@link CustomerDecider} decides whether the item's customer moves as a whole instead.
  *
  * <p>This package is internal and may change in any release.
  */

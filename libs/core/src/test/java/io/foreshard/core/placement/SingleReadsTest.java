@@ -168,19 +168,6 @@ class SingleReadsTest {
         assertEquals(List.of(Verdict.CONFIDENT, Verdict.PROBATION), verdicts());
     }
 
-    /** A shadow would take its own key along, and leave the others of the group behind. */
-    @Test
-    void aGroupWaitsForTheSecondAccessInstead() {
-        decider = PlacementDecider.of(Fixture.SETTINGS, planner.constraints, planner.population, MoveUnit.GROUP);
-        Key key = settled();
-        key.read(US);
-        assertEquals(List.of(), verdicts());
-
-        key.read(US);
-
-        assertEquals(List.of(Verdict.CONFIDENT), verdicts());
-    }
-
     @ParameterizedTest
     @CsvSource({"1,0", "0,1"})
     void aNightlyJobDoesNotStopTheMorningsMoveAhead(int reads, int writes) {

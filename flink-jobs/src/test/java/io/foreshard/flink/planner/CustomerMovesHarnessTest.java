@@ -1,0 +1,177 @@
+package io.foreshard.flink.planner;
+
+import static io.foreshard.flink.planner.PlacementHarness.MIDNIGHT;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.foreshard.flink.TestCustomers;
+import io.foreshard.schemas.AccessRun;
+import io.foreshard.schemas.CustomerHome;
+import io.foreshard.schemas.LedgerEntry;
+import io.foreshard.schemas.MapScope;
+import io.foreshard.schemas.MigrationEvent;
+import io.foreshard.schemas.MigrationRequest;
+import io.foreshard.schemas.MigrationState;
+import io.foreshard.schemas.PlacementPolicy;
+import io.foreshard.schemas.PreviousRun;
+import io.foreshard.schemas.QueryKind;
+import io.foreshard.schemas.RequestTrigger;
+import io.foreshard.schemas.ShardMapChange;
+import io.foreshard.schemas.Verdict;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** A tenant with 100 keys has its home in Europe. Then one key after the other is used from another region, one per second. */
+class CustomerMovesHarnessTest {
+
+    private static final String TENANT = TestCustomers.treated("tenant");
+    private static final CustomerHome EUROPE = new CustomerHome("eu-west-1", 3L);
+    private static final CustomerHome AMERICA = new CustomerHome("us-east-1", 9L);
+
+    private final Map<String, PreviousRun> lastRuns = new HashMap<>();
+    private Instant now = MIDNIGHT;
+    private int nextKey;
+
+    @Test
+    void theCustomerIsRequestedOnceAndItsKeysNoMoreAlsoAfterARestart() throws Exception {
+        try (PlacementHarness before = atHome(Map.of())) {
+            use(before, "us-east", 5, EUROPE);
+            try (PlacementHarness after = PlacementHarness.restore(Map.of(), before.snapshot())) {
+                List<MigrationRequest> requests = use(after, "us-east", 30, EUROPE);
+
+                MigrationRequest last = requests.get(requests.size() - 1);
+                assertEquals(List.of("5", "6", "*"), itemsOf(requests));
+                assertEquals("eu-west-1", last.getSourcePartition());
+                assertEquals(3, last.getExpectedEpoch());
+                assertEquals("us-east-1", last.getTargetPartition());
+                assertEquals(RequestTrigger.RUN, last.getTrigger());
+                assertEquals(Verdict.CONFIDENT, last.getVerdict());
+
+                after.ask(QueryKind.ERASE, TENANT);
+                assertEquals(0, after.stateEntries());
+            }
+        }
+    }
+
+    @Test
+    void afterARefusalTheKeysMoveAloneUntilTheNextAttempt() throws Exception {
+        try (PlacementHarness harness = atHome(Map.of())) {
+            harness.read(TestCustomers.event(requestOfCustomer(harness), MigrationState.REFUSED, 0, now));
+
+            assertEquals(List.of("8", "9"), itemsOf(use(harness, "us-east", 2, EUROPE)));
+            assertTrue(itemsOf(use(harness, "us-east", 40, EUROPE)).contains("*"));
+        }
+    }
+
+    @Test
+    void aKeyThatLosesItsEntryIsKeptAndOneThatWasTakenAlongIsBookedAsMoved() throws Exception {
+        try (PlacementHarness harness = atHome(Map.of())) {
+            MigrationRequest request = requestOfCustomer(harness);
+            harness.read(entry("0")
+                    .setPartition("us-east-1")
+                    .setEpoch(4)
+                    .setRevision(10)
+                    .build());
+
+            harness.read(entry("0").setEpoch(0).setRevision(11).build());
+            harness.read(TestCustomers.event(request, MigrationState.COMMITTED, 9, now));
+            use(harness, "us-east", 1, AMERICA);
+
+            assertEquals(100, harness.ask(QueryKind.EXPLAIN, TENANT).getItemCount());
+            List<LedgerEntry> stays = harness.ledger().stream()
+                    .filter(stay -> stay.getItemId().equals("8") && stay.getMoved())
+                    .toList();
+            assertFalse(stays.isEmpty());
+            assertTrue(stays.stream().noneMatch(LedgerEntry::getImposed));
+        }
+    }
+
+    /** A gigabyte costs 4,096 round trips. */
+    @ParameterizedTest
+    @CsvSource({"100000,true", "1073741824,false"})
+    void theSizeOfItsLastMoveDecidesWhetherTheCustomerFollowsAShortVisit(long bytes, boolean follows) throws Exception {
+        try (PlacementHarness harness = atHome(Map.of())) {
+            harness.read(MigrationEvent.newBuilder(
+                            TestCustomers.event(requestOfCustomer(harness), MigrationState.COMMITTED, 9, now))
+                    .setBytes(bytes)
+                    .build());
+            now = now.plusSeconds(600);
+
+            assertEquals(follows, itemsOf(use(harness, "eu-west", 50, AMERICA)).contains("*"));
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"planner.mode,advise", "planner.policy,threshold", "planner.scoreHigh,1", "controlGroup.share,0.99"})
+    void anOptionKeepsTheCustomerInPlace(String option, String value) throws Exception {
+        try (PlacementHarness harness = atHome(Map.of(option, value))) {
+            assertFalse(itemsOf(use(harness, "us-east", 30, EUROPE)).contains("*"));
+        }
+    }
+
+    @Test
+    void aPolicyKeepsTheCustomerInPlace() throws Exception {
+        try (PlacementHarness harness = atHome(Map.of())) {
+            harness.demand(PlannerRecord.of(PlacementPolicy.newBuilder()
+                    .setId("europe")
+                    .setAllowedRegions(List.of("eu-west"))
+                    .build()));
+
+            assertEquals(List.of(), use(harness, "us-east", 30, EUROPE));
+        }
+    }
+
+    private PlacementHarness atHome(Map<String, ?> settings) throws Exception {
+        PlacementHarness harness = PlacementHarness.open(settings);
+        use(harness, "eu-west", 100, EUROPE);
+        return harness;
+    }
+
+    private MigrationRequest requestOfCustomer(PlacementHarness harness) throws Exception {
+        List<MigrationRequest> requests = use(harness, "us-east", 8, EUROPE);
+        assertEquals("*", requests.get(requests.size() - 1).getItemId());
+        return requests.get(requests.size() - 1);
+    }
+
+    /** Uses the next keys, which have no entries of their own, and returns the requests. */
+    private List<MigrationRequest> use(PlacementHarness harness, String region, int keys, CustomerHome home)
+            throws Exception {
+        for (int n = 0; n < keys; n++) {
+            now = now.plusSeconds(1);
+            String itemId = Integer.toString(nextKey++ % 100);
+            long millis = now.toEpochMilli();
+            harness.reach(now)
+                    .read(AccessRun.newBuilder()
+                            .setId("run at " + now)
+                            .setCustomerId(TENANT)
+                            .setItemId(itemId)
+                            .setRegion(region)
+                            .setStart(millis)
+                            .setLastAccess(millis)
+                            .setLength(1)
+                            .setPrevious(lastRuns.put(itemId, new PreviousRun(region, millis, millis, 1L)))
+                            .setHomePartition(home.getPartition())
+                            .setHomeEpoch(home.getEpoch())
+                            .setCustomerHome(home)
+                            .build());
+        }
+        return harness.takeRequests();
+    }
+
+    private static ShardMapChange.Builder entry(String itemId) {
+        return ShardMapChange.newBuilder()
+                .setScope(MapScope.ITEM)
+                .setCustomerId(TENANT)
+                .setItemId(itemId);
+    }
+
+    private static List<String> itemsOf(List<MigrationRequest> requests) {
+        return requests.stream().map(MigrationRequest::getItemId).toList();
+    }
+}

@@ -1,0 +1,295 @@
+package io.foreshard.core.placement;
+
+import io.foreshard.core.Home;
+import io.foreshard.core.ItemId;
+import io.foreshard.core.PartitionId;
+import io.foreshard.core.Region;
+import io.foreshard.core.Topology;
+import io.foreshard.core.migration.Verdict;
+import io.foreshard.core.mobility.MobilityScore;
+import io.foreshard.core.placement.PlacementDecision.Move;
+import io.foreshard.core.placement.observations.RunObservation;
+import io.foreshard.core.placement.prices.RegionPrices;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides whether a customer moves as a whole. It reviews what the {@link PlacementDecider} has decided for one of the customer's keys, and drops a move of that
+ * key which the customer's move makes needless.
+ *
+ * <p>A customer moves if its demand has changed its region ({@link DemandShift}), or if most of its keys are forecast there ({@link KeyCensus}). Only the
+ * adaptive policy moves customers. Times are event time. Deterministic, and not thread-safe.
+ */
+public final class CustomerDecider {
+
+    /** The size of a key that no move has measured. */
+    private static final long ASSUMED_KEY_BYTES = 1024;
+
+    private static final double BYTES_PER_MIB = 1 << 20;
+    private static final long HOUR_MILLIS = Duration.ofHours(1).toMillis();
+    private static final long CENSUS_INTERVAL_MILLIS = 30_000;
+
+    /** The keys learn their new home from the analyzer, a little after the customer. A key whose move was dropped is also looked at again after this time. */
+    private static final long HANDOVER_MILLIS = 10_000;
+
+    private final DecisionGate gate;
+    private final PlacementSettings settings;
+    private final Topology topology;
+    private final RegionPrices prices;
+
+    /**
+     * @param ofKey the decisions about the key that still stand
+     * @param ofCustomerOrNull the move of the item {@link ItemId#WHOLE_CUSTOMER}
+     */
+    public record Review(
+            List<PlacementDecision> ofKey, @Nullable Move ofCustomerOrNull) {
+
+        public Optional<Move> ofCustomer() {
+            return Optional.ofNullable(ofCustomerOrNull);
+        }
+    }
+
+    /** @param roundTrips the mean round trips that the move is expected to save */
+    private record Evidence(
+            Region target,
+            long keys,
+            double roundTrips,
+            @Nullable Instant arrivalOrNull,
+            String text) {}
+
+    public CustomerDecider(PlacementSettings settings, PlacementConstraints constraints) {
+        this.gate = new DecisionGate(settings, constraints);
+        this.settings = settings;
+        this.topology = constraints.topology();
+        this.prices = new RegionPrices(topology, settings.moveCostRoundTrips());
+    }
+
+    /** Returns whether a run from this region is a reason to begin a {@link CustomerPlacement} for a customer with this home. */
+    public boolean isWorthFollowing(Home home, Region from) {
+        return settings.rules() == PlacementSettings.Rules.ADAPTIVE
+                && topology.regionOf(home.partition())
+                        .filter(region -> !region.equals(from))
+                        .isPresent();
+    }
+
+    /** Takes a run that the key has taken in already, with the decisions that it has caused there. */
+    public Review onRun(
+            CustomerPlacement customer,
+            ItemPlacement key,
+            RunObservation run,
+            List<PlacementDecision> decisions,
+            CustomerKeys keys,
+            Instant now) {
+        long nowMillis = customer.advance(now);
+        if (book(customer, key, run, nowMillis) && customer.shift.hasWon(run.region())) {
+            Optional<Move> move = followDemand(customer, run.region(), keys, nowMillis);
+            if (move.isPresent()) {
+                return new Review(withoutCarried(customer, key, decisions, nowMillis), move.get());
+            }
+        }
+        return review(customer, key, decisions, keys, now);
+    }
+
+    /** Takes the decisions that a score or a tick has caused for a key. */
+    public Review review(
+            CustomerPlacement customer,
+            ItemPlacement key,
+            List<PlacementDecision> decisions,
+            CustomerKeys keys,
+            Instant now) {
+        long nowMillis = customer.advance(now);
+        Move ofCustomer = null;
+        for (PlacementDecision decision : decisions) {
+            if (decision instanceof Move move && move.verdict() == Verdict.CONFIDENT && isAtHome(customer, key)) {
+                ofCustomer = move.predictedArrival()
+                        .flatMap(arrival -> followForecast(customer, move.target(), arrival, keys, nowMillis))
+                        .orElse(null);
+            }
+        }
+        return new Review(withoutCarried(customer, key, decisions, nowMillis), ofCustomer);
+    }
+
+    /**
+     * Takes the customer's home from a run or from the end of a migration. An older epoch is ignored for an hour. If runs still name it then, the customer has
+     * been forgotten and created again.
+     */
+    public void onHomeChanged(CustomerPlacement customer, Home home, Instant now) {
+        long nowMillis = customer.advance(now);
+        boolean isNews = home.epoch() > customer.home.epoch()
+                || (!home.equals(customer.home) && nowMillis - customer.homeMillis > HOUR_MILLIS);
+        Optional<Region> region = topology.regionOf(home.partition());
+        if (!isNews || region.isEmpty()) {
+            return;
+        }
+        if (!region.equals(topology.regionOf(customer.home.partition()))) {
+            long tookMillis =
+                    customer.moves.millisUnderWay(region.get(), nowMillis).orElse(0);
+            customer.damping.moved(nowMillis - tookMillis, nowMillis);
+        }
+        if (!customer.carries(customer.home.partition(), home.partition())) {
+            customer.route = null;
+        }
+        customer.home = home;
+        customer.homeMillis = nowMillis;
+        customer.nextCensusMillis = PlacementTime.NEVER;
+        customer.shift.clear();
+        customer.moves.succeed(nowMillis + gate.cooldown(customer.id).toMillis());
+    }
+
+    /** A move of the customer has copied this many bytes, which shows what the next one costs. */
+    public void onCopied(CustomerPlacement customer, long bytes) {
+        customer.copiedBytes = bytes;
+    }
+
+    /** The move that was requested has ended, and has left the customer at its home. Its keys move alone until the next attempt. */
+    public void onFailure(CustomerPlacement customer, Instant now) {
+        customer.route = null;
+        customer.moves.fail(customer.advance(now), gate.cooldown(customer.id).toMillis());
+    }
+
+    /** Returns whether the run has waited for the customer's home. Reads that a copy answers are no demand, here as for a key. */
+    private boolean book(CustomerPlacement customer, ItemPlacement key, RunObservation run, long nowMillis) {
+        Region region = run.region();
+        long accessMillis = run.lastAccess().toEpochMilli();
+        if (key.run.lastMillis() != accessMillis || key.run.endsWithSingleRead() || key.need.onlyReads(region)) {
+            return false;
+        }
+        customer.damping.book(region, 1, accessMillis, accessMillis, nowMillis);
+        boolean waits = isAtHome(customer, key)
+                && !region.equals(key.homeRegion())
+                && key.need.obstacle(region).isEmpty()
+                && gate.constraints().refusalOfHome(key.item(), region).isEmpty();
+        if (waits) {
+            double roundTrips = prices.access(region, key.homeRegion()) * run.roundTripsPerAccess();
+            customer.shift.bookRemote(key.item().itemId(), region, roundTrips, accessMillis);
+        } else {
+            customer.shift.bookOther(key.item().itemId(), region, accessMillis);
+        }
+        return waits;
+    }
+
+    /** Records without an item, and the rows of a table group, have decisions of their own, and say nothing about the keys. */
+    private boolean isAtHome(CustomerPlacement customer, ItemPlacement key) {
+        return key.home().partition().equals(customer.home.partition())
+                && !key.item().equals(customer.id)
+                && !topology.isTableGroup(key.item());
+    }
+
+    /** The customer moves once staying has cost more than the move would have, which is at most twice as expensive as knowing the future. */
+    private Optional<Move> followDemand(CustomerPlacement customer, Region target, CustomerKeys keys, long nowMillis) {
+        DemandShift shift = customer.shift;
+        double waited = shift.waitedRoundTrips(target);
+        if (waited <= price(customer, keys) || !mayMove(customer, target, shift.awaitedKeys(target), nowMillis)) {
+            return Optional.empty();
+        }
+        Region home = homeRegion(customer);
+        if (census(customer, keys, nowMillis).isSplit(home, target, shift.startMillis())) {
+            return Optional.empty();
+        }
+        String text = "the customer's demand has changed its region: " + target + " has waited for "
+                + shift.awaitedKeys(target) + " of its keys, while other regions have used "
+                + shift.keysOfOthers(target);
+        double saved = Math.max(waited, keys.count() * prices.access(target, home));
+        return move(customer, new Evidence(target, shift.awaitedKeys(target), saved, null, text), keys, nowMillis);
+    }
+
+    private Optional<Move> followForecast(
+            CustomerPlacement customer, Region target, Instant arrival, CustomerKeys keys, long nowMillis) {
+        if (!mayMove(customer, target, keys.count(), nowMillis)) {
+            return Optional.empty();
+        }
+        KeyCensus census = census(customer, keys, nowMillis);
+        long expected = census.expectedAt(target, nowMillis, arrival.toEpochMilli() + HOUR_MILLIS);
+        if (expected < CustomerKeys.MIN_COUNT) {
+            return Optional.empty();
+        }
+        long ofAll = expected * keys.count() / census.keys().size();
+        double saved = ofAll * prices.access(target, homeRegion(customer));
+        String text = "accesses from " + target + " to " + ofAll + " of the customer's keys are expected at " + arrival;
+        return move(customer, new Evidence(target, ofAll, saved, arrival, text), keys, nowMillis);
+    }
+
+    private boolean mayMove(CustomerPlacement customer, Region target, long keys, long nowMillis) {
+        return settings.rules() == PlacementSettings.Rules.ADAPTIVE
+                && !customer.isMoving()
+                && nowMillis >= Math.max(customer.moves.coolUntil(), customer.nextCensusMillis)
+                && topology.regionOf(customer.home.partition()).isPresent()
+                && gate.constraints().refusalOfMove(customer.id, target).isEmpty()
+                && customer.damping.obstacle(target, nowMillis).isEmpty()
+                && score(customer, target, keys) >= gate.scoreThreshold(customer.id);
+    }
+
+    private static KeyCensus census(CustomerPlacement customer, CustomerKeys keys, long nowMillis) {
+        customer.nextCensusMillis = nowMillis + CENSUS_INTERVAL_MILLIS;
+        return new KeyCensus(keys.sample());
+    }
+
+    private Optional<Move> move(CustomerPlacement customer, Evidence evidence, CustomerKeys keys, long nowMillis) {
+        Region target = evidence.target();
+        double benefitMillis = (evidence.roundTrips() - price(customer, keys)) * prices.meanRoundTripMillis();
+        if (benefitMillis <= 0) {
+            return Optional.empty();
+        }
+        Instant arrival = evidence.arrivalOrNull();
+        Instant deadline =
+                (arrival == null ? Instant.ofEpochMilli(nowMillis) : arrival).plus(settings.requestDeadline());
+        PartitionId partition =
+                gate.constraints().partitionFor(customer.id, target).orElseThrow();
+        customer.route = new CustomerPlacement.Route(customer.home.partition(), partition);
+        customer.moves.begin(target, nowMillis, deadline.toEpochMilli());
+        return Optional.of(new Move(
+                customer.id,
+                customer.home,
+                homeRegion(customer),
+                target,
+                Verdict.CONFIDENT,
+                /* confirms= */ false,
+                arrival == null ? MoveTrigger.RUN : MoveTrigger.FORECAST,
+                arrival,
+                deadline,
+                score(customer, target, evidence.keys()),
+                gate.scoreThreshold(customer.id),
+                null,
+                new ExpectedBenefit(benefitMillis, benefitMillis, benefitMillis),
+                evidence.text() + "; benefit " + Numbers.format(benefitMillis) + " ms"));
+    }
+
+    private List<PlacementDecision> withoutCarried(
+            CustomerPlacement customer, ItemPlacement key, List<PlacementDecision> decisions, long nowMillis) {
+        CustomerPlacement.Route route = customer.route;
+        if (route == null || !(customer.isMoving() || nowMillis - customer.homeMillis < HANDOVER_MILLIS)) {
+            return decisions;
+        }
+        List<PlacementDecision> standing = new ArrayList<>();
+        for (PlacementDecision decision : decisions) {
+            if (decision instanceof Move move
+                    && move.source().partition().equals(route.source())
+                    && topology.regionOf(route.target()).equals(Optional.of(move.target()))) {
+                key.withdrawMove();
+                key.lookAgainAt(nowMillis + HANDOVER_MILLIS);
+            } else {
+                standing.add(decision);
+            }
+        }
+        return standing;
+    }
+
+    /** Returns what the move costs, in mean round trips. */
+    private double price(CustomerPlacement customer, CustomerKeys keys) {
+        long bytes = customer.copiedBytes > 0 ? customer.copiedBytes : keys.count() * ASSUMED_KEY_BYTES;
+        return settings.moveCostRoundTrips() + settings.moveCostPerMiB() * bytes / BYTES_PER_MIB;
+    }
+
+    /** A customer has no published score. For the threshold, it gets that of a run with one access per key. */
+    private double score(CustomerPlacement customer, Region target, long keys) {
+        return MobilityScore.ofRun(topology.remoteness(homeRegion(customer), target), keys);
+    }
+
+    private Region homeRegion(CustomerPlacement customer) {
+        return topology.regionOf(customer.home.partition()).orElseThrow();
+    }
+}
