@@ -121,6 +121,16 @@ class TenantMovesTest {
     }
 
     @Test
+    void visitorsWhoTakeTurnsSoonMoveTheTenantNoMore() {
+        work(EU, 0, 1, 1, page -> "archive");
+        for (int visit = 0; visit < 20; visit++) {
+            work(visit % 2 == 0 ? EU : AP, visit * 600, 1, 30, page -> "picture:" + page);
+        }
+
+        assertAtMost(3, together().movesOf("archive").size());
+    }
+
+    @Test
     void aTenantWithAHabitArrivesBeforeItsUsers() {
         work(EU, 0, 1, 1, page -> "archive");
         for (int day = 0; day < 10; day++) {

@@ -187,7 +187,8 @@ public final class CustomerDecider {
             return Optional.empty();
         }
         Region home = homeRegion(customer);
-        if (census(customer, keys, nowMillis).isSplit(home, target, shift.startMillis())) {
+        KeyCensus census = census(customer, keys, nowMillis);
+        if (census.isSplit(home, target, shift.startMillis()) || census.isShared(nowMillis)) {
             return Optional.empty();
         }
         String text = "the customer's demand has changed its region: " + target + " has waited for "

@@ -3,11 +3,14 @@ package io.foreshard.core.placement;
 import io.foreshard.core.Region;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.IntStream;
 
 /** Says what the keys of a customer show together, including those that are not in use at present. Times are event time. Pure functions. */
 record KeyCensus(List<ItemPlacement> keys) {
 
-    private static final long IN_USE_MILLIS = Duration.ofDays(8).toMillis();
+    private static final long DAY_MILLIS = Duration.ofDays(1).toMillis();
+    private static final long IN_USE_MILLIS = 8 * DAY_MILLIS;
+    private static final double MIN_SHARED_SHARE = 0.125;
 
     /**
      * Returns whether each of two regions has a fair share of keys of its own, as a tenant with two offices does. While one office sleeps, the other one looks
@@ -25,6 +28,25 @@ record KeyCensus(List<ItemPlacement> keys) {
                 .count();
         long smaller = Math.min(atTarget, atHome);
         return smaller > 0 && DemandShift.ODDS * smaller >= Math.max(atTarget, atHome);
+    }
+
+    /**
+     * Returns whether regions have recently taken short turns at an eighth of the keys, as the visitors of a web site do. The next visitor then comes from
+     * somewhere else. One journey there and back is no such sign, and neither are reads that copies answer.
+     */
+    boolean isShared(long nowMillis) {
+        long shared = keys.stream()
+                .filter(key ->
+                        key.run.known() && key.virtual.isContended() && nowMillis - key.run.startMillis() < DAY_MILLIS)
+                .filter(key -> finishedRuns(key) > 2 && !key.need.hasLastRead(key.regions.region(key.run.region())))
+                .count();
+        return shared >= MIN_SHARED_SHARE * keys.size();
+    }
+
+    private static long finishedRuns(ItemPlacement key) {
+        return IntStream.range(0, key.regions.size())
+                .mapToLong(region -> key.learned.moveInputs.finishedRuns(region).count())
+                .sum();
     }
 
     /** A key that was used once, such as a token, says nothing about where its customer is now. */
