@@ -106,6 +106,7 @@ class CopiesHarnessTest {
     @Test
     void aCommuterSavesNothingOnItsWayBack() throws Exception {
         for (int i = 0; i < 200; i++) {
+            now += i % 40 == 0 ? 120_000 : 0; // without a journey, the turns would be damped
             write(i / 40 % 2 == 0 ? AMERICA : EUROPE);
         }
 

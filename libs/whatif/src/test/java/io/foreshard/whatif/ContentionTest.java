@@ -15,6 +15,7 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Two regions write one key, in a new deployment with the shipped defaults. Times are seconds. */
 class ContentionTest {
@@ -50,6 +51,18 @@ class ContentionTest {
     void aKeyThatTwoRegionsWriteInTurnsMovesAtMostThreeTimes(double period, int burst) {
         writeRegularly(EU, 0, 300, period, burst);
         writeRegularly(AP, period / 2, 300, period, burst);
+
+        List<StrategyCosts.Move> moves = replay(Duration.ofSeconds(1));
+
+        assertTrue(moves.size() <= 3, moves::toString);
+    }
+
+    @ParameterizedTest
+    @ValueSource(doubles = {5, 20, 30, 40, 55})
+    void aKeyThatTwoRegionsWriteInLongBurstsMovesAtMostThreeTimes(double turn) {
+        for (int n = 0; n * turn < 300; n++) {
+            writeRegularly(n % 2 == 0 ? AP : EU, n * turn, (n + 1) * turn, 0.25, 1);
+        }
 
         List<StrategyCosts.Move> moves = replay(Duration.ofSeconds(1));
 

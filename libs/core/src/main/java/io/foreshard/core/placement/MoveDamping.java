@@ -26,6 +26,9 @@ final class MoveDamping {
     /** A run that has accesses for this long is a stay, and no burst. */
     private static final long STAY_MILLIS = 25_000;
 
+    /** Once the data has moved in spite of the damping, a stay must also be this much longer than the quick turns before it. */
+    private static final double STAY_PER_TURN = 1.25;
+
     /** The target needs this many times the accesses of all other regions, however many runs have shown that. */
     private static final double MIN_ODDS = 1.5;
 
@@ -41,12 +44,19 @@ final class MoveDamping {
     /** Holds the faded accesses as of {@link #bookedMillis}. */
     private final Map<Region, Double> accesses = new TreeMap<>();
 
-    private boolean damped;
+    /** The moves that have followed another one quickly, up to 2. The data is damped if there was one. */
+    private int flaps;
+
     private long movedMillis = PlacementTime.NEVER;
     private long bookedMillis = PlacementTime.NEVER;
 
     /** The faded number of runs as of {@link #runStartMillis}. */
     private double runs;
+
+    /** The time from the start of the previous run to that of the present one. */
+    private long turnMillis;
+
+    private long earlierTurnMillis;
 
     private @Nullable Region runRegion;
     private long runStartMillis = PlacementTime.NEVER;
@@ -57,7 +67,9 @@ final class MoveDamping {
     /** Books a move to another region that has just ended. */
     void moved(long beginMillis, long nowMillis) {
         endIfDue(beginMillis);
-        damped |= beginMillis - movedMillis < FLAP_MILLIS;
+        if (flaps > 0 || beginMillis - movedMillis < FLAP_MILLIS) {
+            flaps = Math.min(2, flaps + 1);
+        }
         movedMillis = nowMillis;
         endMillis = nowMillis + CALM_MILLIS;
     }
@@ -76,18 +88,27 @@ final class MoveDamping {
         double spread = decay(untilMillis - fromMillis);
         accesses.merge(region, spread > 0 ? -count * Math.expm1(-spread) / spread : count, Double::sum);
         if (!region.equals(runRegion)) {
-            long turnMillis = Math.max(0, fromMillis - runStartMillis);
+            earlierTurnMillis = turnMillis;
+            turnMillis = Math.max(0, fromMillis - runStartMillis);
             runs = Math.min(1, turnMillis / MIN_TURN_MILLIS) + runs * Math.exp(-decay(turnMillis));
             runRegion = region;
             runStartMillis = Math.max(runStartMillis, fromMillis);
-            endMillis = damped ? Math.max(endMillis, nowMillis + CALM_MILLIS) : endMillis;
+            endMillis = flaps > 0 ? Math.max(endMillis, nowMillis + CALM_MILLIS) : endMillis;
         }
+    }
+
+    /** Drops the accesses of a region, because they have turned out not to need the home. */
+    void discount(Region region) {
+        accesses.remove(region);
     }
 
     /** Returns why the data may not move there now, or empty if it may. */
     Optional<Obstacle> obstacle(Region target, long nowMillis) {
-        boolean stays = target.equals(runRegion) && bookedMillis - runStartMillis >= STAY_MILLIS;
-        if (!damped || nowMillis >= endMillis || stays) {
+        long shorterTurnMillis = Math.min(turnMillis, earlierTurnMillis);
+        boolean takesTurns = flaps > 1 && shorterTurnMillis < FLAP_MILLIS;
+        double stayMillis = Math.max(STAY_MILLIS, takesTurns ? STAY_PER_TURN * shorterTurnMillis : 0);
+        boolean stays = target.equals(runRegion) && bookedMillis - runStartMillis >= stayMillis;
+        if (flaps == 0 || nowMillis >= endMillis || stays) {
             return Optional.empty();
         }
         double all = accesses.values().stream().mapToDouble(Double::doubleValue).sum();
@@ -111,7 +132,7 @@ final class MoveDamping {
     private void endIfDue(long nowMillis) {
         if (!isIdle() && nowMillis >= endMillis) {
             accesses.clear();
-            damped = false;
+            flaps = 0;
             runs = 0;
             runRegion = null;
             movedMillis = PlacementTime.NEVER;
@@ -126,10 +147,12 @@ final class MoveDamping {
     }
 
     void writeTo(DataOutput out) throws IOException {
-        out.writeBoolean(damped);
+        out.writeByte(flaps);
         out.writeLong(movedMillis);
         out.writeLong(bookedMillis);
         out.writeDouble(runs);
+        out.writeLong(turnMillis);
+        out.writeLong(earlierTurnMillis);
         StateBytes.writeOptional(out, runRegion);
         out.writeLong(runStartMillis);
         out.writeLong(endMillis);
@@ -141,10 +164,12 @@ final class MoveDamping {
     }
 
     void readFrom(DataInput in) throws IOException {
-        damped = in.readBoolean();
+        flaps = in.readUnsignedByte();
         movedMillis = in.readLong();
         bookedMillis = in.readLong();
         runs = in.readDouble();
+        turnMillis = in.readLong();
+        earlierTurnMillis = in.readLong();
         runRegion = StateBytes.readOptional(in);
         runStartMillis = in.readLong();
         endMillis = in.readLong();

@@ -1,5 +1,6 @@
 package io.foreshard.core.placement;
 
+import io.foreshard.core.Region;
 import io.foreshard.core.placement.habits.DwellTable;
 import io.foreshard.core.placement.habits.Timetable;
 import io.foreshard.core.placement.observations.RunObservation;
@@ -163,12 +164,12 @@ record RunIntake(RegionPrices configured, double moveCostPerMiB, Population popu
         if (increment.before() == 0 ? single : afterSingle) {
             population.singleReads.book(increment);
         }
-        item.damping.book(
-                item.regions.region(increment.region()),
-                increment.count(),
-                increment.fromMillis(),
-                increment.untilMillis(),
-                increment.untilMillis() + delayMillis);
+        Region region = item.regions.region(increment.region());
+        long untilMillis = increment.untilMillis();
+        item.damping.book(region, increment.count(), increment.fromMillis(), untilMillis, untilMillis + delayMillis);
+        if (item.need.onlyReads(region)) {
+            item.damping.discount(region);
+        }
         item.learned.book(increment, prices, statistics(item));
         if (single) {
             item.virtual.bookSingleRead(increment, prices, statistics(item));
