@@ -86,14 +86,7 @@ final class CustomerCalls extends Actor {
         if (effect instanceof Effect.WriteKeys) {
             cluster.invariants.cleared(cluster.store(effect.partition()), all.customerId());
         }
-        Signal answer = effects.perform(withBug(effect), nowMillis());
-        if (answer instanceof Signal.KeysRead(long ticket, KeyPage page, long asOf)
-                && ((Effect.ReadKeys) effect).freezes()
-                && page.to().beginsPass()
-                && world.has(Bug.PASS_BEFORE_FREEZE_IS_LAST)) {
-            return new Signal.KeysRead(ticket, new KeyPage(page.from(), KeyPosition.END, page.keys()), asOf);
-        }
-        return answer;
+        return effects.perform(withBug(effect), nowMillis());
     }
 
     private Effect.OnKeys withBug(Effect.OnKeys effect) {
