@@ -289,7 +289,7 @@ class MoveOutcomeIT {
     @Test
     void aCustomerWhoHasOnlyRowsIsMovedByName() {
         String dry = succeed("migrate", "only-rows", "--to", "us-1", "--dry-run");
-        assertTrue(dry.startsWith("only-rows:shop: from eu-1"), dry);
+        assertTrue(dry.startsWith("only-rows: 1 separate item would move to us-1\nonly-rows:shop: from eu-1"), dry);
         assertTrue(dry.contains("NOT CHECKED  a dry run copies and compares no rows"), dry);
         Outcome toRedis = run("migrate", "only-rows", "--to", "ap-1", "--dry-run");
         assertTrue(toRedis.out().contains("BLOCKED  ap-1 is no PostgreSQL partition"), toRedis.toString());
