@@ -310,7 +310,7 @@ final class WholeStoreRollback {
             return true;
         }
         Home mapped = cluster.map.home(item);
-        return cluster.retirements.isMarked(item.customerId()) || cluster.isMigrating(item)
+        return (cluster.retirements.isMarked(item.customerId()) || cluster.isMigrating(item))
                 ? mapped.partition().equals(claimed.partition())
                 : mapped.equals(claimed);
     }

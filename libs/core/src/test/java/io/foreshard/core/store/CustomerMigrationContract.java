@@ -173,7 +173,7 @@ interface CustomerMigrationContract extends StoreFixture {
         ItemId item = written(customerAt(HERE), "item", 1, "one");
         Attempt attempt = away(item);
         KeyPosition second = attempt.copyPass(KeyPosition.START);
-        var _unused = attempt.read(second);
+        var _ = attempt.read(second);
         write(here(), item, 1, put("two"));
 
         assertFalse(attempt.source().freeze(second).value().orElseThrow().isFinal());
@@ -342,7 +342,7 @@ interface CustomerMigrationContract extends StoreFixture {
     @Test
     default void theCleanUpOfAnAbortDoesNotFenceTheMigrationOfAKey() {
         ItemId item = written(customerAt(HERE), "item", 1, "one");
-        var _unused = here().pinItems(List.of(item));
+        var _ = here().pinItems(List.of(item));
         away(item).move();
         Fence ofKey = new Fence(attempt(), 1);
 
@@ -372,7 +372,7 @@ interface CustomerMigrationContract extends StoreFixture {
         assertTrue(track(here(), item, 1).isTracked());
         long from = here().endOfChangeLog();
 
-        var _unused = away(item).read(KeyPosition.START);
+        var _ = away(item).read(KeyPosition.START);
 
         assertEquals(
                 List.of(ChangeLogPage.Kind.FREEZE),
