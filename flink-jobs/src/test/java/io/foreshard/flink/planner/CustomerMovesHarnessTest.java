@@ -92,6 +92,20 @@ class CustomerMovesHarnessTest {
         }
     }
 
+    @Test
+    void aCustomerThatHasJustReturnedFollowsOnlyALongerStay() throws Exception {
+        CustomerHome again = new CustomerHome("eu-west-1", 10L);
+        try (PlacementHarness harness = atHome(Map.of())) {
+            harness.read(TestCustomers.event(requestOfCustomer(harness), MigrationState.COMMITTED, 9, now));
+            MigrationRequest back = use(harness, "eu-west", 8, AMERICA).getLast();
+            assertEquals("*", back.getItemId());
+            harness.read(TestCustomers.event(back, MigrationState.COMMITTED, 10, now));
+
+            assertFalse(itemsOf(use(harness, "us-east", 20, again)).contains("*"));
+            assertTrue(itemsOf(use(harness, "us-east", 20, again)).contains("*"));
+        }
+    }
+
     /** A gigabyte costs 4,096 round trips. */
     @ParameterizedTest
     @CsvSource({"100000,true", "1073741824,false"})
