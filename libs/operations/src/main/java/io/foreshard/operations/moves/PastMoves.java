@@ -1,5 +1,6 @@
 package io.foreshard.operations.moves;
 
+import io.foreshard.core.ItemId;
 import io.foreshard.core.migration.Cause;
 import io.foreshard.core.migration.Trigger;
 import io.foreshard.operations.Words;
@@ -12,8 +13,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -141,8 +144,18 @@ public final class PastMoves {
 
     /** Returns the moves with the oldest first. */
     public List<PastMove> list() {
+        // The migration of a customer's keys shows its move, with size and pause, so the end of the request would show
+        // it twice.
+        Set<String> shown = byTime.stream()
+                .filter(entry -> entry.outcome() == PastMove.Outcome.MOVED)
+                .map(Entry::first)
+                .filter(event -> event.getItemId().equals(ItemId.WHOLE_CUSTOMER))
+                .filter(event ->
+                        event.getGroup() != null && !event.getMigrationId().equals(event.getGroup()))
+                .map(event -> PastMove.Outcome.MOVED + event.getGroup())
+                .collect(Collectors.toSet());
         return byTime.stream()
-                .filter(entry -> !isRepeat(entry))
+                .filter(entry -> !isRepeat(entry) && !shown.contains(entry.key()))
                 .map(this::describe)
                 .toList();
     }

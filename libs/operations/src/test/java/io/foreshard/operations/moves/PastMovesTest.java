@@ -103,6 +103,25 @@ class PastMovesTest {
     }
 
     @Test
+    void theMoveOfACustomerIsListedOnce() {
+        PastMoves moves = since(Instant.EPOCH, 10);
+        moves.add(ofCustomer("ann", "keys", MigrationState.COMMITTED)
+                .setBytes(700)
+                .build());
+        moves.add(ofCustomer("ann", "ann", MigrationState.DONE).build());
+        moves.add(ofCustomer("bob", "bob", MigrationState.DONE).build());
+        assertEquals(
+                List.of("bob 0", "ann 700"),
+                moves.list().stream()
+                        .map(move -> move.customer() + " " + move.bytes())
+                        .toList());
+    }
+
+    private static MigrationEvent.Builder ofCustomer(String customer, String id, MigrationState state) {
+        return event(customer, state, NOW).setItemId("*").setMigrationId(id).setGroup(customer);
+    }
+
+    @Test
     void theLimitKeepsTheLatestMoves() {
         PastMoves moves = since(Instant.EPOCH, 2);
         for (int second : new int[] {2, 4, 1, 3}) {
