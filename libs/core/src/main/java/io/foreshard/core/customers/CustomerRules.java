@@ -65,13 +65,13 @@ public record CustomerRules(PartitionId self, String customerId, long attempt) {
                 : Decision.refused(held);
     }
 
-    /** The caller must have cleared the target. A page that does not continue at the target's position changes nothing. */
+    /** The caller must have cleared the target. A page that does not continue at the target's position changes nothing, and neither does one after the last. */
     Decision install(CustomerRecord held, KeyPage page) {
         Optional<KeyPosition> reached = positionOf(held);
         if (reached.isEmpty()) {
             return Decision.refused(held);
         }
-        if (!reached.get().equals(page.from())) {
+        if (!reached.get().equals(page.from()) || reached.get().equals(KeyPosition.END)) {
             return Decision.to(held);
         }
         MoveMarker marker = page.isFinal() ? MoveMarker.PREPARED : MoveMarker.SHADOW;

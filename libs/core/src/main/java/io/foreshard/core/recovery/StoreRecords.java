@@ -23,7 +23,9 @@ public record StoreRecords(Optional<Home> customer, Map<ItemId, ItemRecord> item
 
     /** Returns whether the store is the customer's home since after this epoch, and holds the key through the customer. An older home of the key is then void. */
     boolean hasGathered(PartitionId self, ItemId item, long epoch) {
-        return (of(item).role() == Role.INHERIT || of(item).own().inherited())
+        // A copy that was frozen earlier is what the move to that home has left behind.
+        boolean isFrozenLater = of(item).own().inherited() && of(item).own().epoch() > epoch;
+        return (of(item).role() == Role.INHERIT || isFrozenLater)
                 && of(item).hasCopy()
                 && customer.filter(home -> home.partition().equals(self) && home.epoch() > epoch)
                         .isPresent();

@@ -307,6 +307,20 @@ interface CustomerMigrationContract extends StoreFixture {
         write(here(), staying, back.epoch(), put("two"));
     }
 
+    /** An executor that was replaced learns from the target that nothing is left, and sends that as a page. */
+    @Test
+    default void aPageAfterTheLastLeavesTheTargetActive() {
+        ItemId item = written(customerAt(HERE), "item", 1, "one");
+        Attempt attempt = away(item);
+        attempt.prepare(attempt.copyPass(KeyPosition.START));
+        KeyPage late = attempt.source().freeze(KeyPosition.END).value().orElseThrow();
+        attempt.finish();
+
+        assertEquals(KeyPosition.END, attempt.write(late));
+
+        write(there(), item, attempt.epoch(), put("two"));
+    }
+
     @Test
     default void aMoveBackDoesNotReviveTheOldCopies() {
         ItemId gone = written(customerAt(HERE), "gone", 1, "one");
