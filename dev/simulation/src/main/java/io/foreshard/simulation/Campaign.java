@@ -37,12 +37,7 @@ final class Campaign {
 
     Report run() {
         int cores = Runtime.getRuntime().availableProcessors();
-        try {
-            IntStream.range(0, cores).parallel().forEach(core -> work());
-        } catch (RuntimeException e) {
-            stopped = true;
-            throw new IllegalStateException("the simulation itself failed", e);
-        }
+        IntStream.range(0, cores).parallel().forEach(core -> work());
         return new Report(tally, System.nanoTime() - startedNanos, broken);
     }
 
@@ -53,7 +48,12 @@ final class Campaign {
             if (seed - first >= seeds) {
                 return;
             }
-            add(Seed.run(seed, bug, false));
+            try {
+                add(Seed.run(seed, bug, false));
+            } catch (RuntimeException e) {
+                stopped = true;
+                throw new IllegalStateException("the simulation itself failed with seed " + seed, e);
+            }
         }
     }
 
