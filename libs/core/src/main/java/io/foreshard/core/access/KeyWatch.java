@@ -46,7 +46,9 @@ public record KeyWatch(Stage stage, ItemVersion state, boolean isPresent, long p
         if (read.epoch() == provenEpoch) {
             return new KeyWatch(Stage.HOLDS, read, isPresent, provenEpoch);
         }
-        return new KeyWatch(hasRecord(read) ? Stage.IN_DOUBT : Stage.BROKEN, read, isPresent, provenEpoch);
+        // An epoch falls by a retirement, which also takes back the customer's epoch that would show a second life.
+        boolean mayHaveMoved = hasRecord(read) && read.epoch() > provenEpoch;
+        return new KeyWatch(mayHaveMoved ? Stage.IN_DOUBT : Stage.BROKEN, read, isPresent, provenEpoch);
     }
 
     /**

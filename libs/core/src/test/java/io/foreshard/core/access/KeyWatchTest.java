@@ -20,6 +20,7 @@ class KeyWatchTest {
         "the key was written, 2, 3, 4, BROKEN",
         "a whole life may have been forgotten, 0, 3, 1000000000, BROKEN",
         "a whole life may have been erased, 0, 7, 0, BROKEN",
+        "a retirement may hide a second life, 2, 1, 2, BROKEN",
         "the key has moved or begun a second life, 2, 7, 2, IN_DOUBT"
     })
     void aWatchHoldsOnlyIfNoWriteCanHaveBeenMissed(String story, long first, long epoch, long later, Stage stage) {
