@@ -7,7 +7,6 @@ import io.foreshard.core.customers.CustomerRecord;
 import io.foreshard.core.customers.CustomerStore;
 import io.foreshard.core.customers.KeyPage;
 import io.foreshard.core.customers.KeyPosition;
-import io.foreshard.core.customers.Transfer;
 import io.foreshard.core.migration.CustomerEffects;
 import io.foreshard.core.migration.Effect;
 import io.foreshard.core.migration.Migration;
@@ -86,22 +85,17 @@ final class CustomerCalls extends Actor {
         if (effect instanceof Effect.WriteKeys) {
             cluster.invariants.cleared(cluster.store(effect.partition()), all.customerId());
         }
-        return effects.perform(withBug(effect), nowMillis());
+        if (effect instanceof Effect.WriteKeys write && world.has(Bug.PAGE_TAKEN_OUT_OF_ORDER)) {
+            installAnywhere(cluster.store(write.partition()).store.customers(), write.page());
+        }
+        return effects.perform(effect, nowMillis());
     }
 
-    private Effect.OnKeys withBug(Effect.OnKeys effect) {
-        if (effect instanceof Effect.WriteKeys(PartitionId target, KeyPage page)
-                && world.has(Bug.PAGE_TAKEN_OUT_OF_ORDER)) {
-            KeyPosition reached = cluster.store(target)
-                    .store
-                    .customers()
-                    .record(all.customerId())
-                    .transfer()
-                    .map(Transfer::position)
-                    .orElse(page.from());
-            return new Effect.WriteKeys(target, new KeyPage(reached, page.to(), page.keys()));
+    private void installAnywhere(CustomerStore target, KeyPage page) {
+        CustomerRecord held = target.record(all.customerId());
+        if (held.transfer().filter(own -> own.attempt() == at.epoch()).isPresent()) {
+            var _ = target.swap(all.customerId(), held, held, new CustomerStore.Work.Install(at.epoch(), page.keys()));
         }
-        return effect;
     }
 
     private Network.Call<Signal> atStore(
