@@ -132,6 +132,36 @@ class CustomerMoveIT {
     }
 
     @Test
+    void explainAndCustomersCountEachKeyWhereItLives() {
+        String customer = customerIn(EU, "counted");
+        // More than one page of a listing, with four bytes each.
+        put(customer, IntStream.range(1_000, 2_003).mapToObj(String::valueOf).toArray(String[]::new));
+        succeed("migrate", customer, "--to", "ap-1", "--wait");
+        succeed("migrate", customer + ":1000", "--to", "eu-1", "--wait");
+
+        String summary = succeed("explain", customer, "--timeout", "1");
+
+        assertEquals(
+                "Customer " + customer
+                        + " has 1 key (4 bytes) in eu-1 in eu-west, and 1,002 keys (3.9 KiB) in ap-1 in ap-south.",
+                summary.lines().findFirst().orElseThrow());
+        assertFalse(summary.contains("It lives in"), summary);
+        assertTrue(succeed("explain", customer, "--timeout", "1", "--items").contains("It lives in"));
+        assertEquals(List.of(customer, "1,002", "3.9", "KiB"), rowOf("ap-1", customer));
+        assertEquals(List.of(customer, "1", "4", "bytes"), rowOf("eu-1", customer));
+        assertTrue(succeed("customers", "ap-1", "--limit", "1").contains(customer));
+        assertTrue(run("customers", "mars-1").err().contains("is not in the configuration"));
+    }
+
+    private List<String> rowOf(String partition, String customer) {
+        return succeed("customers", partition)
+                .lines()
+                .filter(line -> line.startsWith(customer))
+                .flatMap(line -> Stream.of(line.split(" +", -1)))
+                .toList();
+    }
+
+    @Test
     void aKeyThatAPolicyKeepsNeverReachesTheTarget() {
         String customer = customerIn(EU, "partly-bound");
         List<ItemId> items = put(customer, "cart", "passport");

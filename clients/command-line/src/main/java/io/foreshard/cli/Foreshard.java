@@ -3,6 +3,7 @@ package io.foreshard.cli;
 import static java.util.Objects.requireNonNull;
 
 import io.foreshard.cli.erase.EraseCommand;
+import io.foreshard.cli.inspect.CustomersCommand;
 import io.foreshard.cli.inspect.ExplainCommand;
 import io.foreshard.cli.inspect.HistoryCommand;
 import io.foreshard.cli.inspect.LedgerCommand;
@@ -56,6 +57,7 @@ import picocli.CommandLine.Model.CommandSpec;
             StatusCommand.class,
             ExplainCommand.class,
             HistoryCommand.class,
+            CustomersCommand.class,
             MapCommand.class,
             PolicyCommand.class,
             TablesCommand.class,

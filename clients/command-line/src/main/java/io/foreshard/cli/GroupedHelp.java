@@ -17,7 +17,9 @@ final class GroupedHelp {
             new Group(
                     "Most users need these commands",
                     List.of("analyze", "whatif", "init", "status", "explain", "migrate", "pause", "policy", "tables")),
-            new Group("To look closer", List.of("check", "history", "migrations", "map", "ledger", "scores", "tail")),
+            new Group(
+                    "To look closer",
+                    List.of("check", "history", "customers", "migrations", "map", "ledger", "scores", "tail")),
             new Group("To control moves", List.of("resume", "hold", "cancel", "reverse", "retry", "limit")),
             new Group("To manage data and the deployment", List.of("adopt", "erase", "drain", "reload")),
             new Group("To recover, and to take data out and in", List.of("reconcile", "export", "import", "epochs")));

@@ -24,6 +24,7 @@ class NeededServersTest {
                 "status",
                 "explain anna",
                 "history",
+                "customers eu-1",
                 "ledger",
                 "migrations",
                 "reload",

@@ -8,6 +8,7 @@ import io.foreshard.controlplane.controls.PauseName;
 import io.foreshard.controlplane.migrations.CustomerMoveRecords;
 import io.foreshard.controlplane.migrations.MigrationRecordWatch;
 import io.foreshard.core.ItemId;
+import io.foreshard.core.PartitionId;
 import io.foreshard.core.Region;
 import io.foreshard.core.migration.StoredRecord;
 import io.foreshard.core.policy.PolicySet;
@@ -33,6 +34,7 @@ import io.foreshard.operations.moves.History;
 import io.foreshard.operations.moves.HistorySearch;
 import io.foreshard.operations.moves.LiveMoves;
 import io.foreshard.operations.moves.MovesUnderWay;
+import io.foreshard.operations.sizes.PartitionCustomers;
 import io.foreshard.operations.status.JobHealth;
 import io.foreshard.operations.status.Overview;
 import io.foreshard.operations.status.RecentFlows;
@@ -143,6 +145,11 @@ public final class Operations implements AutoCloseable {
 
     public History history(History.Filter filter) {
         return guarded(() -> new HistorySearch(servers).find(filter, Instant.now()));
+    }
+
+    /** Reads the size of every key in the partition, so the time is not bounded as that of the other calls is. */
+    public PartitionCustomers customers(PartitionId partition, int limit) {
+        return guarded(() -> servers.ask(partition, store -> PartitionCustomers.survey(store, limit)));
     }
 
     public LiveMoves moves() {

@@ -34,9 +34,13 @@ import picocli.CommandLine.Parameters;
 public final class ExplainCommand extends DeploymentCommand {
 
     private static final int NOT_FOUND = 3;
+    private static final int MAX_ITEMS_UNASKED = 5;
 
-    @Parameters(paramLabel = "CUSTOMER[:ITEM]", description = "Without an item, the 20 items that were used last")
+    @Parameters(paramLabel = "CUSTOMER[:ITEM]", description = "A customer with over five items gets a summary")
     private String subject = "";
+
+    @Option(names = "--items", description = "Also explain the 20 items of such a customer that were used last")
+    private boolean withItems;
 
     @Option(names = "--json", description = "As a JSON object, with the accesses of each window")
     private boolean json;
@@ -76,11 +80,18 @@ public final class ExplainCommand extends DeploymentCommand {
 
     private void print(Explanation explanation) {
         explanation.sentences().forEach(sentence -> out().println(VisibleText.of(sentence)));
+        boolean isSummary = !withItems && explanation.items().size() > MAX_ITEMS_UNASKED;
         for (Explanation.Item item : explanation.items()) {
+            if (isSummary && !item.item().equals(ItemId.WHOLE_CUSTOMER)) {
+                continue;
+            }
             String whole = item.item().equals(ItemId.WHOLE_CUSTOMER) ? " (the customer as a whole)" : "";
             printSection(explanation.customer() + ":" + item.item() + whole, item.sentences());
         }
-        if (explanation.moreItems()) {
+        if (isSummary) {
+            out().println();
+            out().println("With --items, the items that were used last are explained one by one.");
+        } else if (explanation.moreItems()) {
             out().println();
             out().println("The customer has more items. Name one to see it: foreshard explain CUSTOMER:ITEM");
         }

@@ -16,12 +16,12 @@ import io.foreshard.core.store.Role;
 import io.foreshard.core.store.StoreException;
 import io.foreshard.operations.Words;
 import io.foreshard.operations.actions.OperatorRequests;
+import io.foreshard.operations.sizes.CustomerSize;
 import io.foreshard.runtime.VisibleText;
 import io.foreshard.schemas.MigrationRequest;
 import java.util.List;
-import java.util.LongSummaryStatistics;
 import java.util.Map;
-import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -117,9 +117,9 @@ public final class MigrateCommand extends RequestCommand {
         ShardMap map = new ShardMap(client);
         Home home = map.homeOfCustomer(customer);
         Map<ItemId, Home> homes = new TreeMap<>(map.homesOfValues(customer));
-        LongSummaryStatistics atHome = sizesAt(home.partition(), customer);
+        CustomerSize atHome = sizeAt(home.partition(), customer);
         homes.putAll(homesOfRows(map, customer));
-        if (homes.isEmpty() && atHome.getCount() == 0 && map.customer(customer).isEmpty()) {
+        if (homes.isEmpty() && atHome.keys() == 0 && map.customer(customer).isEmpty()) {
             throw new CommandFailure("customer " + customer + " has no items"
                     + (deployment.configuration().tables().isEmpty() ? "" : " and no rows in a table group")
                     + "; one item is CUSTOMER:ITEM");
@@ -129,8 +129,7 @@ public final class MigrateCommand extends RequestCommand {
         if (homes.isEmpty() && !leavesHome) {
             return reportArrived(client, all, target);
         }
-        String ofHome = Words.count(atHome.getCount(), "key") + " (" + Words.count(atHome.getSum(), "byte") + ") from "
-                + home.partition();
+        String ofHome = atHome.describe() + " from " + home.partition();
         String ofOthers = Words.count(homes.size(), "separate item");
         String summary = homes.isEmpty() ? ofHome : (leavesHome ? ofHome + " and " : "") + ofOthers;
         if (dryRun) {
@@ -142,27 +141,14 @@ public final class MigrateCommand extends RequestCommand {
         return request(client, List.of(whole), "the move of " + summary + ", group " + whole.getId());
     }
 
-    /** Returns the sizes of the values that live in a partition through their customer. */
-    private LongSummaryStatistics sizesAt(PartitionId home, String customerId) {
-        LongSummaryStatistics sizes = new LongSummaryStatistics();
+    /** Measures the keys that live in a partition through their customer. */
+    private CustomerSize sizeAt(PartitionId home, String customerId) {
         try (PartitionStore store = deployment.store(deployment
                 .configuration()
                 .partition(Deployment.known(deployment.configuration(), home.name()))
                 .orElseThrow())) {
-            List<PartitionStore.Listed> page = List.of();
-            do {
-                page = store.list(
-                        customerId,
-                        page.isEmpty()
-                                ? Optional.empty()
-                                : Optional.of(page.getLast().item().itemId()),
-                        PartitionStore.MAX_PAGE);
-                page.stream()
-                        .filter(listed -> listed.role() == Role.INHERIT)
-                        .forEach(listed -> sizes.accept(listed.bytes()));
-            } while (page.size() == PartitionStore.MAX_PAGE);
+            return CustomerSize.measure(store, customerId, Set.of(Role.INHERIT), Long.MAX_VALUE);
         }
-        return sizes;
     }
 
     /** The home of each table group in which the customer has rows; stores do not list these among the items. */

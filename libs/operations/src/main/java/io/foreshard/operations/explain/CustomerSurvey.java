@@ -26,6 +26,7 @@ import io.foreshard.operations.moves.HistorySearch;
 import io.foreshard.operations.moves.MovesUnderWay;
 import io.foreshard.operations.moves.PastMove;
 import io.foreshard.operations.moves.PastMoves;
+import io.foreshard.operations.sizes.CustomerSize;
 import io.foreshard.schemas.CustomerReport;
 import io.foreshard.schemas.MigrationEvent;
 import io.foreshard.schemas.ReportingJob;
@@ -50,6 +51,7 @@ public final class CustomerSurvey {
 
     private static final int MAX_ITEMS = 20;
     private static final int MAX_MOVES = 10;
+    private static final int MAX_COUNTED_KEYS = 10_000;
 
     /** How far it looks back in the customer's Kafka partition for moves that the planner does not report. */
     private static final long MAX_EVENTS = 200_000;
@@ -83,7 +85,9 @@ public final class CustomerSurvey {
             allStoresAnswered = false;
         }
         map.rule().ifPresent(servers::follow);
+        List<PendingAnswer<List<String>>> shares = wantedItem == null ? askShares() : List.of();
         Set<String> stored = storedItems();
+        Set<String> sizes = awaitAll(shares);
         Optional<Map<ReportingJob, CustomerReport>> answers =
                 ofJobs.await(why -> warn("The jobs cannot be asked", why));
         answers.ifPresent(known -> JobQueries.JOBS.stream()
@@ -121,6 +125,9 @@ public final class CustomerSurvey {
         boolean controlGroup = servers.configuration().controlGroup().contains(customer);
 
         List<String> sentences = new ArrayList<>(List.of(exists ? presence(newItems) : absence(!facts.isEmpty())));
+        if (exists && !sizes.isEmpty()) {
+            sentences.addFirst("Customer " + customer + " has " + String.join(", and ", sizes) + ".");
+        }
         if (servers.configuration().controlGroup().share() > 0 && (exists || !facts.isEmpty())) {
             sentences.add(
                     controlGroup
@@ -187,6 +194,22 @@ public final class CustomerSurvey {
                     .forEach(id -> answers.add(PendingAnswer.ask(threads, () -> ownedBy(id))));
         }
         return awaitAll(answers);
+    }
+
+    private List<PendingAnswer<List<String>>> askShares() {
+        return servers.configuration().partitions().keySet().stream()
+                .map(id -> PendingAnswer.ask(threads, () -> shareOf(id)))
+                .toList();
+    }
+
+    /** Returns what the partition has of the customer's keys in words, or nothing. */
+    private List<String> shareOf(PartitionId partition) {
+        CustomerSize size = servers.ask(
+                partition, store -> CustomerSize.measure(store, customer, CustomerSize.LIVING, MAX_COUNTED_KEYS));
+        String amount = (size.keys() >= MAX_COUNTED_KEYS ? "at least " : "") + size.describe();
+        return size.keys() == 0
+                ? List.of()
+                : List.of(amount + " in " + partition + " in " + servers.regionOf(partition.name()));
     }
 
     private Set<String> awaitAll(List<PendingAnswer<List<String>>> answers) {
