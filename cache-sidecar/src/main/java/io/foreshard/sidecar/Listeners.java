@@ -16,6 +16,7 @@ import io.foreshard.sidecar.server.RequestLog;
 import io.foreshard.sidecar.server.RespServer;
 import io.foreshard.sidecar.server.RouteServer;
 import io.foreshard.sidecar.transport.EventLoops;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
@@ -31,10 +32,12 @@ final class Listeners implements AutoCloseable {
     /**
      * Starts listening. The plane and the loops stay the caller's to close.
      *
+     * @param keptAfterEnd how long the stores keep the record of a key that has ended
      * @param info returns the text of INFO
      */
     Listeners(
             SidecarSettings settings,
+            Duration keptAfterEnd,
             SidecarConfiguration own,
             DataPlane plane,
             HomeCommands directory,
@@ -46,8 +49,8 @@ final class Listeners implements AutoCloseable {
         SlowLog slowLog = new SlowLog(settings.slowLog(), clock);
         Users users = Users.of(settings);
         this.listings = new Listings(plane.homes().stores(), plane.homes(), keys.tableGroups());
-        CommandPlanner commands = new CommandPlanner(
-                new CommandPlanner.Services(info, keys, listings, directory, slowLog, clock, settings.multiAsBatch()));
+        CommandPlanner commands = new CommandPlanner(new CommandPlanner.Services(
+                info, keys, listings, directory, slowLog, clock, settings.multiAsBatch(), keptAfterEnd));
         CommandRunner runner = plane.newRunner(log, settings.limits());
         ConnectionBudget budget = new ConnectionBudget(HeapShare.CONNECTIONS_AND_CACHE.bytes(), plane.local()::limitTo);
         this.server = new RespServer(

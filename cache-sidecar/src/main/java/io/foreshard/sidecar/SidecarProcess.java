@@ -239,6 +239,7 @@ final class SidecarProcess implements Service {
         }
         listeners = resources.add(new Listeners(
                 configuration.sidecar(),
+                configuration.shardMap().keptAfterEnd(),
                 own,
                 plane,
                 directory,

@@ -161,6 +161,7 @@ final class ModelSidecar implements AutoCloseable {
                 (key, write, home, micros) -> {});
         listeners = new Listeners(
                 settings,
+                configuration.shardMap().keptAfterEnd(),
                 configuration.sidecar(EU).orElseThrow(),
                 plane,
                 directory,

@@ -14,6 +14,7 @@ import io.foreshard.partitions.redis.SidecarClient;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -25,6 +26,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -38,6 +40,22 @@ class TransactionsIT {
             Duration.ofMinutes(5),
             "sidecar.stalenessBound",
             Duration.ofHours(1));
+
+    @Test
+    void a_watch_ends_before_its_key_could_have_been_forgotten() throws IOException {
+        AtomicReference<Duration> ahead = new AtomicReference<>(Duration.ZERO);
+        try (ModelSidecar sidecar = new ModelSidecar(
+                        List.of(ModelSidecar.EU_1), () -> Instant.now().plus(ahead.get()));
+                RawConnection client = new RawConnection(sidecar.port())) {
+            last(client, "SET c:n 10", "WATCH c:n");
+            ahead.set(Duration.ofMinutes(29));
+            assertEquals("*1\r\n:11\r\n", last(client, "MULTI", "INCR c:n", "EXEC"));
+
+            last(client, "WATCH c:n");
+            ahead.set(Duration.ofMinutes(60));
+            assertEquals("*-1\r\n", last(client, "MULTI", "INCR c:n", "EXEC"));
+        }
+    }
 
     /** Sends all commands without waiting, as many clients do, and returns the last reply. */
     static String last(RawConnection client, String... commands) throws IOException {

@@ -6,6 +6,7 @@ import io.foreshard.sidecar.items.Key;
 import io.foreshard.sidecar.resp.Reply;
 import io.foreshard.sidecar.resp.RequestParser;
 import io.foreshard.sidecar.routing.Listings;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Locale;
@@ -37,6 +38,7 @@ public final class CommandPlanner {
      *
      * @param info returns the text of INFO for the requested sections
      * @param multiAsBatch whether MULTI may write several keys
+     * @param keptAfterEnd how long the stores keep the record of a key that has ended
      */
     public record Services(
             Function<List<String>, String> info,
@@ -45,7 +47,8 @@ public final class CommandPlanner {
             HomeCommands homes,
             SlowLog slowLog,
             InstantSource clock,
-            boolean multiAsBatch) {}
+            boolean multiAsBatch,
+            Duration keptAfterEnd) {}
 
     public CommandPlanner(Services services) {
         this.keys = services.keys();

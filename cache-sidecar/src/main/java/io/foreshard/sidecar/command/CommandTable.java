@@ -2,6 +2,7 @@ package io.foreshard.sidecar.command;
 
 import io.foreshard.sidecar.command.Expiries.Unit;
 import io.foreshard.sidecar.resp.Reply;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -34,7 +35,7 @@ final class CommandTable {
         add("foreshard.near", -2, READ, -1, "Returns the first key that would start here", services.keys()::near);
         addHomes(services.homes());
         group = "transactions";
-        addTransactions(services.multiAsBatch());
+        addTransactions(services.multiAsBatch(), services.keptAfterEnd());
         group = "scripting";
         addScripts(new ScriptCommands(commands::get));
         group = "connection";
@@ -114,7 +115,7 @@ final class CommandTable {
         add("foreshard.access", 4, READ, 1, "Logs an access made at the partition", homes::access);
     }
 
-    private void addTransactions(boolean asBatch) {
+    private void addTransactions(boolean asBatch, Duration keptAfterEnd) {
         answer("multi", 1, CONNECTION, "Starts a transaction", (a, s) -> TransactionCommands.multi(s, asBatch));
         add("exec", 1, CONNECTION, 0, "Executes a transaction, atomically per key", TransactionCommands::exec);
         answer("discard", 1, CONNECTION, "Discards a transaction", TransactionCommands::discard);
@@ -124,7 +125,7 @@ final class CommandTable {
                 READ,
                 -1,
                 "Makes the next transaction depend on one key being unchanged",
-                TransactionCommands::watch);
+                a -> TransactionCommands.watch(a, keptAfterEnd));
         answer("unwatch", 1, CONNECTION, "Forgets the watched key", TransactionCommands::unwatch);
     }
 

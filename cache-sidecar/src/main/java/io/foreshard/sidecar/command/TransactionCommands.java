@@ -2,6 +2,7 @@ package io.foreshard.sidecar.command;
 
 import io.foreshard.sidecar.items.Key;
 import io.foreshard.sidecar.resp.Reply;
+import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
@@ -47,14 +48,14 @@ final class TransactionCommands {
         return open;
     }
 
-    static Plan watch(Arguments arguments) throws CommandException {
+    static Plan watch(Arguments arguments, Duration keptAfterEnd) throws CommandException {
         ClientSession session = arguments.session();
         if (session.transaction() != null) {
             return new Plan.Answer(new Reply.Failure("ERR WATCH inside MULTI is not allowed"));
         }
         List<Key> keys = arguments.keysFrom(1);
         boolean isFirst = session.watch().isEmpty();
-        Watch watch = session.watch().orElseGet(() -> new Watch(keys.get(0)));
+        Watch watch = session.watch().orElseGet(() -> new Watch(keys.get(0), keptAfterEnd));
         session.watch(watch);
         if (!keys.stream().allMatch(watch.key()::equals)) {
             watch.markBroken();
