@@ -103,7 +103,9 @@ public record CustomerRules(PartitionId self, String customerId, long attempt) {
     /** The commit proves that the customer has left, so a source that has lost its freeze gives it up too. */
     Decision release(CustomerRecord held, PartitionId successor) {
         boolean isLater = held.home().filter(home -> home.epoch() >= attempt).isPresent();
-        return Decision.to(isLater ? held : held.settled(Optional.of(new Home(successor, attempt))));
+        // A retirement removes the later home, and leaves the horizon to stop this.
+        boolean isRetired = held.unmarked().isEmpty() && held.markerOf(attempt).isEmpty() && attempt <= held.fence();
+        return Decision.to((isLater || isRetired) ? held : held.settled(Optional.of(new Home(successor, attempt))));
     }
 
     Decision thaw(CustomerRecord held) {
