@@ -137,8 +137,14 @@ public final class MigrateCommand extends RequestCommand {
             int code = dryRun(client, homes, target);
             return leavesHome ? Math.max(code, dryRun(client, Map.of(all, home), target)) : code;
         }
+        requireUsable(target, all);
         MigrationRequest whole = requests().of(all, home, target);
         return request(client, List.of(whole), "the move of " + summary + ", group " + whole.getId());
+    }
+
+    /** Fails with the cause if the store is down or refused. An executor would only say that the target is unreachable. */
+    private void requireUsable(PartitionId target, ItemId customer) {
+        var _ = exists(customer, target);
     }
 
     /** Measures the keys that live in a partition through their customer. */
