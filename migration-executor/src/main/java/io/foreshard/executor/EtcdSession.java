@@ -39,6 +39,10 @@ import org.slf4j.LoggerFactory;
 final class EtcdSession {
 
     private static final Logger LOG = LoggerFactory.getLogger(EtcdSession.class);
+
+    /** Executors of release 0.6 elect their publisher under this name, so the shard map has one publisher during an upgrade too. */
+    private static final String ELECTION = "shard-map-publisher";
+
     private static final Duration MAX_MARGIN = Duration.ofSeconds(2);
     private static final Duration LISTING_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration RULE_EVERY = Duration.ofSeconds(5);
@@ -49,6 +53,7 @@ final class EtcdSession {
     private final Resources resources;
     private final EtcdClient client;
     private final ControlPlane plane;
+    private final Election election;
     private final PartitionRegions regions;
     private final Set<String> tableGroups;
 
@@ -70,6 +75,7 @@ final class EtcdSession {
                 Math.max(1, configuration.executor().leaseTimeToLive().toSeconds()));
         Duration quarter = ttl.dividedBy(4);
         SessionLease lease = new SessionLease(client, ttl, quarter.compareTo(MAX_MARGIN) < 0 ? quarter : MAX_MARGIN);
+        this.election = new Election(client, lease, ELECTION, self.id());
         this.plane = new ControlPlane(
                 new MigrationRecordStore(client),
                 new ParkedRecords(client),
@@ -117,8 +123,9 @@ final class EtcdSession {
         return known.size() + (known.contains(self.id()) ? 0 : 1);
     }
 
-    Election election(String name) {
-        return new Election(client, plane.lease(), name, self.id());
+    /** Returns the one election among the executors, for which {@link Candidacy} campaigns. */
+    Election election() {
+        return election;
     }
 
     /**

@@ -91,7 +91,7 @@ final class MigrationEngine {
         this.sweeper = new OldCopySweeper(
                 session.plane(),
                 runner,
-                session.election(OldCopySweeper.ELECTION),
+                session.election(),
                 new OldCopySweeper.Partitions(settings.topology(), stores, session::isEvacuating),
                 supervisor.ticker());
         this.clocks = new ClockWatch(
@@ -153,7 +153,7 @@ final class MigrationEngine {
         var etcdSize = new EtcdSizeWatch(new EtcdCheck(session.client()));
         metrics.watch(etcdSize);
         supervisor.start(etcdSize.task());
-        sharedRows.forEach(watch -> supervisor.start(watch.task(session.election(watch.name()))));
+        sharedRows.forEach(watch -> supervisor.start(watch.task(session.election())));
     }
 
     /** From now on, checks the running migrations against the policies, and parks their cooldowns. */

@@ -24,7 +24,6 @@ import io.foreshard.executor.publish.StatusPublisher;
 import io.foreshard.executor.residency.Destinations;
 import io.foreshard.executor.residency.ExecutorPolicies;
 import io.foreshard.executor.residency.FencePolicyUpdater;
-import io.foreshard.executor.residency.MandatoryMigrations;
 import io.foreshard.executor.residency.PartitionRebalancer;
 import io.foreshard.executor.residency.PolicyEnforcer;
 import io.foreshard.executor.residency.RetirementRounds;
@@ -32,6 +31,7 @@ import io.foreshard.executor.run.SetAsideRounds;
 import io.foreshard.runtime.Resources;
 import io.foreshard.runtime.RunningTask;
 import io.foreshard.runtime.Supervisor;
+import io.foreshard.runtime.Ticker;
 import io.foreshard.schemas.codec.SchemaDirectory;
 import io.foreshard.schemas.codec.Topic;
 import io.foreshard.workflows.policies.PolicyFollower;
@@ -41,7 +41,6 @@ import io.foreshard.workflows.policies.PolicyTopic;
 import io.foreshard.workflows.recovery.StoreGuard;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -97,14 +96,20 @@ final class StartUp {
     /** @param address of the HTTP API, for the list of members */
     void run(String address) throws InterruptedException {
         session.open(address, engine::onMembersChanged, supervisor);
+        supervisor.start(
+                new Candidacy(this::canLead, session::executors, supervisor.ticker()).task(session.election()));
         engine.start(this::knowsPolicies);
         publish();
         kafka();
         LOG.info("executor {} in {} takes requests", self.id(), self.region());
     }
 
+    private boolean canLead() {
+        return knowsPolicies() && !supervisor.hasHangingElectedTask();
+    }
+
     private void publish() {
-        Election election = session.election(ShardMapPublisher.ELECTION);
+        Election election = session.election();
         var status = new StatusPublisher(
                 configuration, engine.stores(), session::controls, session::unfollowedGroups, election, outbox);
         supervisor.start(status.task());
@@ -149,8 +154,7 @@ final class StartUp {
         var queue = new RequestQueue(
                 configuration, self.incarnation(), starter, engine.reporter(), deadLetterPublisher, directory, ready);
         var intake = new RequestIntake(configuration, self.region(), queue, engine.throttle(), ready);
-        enforce(policies, homes, directory);
-        moveCustomers(homes, directory, ready);
+        enforce(policies, moveCustomers(homes, directory, ready));
         intakeTask = supervisor.startLoop("intake", intake, intake::stop);
     }
 
@@ -164,15 +168,16 @@ final class StartUp {
     }
 
     /** Keeps this executor's migrations, and all items while it is elected, to the placement policies and the capacities of the partitions. */
-    private void enforce(PoliciesInForce policies, CustomerHomes customers, SchemaDirectory schemas) {
+    private void enforce(PoliciesInForce policies, CustomerMover mover) {
         AllowedHomes homes = new AllowedHomes(configuration.toTopology());
-        engine.complyWith(new PolicyCompliance(homes, policies::of, session::isEvacuating), customers.keyPolicies());
-        Election enforcing = session.election(PolicyEnforcer.ELECTION);
+        engine.complyWith(
+                new PolicyCompliance(homes, policies::of, session::isEvacuating),
+                mover.homes().keyPolicies());
         engine.stores()
                 .byPartition()
                 .forEach((id, store) -> store.tables().ifPresent(tables -> {
                     var fences = new FencePolicyUpdater(
-                            id, tables, homes, obeyed::all, session::rule, enforcing, supervisor.ticker());
+                            id, tables, homes, obeyed::all, session::rule, session.election(), supervisor.ticker());
                     obeyed.watch(fences);
                     supervisor.start(fences.task());
                     RunningTask settingAside =
@@ -185,41 +190,28 @@ final class StartUp {
                 }));
         var inForce = new PolicyEnforcer.Policies(obeyed::all, policies::of);
         var destinations = new Destinations(configuration, engine.stores(), session::controls, inForce);
-        relocate(destinations, customers, enforcing, schemas);
+        relocate(destinations, mover);
     }
 
-    /** Starts the elected tasks that demand migrations. */
-    private void relocate(
-            Destinations destinations, CustomerHomes customers, Election enforcing, SchemaDirectory schemas) {
-        var events = new EventSource(configuration.kafka(), self.region(), schemas);
-        Supplier<MandatoryMigrations> demands = () -> new MandatoryMigrations(
-                session.plane().map(),
-                outbox,
-                () -> engine.throttle().migrations() * session.executors(),
-                events,
-                configuration.timeScale());
-        var enforcer = new PolicyEnforcer(
-                destinations,
-                session.client(),
-                demands,
-                engine.sweeper(),
-                engine.metrics(),
-                enforcing,
-                supervisor.ticker());
-        supervisor.start(enforcer.task());
-        Election keeping = session.election(PartitionRebalancer.ELECTION);
-        var retirements = new RetirementRounds(destinations, session.client(), keeping, supervisor.ticker());
+    /** Starts the leader's tasks that give the mover its goals. */
+    private void relocate(Destinations destinations, CustomerMover mover) {
+        Election election = session.election();
+        Ticker ticker = supervisor.ticker();
+        supervisor.start(new PolicyEnforcer(destinations, mover, engine.metrics(), election, ticker).task());
+        var retirements = new RetirementRounds(destinations, session.client(), election, ticker);
         engine.metrics().watch(retirements);
         supervisor.start(retirements.task());
-        var rebalancer =
-                new PartitionRebalancer(destinations, retirements, customers, demands, keeping, supervisor.ticker());
-        supervisor.start(rebalancer.task());
+        supervisor.start(new PartitionRebalancer(destinations, retirements, mover, election, ticker).task());
     }
 
-    private void moveCustomers(CustomerHomes homes, SchemaDirectory schemas, BooleanSupplier ready) {
+    private CustomerMover moveCustomers(CustomerHomes homes, SchemaDirectory schemas, BooleanSupplier ready) {
         var events = new EventSource(configuration.kafka(), self.region(), schemas);
-        var mover =
-                new CustomerMover(homes, session.election(CustomerMover.ELECTION), outbox, engine.reporter(), events);
+        var mover = new CustomerMover(
+                homes,
+                session.election(),
+                new CustomerMover.Kafka(outbox, events, engine.reporter()),
+                () -> engine.throttle().migrations() * session.executors(),
+                supervisor.ticker());
         resources.add(mover).start(supervisor, ready);
         if (configuration.shardMap().followItems()) {
             var keyRules = new KeyRules(configuration.sidecar().keyRules());
@@ -227,5 +219,6 @@ final class StartUp {
             follower.tasks().forEach(supervisor::start);
             engine.reporter().listenToMoves(follower::onMoved);
         }
+        return mover;
     }
 }

@@ -107,6 +107,9 @@ final class Rounds {
     }
 
     private boolean leads(Leadership election) {
+        if (!task.campaigns) {
+            return election.term().isPresent();
+        }
         long now = ticker.nanos();
         boolean isUnknown = mayLead && election.term().isEmpty();
         if (isUnknown || now - campaignDueNanos >= 0) {

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
  * Runs the background work of a process as named tasks, and reports their health and metrics. Each task has its own thread, so a server that hangs delays no
@@ -18,6 +19,7 @@ public final class Supervisor {
     private final Ticker ticker;
     private final List<Class<? extends RuntimeException>> outages;
     private final Map<String, RunningTask> tasks = new ConcurrentSkipListMap<>();
+    private final List<RunningTask> elected = new CopyOnWriteArrayList<>();
 
     /**
      * @param resources stops each task before it closes what was opened before that task
@@ -37,7 +39,17 @@ public final class Supervisor {
     /** Repeats a task. A process that stops waits for its elected tasks only, because those should end before another process takes them over. */
     public RunningTask start(Task task) {
         Rounds rounds = new Rounds(task, ticker, this::isOutage);
-        return launch(new RunningTask(task.name, rounds, task.delay), task.election == null ? Duration.ZERO : TIMEOUT);
+        RunningTask running = new RunningTask(task.name, rounds, task.delay);
+        if (task.election == null) {
+            return launch(running, Duration.ZERO);
+        }
+        elected.add(running);
+        return launch(running, TIMEOUT);
+    }
+
+    /** Returns whether a task hangs that only the leader runs, so that another process should lead. */
+    public boolean hasHangingElectedTask() {
+        return elected.stream().anyMatch(task -> task.state() == TaskState.HANGING);
     }
 
     /** Runs a loop that handles outages itself, such as that of a Kafka consumer. It reports to {@link CurrentTask}, and must not end until it is interrupted. */

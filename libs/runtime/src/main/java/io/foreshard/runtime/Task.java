@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * <pre>{@code
  * supervisor.start(Task.every("policy-enforcer", Duration.ofSeconds(1), enforcer::runRound)
  *         .when(policies::areKnown)
- *         .electedBy(election)
+ *         .whileLeading(election)
  *         .failureMeans("the placement policies are not enforced at present"));
  * }</pre>
  *
@@ -38,6 +38,8 @@ public final class Task {
 
     @Nullable
     Leadership election;
+
+    boolean campaigns;
 
     Runnable otherwise = () -> {};
     Backoff backoff;
@@ -80,8 +82,14 @@ public final class Task {
         return this;
     }
 
-    /** Runs rounds only while this process leads. A long round has to check the term itself. */
+    /** Campaigns, and runs rounds only while this process leads. A long round has to check the term itself. */
     public Task electedBy(Leadership election) {
+        this.campaigns = true;
+        return whileLeading(election);
+    }
+
+    /** Runs rounds only while this process leads an election that several tasks share, and for which another task campaigns. */
+    public Task whileLeading(Leadership election) {
         this.election = election;
         return this;
     }

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class TaskProgress {
 
-    /** This exceeds the longest wait of a working task, which is that of six minutes for the outcome of a migration. */
+    /** This exceeds the longest wait of a working task, which is that of six minutes for a migration that no executor takes. */
     static final Duration HANGS_AFTER = Duration.ofMinutes(10);
 
     private final Ticker ticker;

@@ -145,6 +145,22 @@ class RoundsTest {
     }
 
     @Test
+    void aTaskThatSharesAnElectionNeitherCampaignsNorResigns() throws InterruptedException {
+        Task task = Task.every("shared", INTERVAL, work).when(() -> able).whileLeading(election);
+        Rounds sharing = new Rounds(task, () -> nanos, IllegalStateException.class::isInstance);
+        var _ = sharing.next();
+        assertEquals(TaskState.STANDBY, sharing.state());
+
+        assertTrue(election.campaign());
+        var _ = sharing.next();
+        able = false;
+        var _ = sharing.next();
+
+        assertEquals(List.of(1, 1), List.of(election.campaigns, worked));
+        assertTrue(election.holdsKey);
+    }
+
+    @Test
     void aLeaderConfirmsItsTermEveryThreeSeconds() throws InterruptedException {
         take(25);
 

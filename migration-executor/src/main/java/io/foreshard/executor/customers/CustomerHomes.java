@@ -5,13 +5,14 @@ import io.foreshard.controlplane.client.ControlPlaneException;
 import io.foreshard.controlplane.client.EtcdClient;
 import io.foreshard.controlplane.migrations.MigrationRecordStore;
 import io.foreshard.controlplane.shardmap.ShardMap;
+import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.capacity.PartitionChooser;
 import io.foreshard.core.migration.StoredRecord;
-import io.foreshard.core.migration.Trigger;
 import io.foreshard.core.policy.KeyPolicies;
 import io.foreshard.core.policy.OperatorPolicy;
+import io.foreshard.core.relocation.Relocation;
 import io.foreshard.core.relocation.Targets;
 import io.foreshard.core.store.PartitionStore;
 import io.foreshard.core.store.StoreException;
@@ -43,12 +44,18 @@ public record CustomerHomes(
         MigrationThrottle throttle,
         Function<ItemId, Optional<OperatorPolicy>> policies,
         KeyPolicies keyPolicies,
-        OldCopySweeper sweeper) {
+        OldCopySweeper sweeper)
+        implements CustomerMove.Homes {
 
     private static final Logger LOG = LoggerFactory.getLogger(CustomerHomes.class);
 
-    ShardMap map() {
+    public ShardMap map() {
         return new ShardMap(etcd);
+    }
+
+    @Override
+    public Home homeOf(String customerId) {
+        return map().homeOfCustomer(customerId);
     }
 
     public CustomerItemFinder items() {
@@ -86,18 +93,25 @@ public record CustomerHomes(
     }
 
     /** Returns false if a policy or an operator may keep some of the keys, and while a store still serves release 0.6, whose processes do not know such a migration. */
-    public boolean migratesAsOne(String customerId, PartitionId source, PartitionId target, Trigger trigger) {
+    @Override
+    public boolean migratesAsOne(Relocation.Wanted move) {
+        String customerId = move.item().customerId();
         Map<PartitionId, AsyncPartitionStore> all = stores.byPartition();
-        return keyPolicies.keepingFrom(customerId, target, trigger).isEmpty()
+        return keyPolicies
+                        .keepingFrom(customerId, move.target(), move.trigger())
+                        .isEmpty()
                 && !throttle.stopsKeyOf(customerId)
-                && Stream.of(source, target)
+                && Stream.of(move.source(), move.target())
                         .map(all::get)
                         .filter(Objects::nonNull)
                         .allMatch(store -> store.operationIds().areGone());
     }
 
     /** The customer's last migration must have ended, so its cooldown ends now, and a later call succeeds. */
-    public void handOver(String customerId, PartitionId target, String migrationId) {
+    @Override
+    public void handOver(Relocation.Wanted move, String migrationId) {
+        String customerId = move.item().customerId();
+        PartitionId target = move.target();
         ItemId all = new ItemId(customerId, ItemId.WHOLE_CUSTOMER);
         Optional<StoredRecord> earlier = new MigrationRecordStore(etcd).get(all);
         if (earlier.isPresent()) {

@@ -7,33 +7,29 @@ import io.foreshard.controlplane.migrations.MigrationRecordStore;
 import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.migration.MigrationRecord;
-import io.foreshard.core.migration.Trigger;
 import io.foreshard.executor.publish.MigrationReporter;
-import io.foreshard.executor.publish.Outbox;
 import io.foreshard.runtime.VisibleText;
 import io.foreshard.schemas.MigrationRequest;
-import io.foreshard.schemas.codec.RecordCodec;
-import io.foreshard.schemas.codec.RecordKeys;
-import io.foreshard.schemas.codec.Topic;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Connects the move of one customer to etcd, the stores and Kafka. Thread-safe. */
-record CustomerServers(Move move, CustomerHomes homes, Outbox outbox, MigrationReporter reporter)
-        implements CustomerMove.Servers {
+/** Connects the requested move of one customer to etcd, the stores and Kafka. Thread-safe. */
+record CustomerServers(
+        Move move, CustomerHomes homes, MoveTracker tracker, MigrationReporter reporter, BooleanSupplier wanted)
+        implements RequestedMove.Servers {
 
     private static final Logger LOG = LoggerFactory.getLogger(CustomerServers.class);
-    private static final RecordCodec<MigrationRequest> CODEC = RecordCodec.of(MigrationRequest.class);
 
     @Override
-    public Home home() {
-        return homes.map().homeOfCustomer(move.customerId());
+    public boolean isWanted() {
+        return wanted.getAsBoolean();
     }
 
     @Override
@@ -51,11 +47,6 @@ record CustomerServers(Move move, CustomerHomes homes, Outbox outbox, MigrationR
     @Override
     public boolean hasKeys(Home home) {
         return homes.items().hasKeys(move.customerId(), home.partition());
-    }
-
-    @Override
-    public boolean migratesAsOne(Home home) {
-        return homes.migratesAsOne(move.customerId(), home.partition(), move.target(), Trigger.named(move.trigger()));
     }
 
     @Override
@@ -77,28 +68,23 @@ record CustomerServers(Move move, CustomerHomes homes, Outbox outbox, MigrationR
     }
 
     @Override
-    public void handOver() {
-        homes.handOver(move.customerId(), move.target(), move.id());
+    public CompletableFuture<MoveTracker.Outcome> request(MigrationRequest request) {
+        return tracker.request(request);
     }
 
     @Override
-    public void request(MigrationRequest request) {
-        var _ = outbox.send(Topic.MIGRATION_REQUESTS, RecordKeys.ofCustomer(move.customerId()), CODEC.encode(request));
+    public void reportMoved(Home home) {
+        reporter.customerMoved(move, home).join();
     }
 
     @Override
-    public CompletableFuture<Void> reportMoved(Home home) {
-        return reporter.customerMoved(move, home);
+    public void reportNoData() {
+        reporter.customerHasNoData(move).join();
     }
 
     @Override
-    public CompletableFuture<Void> reportNoData() {
-        return reporter.customerHasNoData(move);
-    }
-
-    @Override
-    public CompletableFuture<Void> reportStopped(String why) {
-        return reporter.customerStopped(move, why);
+    public void reportStopped(String why) {
+        reporter.customerStopped(move, why).join();
     }
 
     @Override

@@ -32,9 +32,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class ShardMapPublisher {
 
-    /** Name of the election. */
-    public static final String ELECTION = "shard-map-publisher";
-
     private static final Logger LOG = LoggerFactory.getLogger(ShardMapPublisher.class);
     private static final Duration POLL = Duration.ofMillis(500);
     private static final Duration SEND_TIMEOUT = Duration.ofSeconds(30);
@@ -68,8 +65,8 @@ public final class ShardMapPublisher {
 
     /** One round of the task lasts for as long as this executor is elected and no server fails. */
     public Task task() {
-        return Task.every(ELECTION, Duration.ofSeconds(1), this::publish)
-                .electedBy(election)
+        return Task.every("shard-map-publisher", Duration.ofSeconds(1), this::publish)
+                .whileLeading(election)
                 .failureMeans("the shard map is currently not published");
     }
 

@@ -45,14 +45,9 @@ public final class SharedRowWatch {
         this.dueNanos = ticker.nanos();
     }
 
-    /** Returns the name of the task, and of its election. */
-    public String name() {
-        return "shared-rows-" + group.name();
-    }
-
     public Task task(Leadership election) {
-        return Task.every(name(), INTERVAL, this::runRound)
-                .electedBy(election)
+        return Task.every("shared-rows-" + group.name(), INTERVAL, this::runRound)
+                .whileLeading(election)
                 .failureMeans("the copies of shared rows differ, or cannot be compared");
     }
 

@@ -19,7 +19,8 @@ import io.foreshard.core.store.PartitionStore.ItemPage;
 import io.foreshard.core.store.PartitionStore.Listed;
 import io.foreshard.core.store.Role;
 import io.foreshard.core.store.StoreException;
-import io.foreshard.executor.customers.CustomerHomes;
+import io.foreshard.executor.customers.CustomerMover;
+import io.foreshard.executor.customers.MoveRound;
 import io.foreshard.executor.run.StoreStatus;
 import io.foreshard.partitions.AsyncPartitionStore;
 import io.foreshard.runtime.CurrentTask;
@@ -37,7 +38,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
-import java.util.function.Supplier;
 import org.apache.kafka.common.KafkaException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -55,9 +55,8 @@ final class Balancing {
     private static final Duration PAUSE_WITHOUT_ROOM = Duration.ofMinutes(2);
 
     private final Destinations destinations;
-    private final CustomerHomes customers;
     private final EtcdClient etcd;
-    private final Supplier<MandatoryMigrations> migrations;
+    private final CustomerMover mover;
     private final BooleanSupplier elected;
     private final Ticker ticker;
     private final PartitionConfiguration partition;
@@ -69,15 +68,13 @@ final class Balancing {
 
     Balancing(
             Destinations destinations,
-            CustomerHomes customers,
-            Supplier<MandatoryMigrations> migrations,
+            CustomerMover mover,
             BooleanSupplier elected,
             Ticker ticker,
             PartitionConfiguration partition) {
         this.destinations = destinations;
-        this.customers = customers;
-        this.etcd = customers.etcd();
-        this.migrations = migrations;
+        this.etcd = mover.homes().etcd();
+        this.mover = mover;
         this.elected = elected;
         this.ticker = ticker;
         this.partition = partition;
@@ -236,13 +233,16 @@ final class Balancing {
                 partition.id(),
                 leaving.size(),
                 partition.region());
-        try (RelocationRunner relocationRunner = RelocationRunner.of(destinations, migrations.get(), elected)) {
-            relocationRunner.moveCustomers(new StoredCustomers(customers), partition.id(), leaving, plan::of, () -> {});
-            relocationRunner.failure().ifPresent(failure::add);
-            List<String> obstacles = relocationRunner.obstacles(1);
-            if (!obstacles.isEmpty()) {
-                LOG.warn("some customers stay in {}: {}", partition.id(), VisibleText.of(obstacles.get(0)));
-            }
+        MoveRound round = mover.newRound(elected);
+        Departure.Plan planned = (item, customersHome) -> plan.of(item);
+        List<Departure> goals = leaving.stream()
+                .map(customer ->
+                        new Departure(customer, partition.id(), planned, destinations, mover.homes(), round::fail))
+                .toList();
+        round.run(goals, () -> {});
+        round.failure().ifPresent(failure::add);
+        for (String obstacle : round.obstacles(1)) {
+            LOG.warn("some customers stay in {}: {}", partition.id(), VisibleText.of(obstacle));
         }
     }
 }

@@ -4,14 +4,12 @@ import io.foreshard.controlplane.client.EtcdClient;
 import io.foreshard.controlplane.homes.EvacuationRegister;
 import io.foreshard.controlplane.homes.EvacuationRegister.Progress;
 import io.foreshard.controlplane.homes.EvacuationRegister.Residents;
-import io.foreshard.controlplane.shardmap.ShardMap;
 import io.foreshard.core.DefaultRule;
-import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.relocation.EvacuationMoves;
-import io.foreshard.core.relocation.Relocation;
 import io.foreshard.core.store.StoreException;
-import io.foreshard.executor.customers.CustomerHomes;
+import io.foreshard.executor.customers.CustomerMover;
+import io.foreshard.executor.customers.MoveRound;
 import io.foreshard.runtime.Backoff;
 import io.foreshard.runtime.DeferredFailure;
 import io.foreshard.runtime.Ticker;
@@ -21,7 +19,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
-import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -45,9 +42,8 @@ final class Evacuation {
 
     private final Destinations destinations;
     private final RetirementRounds retirements;
-    private final CustomerHomes customers;
     private final EtcdClient etcd;
-    private final Supplier<MandatoryMigrations> migrations;
+    private final CustomerMover mover;
     private final BooleanSupplier elected;
     private final Ticker ticker;
     private final PartitionId partition;
@@ -64,16 +60,14 @@ final class Evacuation {
     Evacuation(
             Destinations destinations,
             RetirementRounds retirements,
-            CustomerHomes customers,
-            Supplier<MandatoryMigrations> migrations,
+            CustomerMover mover,
             BooleanSupplier elected,
             Ticker ticker,
             PartitionId partition) {
         this.destinations = destinations;
         this.retirements = retirements;
-        this.customers = customers;
-        this.etcd = customers.etcd();
-        this.migrations = migrations;
+        this.etcd = mover.homes().etcd();
+        this.mover = mover;
         this.elected = elected;
         this.ticker = ticker;
         this.partition = partition;
@@ -147,27 +141,17 @@ final class Evacuation {
         if (isEmpty) {
             return false;
         }
-        try (RelocationRunner relocationRunner = RelocationRunner.of(destinations, migrations.get(), this::isWanted)) {
-            relocationRunner.moveCustomers(
-                    new StoredCustomers(customers),
-                    partition,
-                    residents.first(),
-                    this::relocationOf,
-                    () -> publish(
-                            Math.max(1, residents.count() - relocationRunner.departed()),
-                            relocationRunner.obstacles(MAX_OBSTACLES)));
-            publish(
-                    Math.max(1, residents.count() - relocationRunner.departed()),
-                    relocationRunner.obstacles(MAX_OBSTACLES));
-            relocationRunner.failure().ifPresent(failure::add);
-            return relocationRunner.hasMovedAnything();
-        }
-    }
-
-    private Optional<Relocation> relocationOf(ItemId item) {
-        PartitionId customersHome =
-                new ShardMap(etcd).homeOfCustomer(item.customerId()).partition();
-        return Optional.of(moves().of(item, customersHome));
+        MoveRound round = mover.newRound(this::isWanted);
+        Departure.Plan plan = (item, customersHome) -> Optional.of(moves().of(item, customersHome));
+        List<Departure> goals = residents.first().stream()
+                .map(customer -> new Departure(customer, partition, plan, destinations, mover.homes(), round::fail))
+                .toList();
+        Runnable report =
+                () -> publish(Math.max(1, residents.count() - round.departed()), round.obstacles(MAX_OBSTACLES));
+        round.run(goals, report);
+        report.run();
+        round.failure().ifPresent(failure::add);
+        return round.hasMovedAnything();
     }
 
     private void waitFor(String obstacle) {

@@ -6,7 +6,7 @@ import io.foreshard.controlplane.client.EtcdClient;
 import io.foreshard.controlplane.homes.EvacuationRegister;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.store.StoreException;
-import io.foreshard.executor.customers.CustomerHomes;
+import io.foreshard.executor.customers.CustomerMover;
 import io.foreshard.runtime.Backoff;
 import io.foreshard.runtime.DeferredFailure;
 import io.foreshard.runtime.Leadership;
@@ -17,50 +17,42 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.Supplier;
 import org.apache.kafka.common.KafkaException;
 
 /** While this executor is elected, it evacuates the partitions that operators have named and relieves those that are over their capacity. For one thread; blocks. */
 public final class PartitionRebalancer {
 
-    /** Name of the election. */
-    public static final String ELECTION = "partition-keeper";
-
     private static final Duration INTERVAL = Duration.ofSeconds(1);
 
     private final Destinations destinations;
     private final RetirementRounds retirements;
-    private final CustomerHomes customers;
     private final EtcdClient etcd;
-    private final Supplier<MandatoryMigrations> migrations;
+    private final CustomerMover mover;
     private final Leadership election;
     private final Ticker ticker;
     private final Map<PartitionId, Evacuation> evacuations = new HashMap<>();
     private final Map<PartitionId, Balancing> balancings = new HashMap<>();
 
-    /** @param migrations opens the migrations of one round */
     public PartitionRebalancer(
             Destinations destinations,
             RetirementRounds retirements,
-            CustomerHomes customers,
-            Supplier<MandatoryMigrations> migrations,
+            CustomerMover mover,
             Leadership election,
             Ticker ticker) {
         this.destinations = destinations;
         this.retirements = retirements;
-        this.customers = customers;
-        this.etcd = customers.etcd();
-        this.migrations = migrations;
+        this.etcd = mover.homes().etcd();
+        this.mover = mover;
         this.election = election;
         this.ticker = ticker;
     }
 
     /** Returns the task that takes the next step for each such partition. Each has its own pauses, so one that fails delays no other. */
     public Task task() {
-        return Task.every(ELECTION, INTERVAL, this::advance)
+        return Task.every("partition-keeper", INTERVAL, this::advance)
                 .backingOff(Backoff.constant(INTERVAL))
                 .when(destinations::areKnown)
-                .electedBy(election)
+                .whileLeading(election)
                 .otherwise(evacuations::clear)
                 .failureMeans("partitions are not evacuated or balanced at present");
     }
@@ -73,17 +65,14 @@ public final class PartitionRebalancer {
         DeferredFailure failure = new DeferredFailure();
         for (PartitionId partition : leaving) {
             Evacuation evacuation = evacuations.computeIfAbsent(
-                    partition,
-                    id -> new Evacuation(
-                            destinations, retirements, customers, migrations, this::isElected, ticker, id));
+                    partition, id -> new Evacuation(destinations, retirements, mover, this::isElected, ticker, id));
             attempt(evacuation::advance, failure);
         }
         for (PartitionConfiguration partition :
                 destinations.configuration().partitions().values()) {
             if (partition.capacityBytes() > 0 && !leaving.contains(partition.id())) {
                 Balancing balancing = balancings.computeIfAbsent(
-                        partition.id(),
-                        id -> new Balancing(destinations, customers, migrations, this::isElected, ticker, partition));
+                        partition.id(), id -> new Balancing(destinations, mover, this::isElected, ticker, partition));
                 attempt(balancing::advance, failure);
             }
         }

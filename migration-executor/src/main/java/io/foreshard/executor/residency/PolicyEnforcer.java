@@ -1,12 +1,13 @@
 package io.foreshard.executor.residency;
 
-import io.foreshard.controlplane.client.EtcdClient;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.policy.AllowedHomes;
 import io.foreshard.core.policy.OperatorPolicy;
 import io.foreshard.core.store.Role;
 import io.foreshard.core.store.StoreException;
+import io.foreshard.executor.customers.CustomerMover;
+import io.foreshard.executor.customers.MoveRound;
 import io.foreshard.executor.publish.ExecutorMetrics;
 import io.foreshard.executor.run.OldCopySweeper;
 import io.foreshard.runtime.Backoff;
@@ -18,6 +19,7 @@ import io.foreshard.workflows.residency.ResidencyViolation;
 import io.foreshard.workflows.residency.ViolationScan;
 import io.foreshard.workflows.residency.ViolationScan.Findings;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -37,9 +39,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class PolicyEnforcer {
 
-    /** Name of the election. */
-    public static final String ELECTION = "policy-enforcer";
-
     private static final Logger LOG = LoggerFactory.getLogger(PolicyEnforcer.class);
     private static final Duration INTERVAL = Duration.ofSeconds(1);
     private static final Duration LOOK_EVERY = Duration.ofMinutes(10);
@@ -56,7 +55,7 @@ public final class PolicyEnforcer {
 
     private final Policies policies;
     private final Destinations destinations;
-    private final Supplier<MandatoryMigrations> demands;
+    private final CustomerMover mover;
     private final OldCopySweeper sweeper;
     private final ExecutorMetrics metrics;
     private final Leadership election;
@@ -78,14 +77,9 @@ public final class PolicyEnforcer {
     public record Policies(
             Supplier<Optional<Set<OperatorPolicy>>> all, Function<ItemId, Optional<OperatorPolicy>> of) {}
 
-    /**
-     * @param demands opens the migrations of one look
-     */
     public PolicyEnforcer(
             Destinations destinations,
-            EtcdClient etcd,
-            Supplier<MandatoryMigrations> demands,
-            OldCopySweeper sweeper,
+            CustomerMover mover,
             ExecutorMetrics metrics,
             Leadership election,
             Ticker ticker) {
@@ -93,20 +87,20 @@ public final class PolicyEnforcer {
         this.policies = destinations.policies();
         this.destinations = destinations;
 
-        this.demands = demands;
-        this.sweeper = sweeper;
+        this.mover = mover;
+        this.sweeper = mover.homes().sweeper();
         this.metrics = metrics;
         this.election = election;
         this.ticker = ticker;
-        this.lateSidecars = new LateSidecars(etcd);
+        this.lateSidecars = new LateSidecars(mover.homes().etcd());
     }
 
     /** Returns the task that looks for violations and has them migrated. It fails while a store cannot be read, and keeps serving the others. */
     public Task task() {
-        return Task.every(ELECTION, INTERVAL, this::runRound)
+        return Task.every("policy-enforcer", INTERVAL, this::runRound)
                 .backingOff(Backoff.constant(INTERVAL))
                 .when(() -> policies.all().get().isPresent())
-                .electedBy(election)
+                .whileLeading(election)
                 .otherwise(this::forgetFindings)
                 .failureMeans("the placement policies are not enforced at present");
     }
@@ -202,18 +196,21 @@ public final class PolicyEnforcer {
     /** Returns whether anything was moved. */
     private boolean migrate(Set<OperatorPolicy> inForce, List<ResidencyViolation> violations)
             throws InterruptedException {
-        try (RelocationRunner relocationRunner =
-                RelocationRunner.of(destinations, demands.get(), () -> goesOn(inForce))) {
-            relocationRunner.moveItems(
-                    violations.stream().filter(ResidencyViolation::isHome).toList(),
-                    violation -> destinations.relocations().of(violation));
-            List<String> obstacles = relocationRunner.obstacles(MAX_OBSTACLES);
-            if (!obstacles.isEmpty() && !obstacles.equals(reportedObstacles)) {
-                LOG.warn("items stay where a policy forbids them, so many for each reason: {}", obstacles);
-            }
-            reportedObstacles = obstacles;
-            relocationRunner.failure().ifPresent(failure::add);
-            return relocationRunner.hasMovedAnything();
+        Map<String, List<ResidencyViolation>> byCustomer = violations.stream()
+                .filter(ResidencyViolation::isHome)
+                .collect(
+                        Collectors.groupingBy(one -> one.item().customerId(), LinkedHashMap::new, Collectors.toList()));
+        List<Compliance> goals = byCustomer.entrySet().stream()
+                .map(one -> new Compliance(one.getKey(), one.getValue(), destinations, mover.homes()))
+                .toList();
+        MoveRound round = mover.newRound(() -> goesOn(inForce));
+        round.run(goals, () -> {});
+        List<String> obstacles = round.obstacles(MAX_OBSTACLES);
+        if (!obstacles.isEmpty() && !obstacles.equals(reportedObstacles)) {
+            LOG.warn("items stay where a policy forbids them, so many for each reason: {}", obstacles);
         }
+        reportedObstacles = obstacles;
+        round.failure().ifPresent(failure::add);
+        return round.hasMovedAnything();
     }
 }

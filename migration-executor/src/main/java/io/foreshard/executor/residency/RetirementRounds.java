@@ -69,7 +69,7 @@ public final class RetirementRounds {
     public Task task() {
         return Task.every("retirement", INTERVAL, this::runRound)
                 .when(destinations::areKnown)
-                .electedBy(election)
+                .whileLeading(election)
                 .otherwise(this::postpone)
                 .failureMeans("keys that have moved and ended are not forgotten at present");
     }

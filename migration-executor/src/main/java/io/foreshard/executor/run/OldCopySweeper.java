@@ -25,9 +25,6 @@ import java.util.function.Predicate;
  */
 public final class OldCopySweeper {
 
-    /** Name of the election. */
-    public static final String ELECTION = "old-copy-sweeper";
-
     /** This many deletions of items are under way in a partition at a time, since more would delay the copies of new moves. */
     private static final int MAX_DELETIONS = 256;
 
@@ -70,8 +67,8 @@ public final class OldCopySweeper {
 
     /** Returns the task that resumes all migrations that are due. */
     public Task task() {
-        return Task.every(ELECTION, Duration.ofSeconds(1), this::runRound)
-                .electedBy(election)
+        return Task.every("old-copy-sweeper", Duration.ofSeconds(1), this::runRound)
+                .whileLeading(election)
                 .otherwise(this::forgetCount)
                 .failureMeans("old copies are not deleted at present");
     }

@@ -16,8 +16,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Decides the steps of a requested move of a whole customer: the items with homes of their own move, then the customer's home changes, and
- * whatever has got a home of its own meanwhile follows. In that order, the items end without entries.
+ * Decides what a requested move of a whole customer takes along, and which other migrations it waits for.
  * Immutable, if the targets are.
  *
  * @param deadline until when other migrations of the items are asked to give way
@@ -26,33 +25,9 @@ import java.util.Set;
 public record CustomerSteps(
         Trigger trigger, PartitionId source, PartitionId target, Instant deadline, Targets targets) {
 
-    /** What comes next. */
-    public sealed interface Step {}
-
-    /** These items have to leave these homes. */
-    public record MoveItems(Map<ItemId, Home> items) implements Step {}
-
-    /** The target is to become the customer's home. */
-    public record ChangeHome() implements Step {}
-
-    /** Everything that may move is in the target's region. */
-    public record Done() implements Step {}
-
-    /**
-     * @param home where the customer's new items are created
-     * @param left the present result of {@link #itemsLeft}
-     * @param first the items that were left at the first look; later ones do not delay the change of the home, or a busy customer would never get it
-     */
-    public Step next(PartitionId home, Map<ItemId, Home> left, Set<ItemId> first) {
-        boolean changeIsDue = isMovedFrom(home, target);
-        Map<ItemId, Home> due = new LinkedHashMap<>(left);
-        if (changeIsDue) {
-            due.keySet().retainAll(first);
-        }
-        if (!due.isEmpty()) {
-            return new MoveItems(due);
-        }
-        return changeIsDue ? new ChangeHome() : new Done();
+    /** Returns whether the target is still to become the customer's home. */
+    public boolean changesHome(PartitionId home) {
+        return isMovedFrom(home, target);
     }
 
     /** Returns whether the move would only leave an entry in the map, as for an id that a scanner has invented. An operator may place a customer before its first write. */

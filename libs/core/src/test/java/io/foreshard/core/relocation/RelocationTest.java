@@ -201,15 +201,11 @@ class RelocationTest {
     }
 
     @Test
-    void aCustomerIsHandedOverAfterItsFirstItemsAndBeforeLaterOnes() {
-        CustomerSteps move = toEurope(Trigger.OPERATOR);
-        Map<ItemId, Home> first = Map.of(CART, new Home(US_1, 1));
-        Map<ItemId, Home> later = Map.of(new ItemId("anna", "wishes"), new Home(US_1, 1));
-
-        assertEquals(new CustomerSteps.MoveItems(first), move.next(US_1, first, first.keySet()));
-        assertEquals(new CustomerSteps.ChangeHome(), move.next(US_1, later, first.keySet()));
-        assertEquals(new CustomerSteps.MoveItems(later), move.next(EU_2, later, first.keySet()));
-        assertEquals(new CustomerSteps.Done(), move.next(EU_2, Map.of(), first.keySet()));
+    void aRequestThatEmptiesAPartitionChangesOnlyAHomeThere() {
+        assertTrue(toEurope(Trigger.OPERATOR).changesHome(UK_1));
+        assertFalse(toEurope(Trigger.OPERATOR).changesHome(EU_2));
+        assertTrue(toEurope(Trigger.DRAIN).changesHome(US_1));
+        assertFalse(toEurope(Trigger.DRAIN).changesHome(UK_1));
     }
 
     @Test

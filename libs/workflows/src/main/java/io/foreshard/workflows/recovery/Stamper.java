@@ -87,7 +87,7 @@ public final class Stamper {
 
     public Task task(Leadership election) {
         return Task.every("store-stamps", EVERY, this::runRound)
-                .electedBy(election)
+                .whileLeading(election)
                 .failureMeans("the stamps of the stores are not renewed at present");
     }
 

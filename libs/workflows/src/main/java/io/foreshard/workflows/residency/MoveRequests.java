@@ -26,7 +26,7 @@ public record MoveRequests(TimeScale timeScale, InstantSource clock, Duration ti
     public MigrationRequest.Builder of(Trigger trigger, ItemId item, Home home, PartitionId target, String reason) {
         Instant now = clock.instant();
         return MigrationRequest.newBuilder()
-                .setId(newId(trigger))
+                .setId(trigger.idPrefix() + UUID.randomUUID())
                 .setCustomerId(item.customerId())
                 .setItemId(item.itemId())
                 .setSourcePartition(home.partition().name())
@@ -39,10 +39,6 @@ public record MoveRequests(TimeScale timeScale, InstantSource clock, Duration ti
                 .setCreatedAt(timeScale.toEventTime(now).toEpochMilli())
                 .setDeadline(timeScale.toEventTime(now.plus(timeToLive)).toEpochMilli())
                 .setReason(reason);
-    }
-
-    public static String newId(Trigger trigger) {
-        return trigger.idPrefix() + UUID.randomUUID();
     }
 
     public static Trigger triggerOf(MigrationRequest request) {

@@ -14,12 +14,11 @@ import io.foreshard.core.PartitionId;
 import io.foreshard.core.TimeScale;
 import io.foreshard.core.capacity.PartitionChooser;
 import io.foreshard.core.migration.MigrationRecord;
+import io.foreshard.core.relocation.Relocation;
 import io.foreshard.core.relocation.Targets;
 import io.foreshard.core.store.StoreException;
-import io.foreshard.schemas.MigrationEvent;
 import io.foreshard.schemas.MigrationRequest;
-import io.foreshard.schemas.MigrationState;
-import io.foreshard.schemas.moves.OutcomeRules;
+import io.foreshard.workflows.residency.MoveRequests;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -35,7 +34,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-class CustomerMoveTest {
+class RequestedMoveTest {
 
     private static final Home SOURCE = new Home(new PartitionId("eu-1"), 1);
     private static final Home TARGET = new Home(new PartitionId("us-1"), 2);
@@ -44,29 +43,44 @@ class CustomerMoveTest {
 
     private final FakeServers servers = new FakeServers();
     private Instant now = Instant.EPOCH;
-    private CustomerMove move = moveFor("OPERATOR");
+    private RequestedMove move = moveFor("OPERATOR");
 
-    private CustomerMove moveFor(String trigger) {
-        return new CustomerMove(
+    private RequestedMove moveFor(String trigger) {
+        return new RequestedMove(
                 new Move("m1", "ann", SOURCE.partition(), TARGET.partition(), trigger, DEADLINE, "a test"),
                 servers,
                 new Targets(PartitionChooser.ignoringStates(configuration().toTopology()), item -> Optional.empty()),
-                TimeScale.REAL,
-                () -> now);
+                new MoveRequests(TimeScale.REAL, () -> now, Duration.ofMinutes(5)));
     }
 
-    private static final class FakeServers implements CustomerMove.Servers {
+    /** Every request ends at once. */
+    private static final class FakeServers implements RequestedMove.Servers, CustomerMove.Homes {
+
         final Map<ItemId, Home> items = new TreeMap<>(Map.of(CART, SOURCE));
         final List<MigrationRequest> requests = new ArrayList<>();
         final List<String> steps = new ArrayList<>();
         Home home = SOURCE;
         Optional<String> obstacle = Optional.empty();
+        MoveTracker.Outcome outcome = MoveTracker.Outcome.ARRIVED;
+        Runnable afterRequest = () -> {};
+        boolean listedInherited;
         boolean migratesAsOne;
+        boolean isWanted = true;
         boolean storeAnswers = true;
         boolean kafkaAnswers = true;
 
         @Override
-        public Home home() {
+        public CustomerMove.Homes homes() {
+            return this;
+        }
+
+        @Override
+        public boolean isWanted() {
+            return isWanted;
+        }
+
+        @Override
+        public Home homeOf(String customerId) {
             return home;
         }
 
@@ -75,7 +89,8 @@ class CustomerMoveTest {
             if (!storeAnswers) {
                 throw new StoreException(StoreException.Code.UNREACHABLE, "no answer", null);
             }
-            return Map.copyOf(items);
+            listedInherited |= withInherited;
+            return new TreeMap<>(items);
         }
 
         @Override
@@ -84,7 +99,7 @@ class CustomerMoveTest {
         }
 
         @Override
-        public boolean migratesAsOne(Home from) {
+        public boolean migratesAsOne(Relocation.Wanted wanted) {
             return migratesAsOne;
         }
 
@@ -104,38 +119,44 @@ class CustomerMoveTest {
         }
 
         @Override
-        public void handOver() {
+        public void handOver(Relocation.Wanted wanted, String name) {
             steps.add("hand over");
             home = TARGET;
         }
 
         @Override
-        public void request(MigrationRequest request) {
+        public CompletableFuture<MoveTracker.Outcome> request(MigrationRequest request) {
             steps.add("move " + request.getItemId());
             requests.add(request);
-        }
-
-        @Override
-        public CompletableFuture<Void> reportMoved(Home at) {
-            return report("moved");
-        }
-
-        @Override
-        public CompletableFuture<Void> reportNoData() {
-            return report("no data");
-        }
-
-        @Override
-        public CompletableFuture<Void> reportStopped(String why) {
-            return report("stopped: " + why);
-        }
-
-        private CompletableFuture<Void> report(String outcome) {
-            if (!kafkaAnswers) {
-                return CompletableFuture.failedFuture(new IllegalStateException("no answer"));
+            if (outcome.result() == MoveTracker.Result.ARRIVED && request.getKeysAtHome()) {
+                home = TARGET;
+            } else if (outcome.result() == MoveTracker.Result.ARRIVED) {
+                items.put(new ItemId("ann", request.getItemId()), TARGET);
             }
-            steps.add(outcome);
-            return CompletableFuture.allOf();
+            afterRequest.run();
+            return CompletableFuture.completedFuture(outcome);
+        }
+
+        @Override
+        public void reportMoved(Home at) {
+            report("moved");
+        }
+
+        @Override
+        public void reportNoData() {
+            report("no data");
+        }
+
+        @Override
+        public void reportStopped(String why) {
+            report("stopped: " + why);
+        }
+
+        private void report(String end) {
+            if (!kafkaAnswers) {
+                throw new CompletionException(new IllegalStateException("no answer"));
+            }
+            steps.add(end);
         }
 
         @Override
@@ -159,143 +180,91 @@ class CustomerMoveTest {
         return document.toConfiguration(Map.of());
     }
 
-    private void answerLastRequest(MigrationState state, String cause) {
-        MigrationRequest request = servers.requests.getLast();
-        if (state == MigrationState.COOLDOWN) {
-            servers.items.put(new ItemId("ann", request.getItemId()), TARGET);
+    private void runToEnd() throws InterruptedException {
+        for (int calls = 0; move.advance().isPresent(); calls++) {
+            assertTrue(calls < 10, "the move does not end");
         }
-        move.onEvent(MigrationEvent.newBuilder()
-                .setId(request.getId() + "/" + state)
-                .setMigrationId(request.getId())
-                .setCustomerId("ann")
-                .setItemId(request.getItemId())
-                .setSourcePartition(request.getSourcePartition())
-                .setTargetPartition(request.getTargetPartition())
-                .setFromState("")
-                .setState(state)
-                .setOutcome(OutcomeRules.outcomeOf(state))
-                .setGroup(request.getGroup())
-                .setCause(cause)
-                .setEpoch(TARGET.epoch())
-                .setClaim(1)
-                .setExecutor("test")
-                .setTimestamp(now.toEpochMilli())
-                .setEventTime(now.toEpochMilli())
-                .build());
     }
 
     @Test
-    void theItemsMoveThenTheCustomerAndThenWhatWasCreatedMeanwhile() {
-        move.advance();
-        servers.items.put(new ItemId("ann", "late"), SOURCE);
-        answerLastRequest(MigrationState.COOLDOWN, "");
-        move.advance();
-        move.advance();
-        answerLastRequest(MigrationState.COOLDOWN, "");
-        move.advance();
+    void theItemsMoveThenTheCustomerAndThenWhatWasCreatedMeanwhile() throws InterruptedException {
+        servers.afterRequest = () -> servers.items.putIfAbsent(new ItemId("ann", "late"), SOURCE);
+
+        runToEnd();
 
         assertEquals(List.of("move cart", "hand over", "move late", "moved", "remove record"), servers.steps);
-        assertFalse(move.isDue());
     }
 
     @Test
-    void theKeysAtHomeTakeOneMigration_afterThoseWithHomesOfTheirOwn() {
+    void theKeysAtHomeTakeOneMigration_afterThoseWithHomesOfTheirOwn() throws InterruptedException {
         servers.migratesAsOne = true;
-        move.advance();
-        answerLastRequest(MigrationState.COOLDOWN, "");
-        move.advance();
-        servers.home = TARGET;
-        answerLastRequest(MigrationState.COOLDOWN, "");
-        move.advance();
+
+        runToEnd();
 
         assertEquals(List.of("move cart", "move *", "moved", "remove record"), servers.steps);
         assertEquals(
                 List.of(false, true),
                 servers.requests.stream().map(MigrationRequest::getKeysAtHome).toList());
+        assertFalse(servers.listedInherited);
     }
 
     @Test
-    void aMoveThatFollowsDemandLeavesAKeyInAThirdPartition() {
+    void aMoveThatFollowsDemandLeavesAKeyInAThirdPartition() throws InterruptedException {
         servers.migratesAsOne = true;
         servers.items.put(CART, new Home(new PartitionId("ap-1"), 5));
         move = moveFor("RUN");
 
-        move.advance();
+        runToEnd();
 
-        assertEquals(List.of("move *"), servers.steps);
+        assertEquals(List.of("move *", "moved", "remove record"), servers.steps);
     }
 
     @Test
-    void anItemThatThePlannerHasTakenBackIsNotRequestedAgain() {
-        moveAndTakeBack();
-        move.advance();
-        move.advance();
+    void anItemThatThePlannerHasTakenBackIsNotRequestedAgain() throws InterruptedException {
+        takeBackOnce();
+
+        runToEnd();
 
         assertEquals(List.of("move cart", "hand over", "moved", "remove record"), servers.steps);
     }
 
-    @Test
-    void anItemThatArrivesAfterALongSilenceIsNotRequestedAgainEither() {
-        move.advance();
-        servers.storeAnswers = false;
-        now = now.plusSeconds(31);
-        assertThrows(StoreException.class, move::advance);
-        servers.storeAnswers = true;
-        arriveAndTakeBack();
-        move.advance();
-
-        assertEquals(List.of("move cart", "hand over"), servers.steps);
-    }
-
     @ParameterizedTest
     @ValueSource(strings = {"POLICY", "DRAIN"})
-    void aMoveThatInsistsRequestsAnItemThatHasComeBackAgain(String trigger) {
+    void aMoveThatInsistsRequestsAnItemThatHasComeBackAgain(String trigger) throws InterruptedException {
         move = moveFor(trigger);
-        moveAndTakeBack();
-        move.advance();
+        takeBackOnce();
 
-        assertEquals(List.of("move cart", "move cart"), servers.steps);
+        runToEnd();
+
+        assertEquals(List.of("move cart", "hand over", "move cart", "moved", "remove record"), servers.steps);
     }
 
-    private void moveAndTakeBack() {
-        move.advance();
-        arriveAndTakeBack();
-    }
-
-    private void arriveAndTakeBack() {
-        answerLastRequest(MigrationState.COOLDOWN, "");
-        servers.items.put(CART, new Home(SOURCE.partition(), TARGET.epoch() + 1));
-    }
-
-    @Test
-    void aRequestIsRepeatedOnlyAfterHalfAMinuteOfSilence() {
-        move.advance();
-        now = now.plusSeconds(30);
-        move.advance();
-        assertEquals(1, servers.requests.size());
-
-        now = now.plusSeconds(1);
-        move.advance();
-        assertEquals(2, servers.requests.size());
+    private void takeBackOnce() {
+        servers.afterRequest = () -> {
+            servers.items.put(CART, new Home(SOURCE.partition(), TARGET.epoch() + 1));
+            servers.afterRequest = () -> {};
+        };
     }
 
     @Test
-    void anItemThatWasOvertakenIsRequestedAgainAfterAPause() {
-        move.advance();
-        answerLastRequest(MigrationState.REFUSED, "MAP_CHANGED");
-        assertFalse(move.isDue());
+    void anItemThatWasOvertakenIsRequestedAgainAfterAPause_andLaterItemsWaitForTheHome() throws InterruptedException {
+        servers.outcome = MoveTracker.Outcome.notStarted("MAP_CHANGED");
+        assertEquals(Optional.of(Duration.ofMillis(500)), move.advance());
+        servers.items.put(new ItemId("ann", "late"), SOURCE);
+        servers.outcome = MoveTracker.Outcome.ARRIVED;
 
-        now = now.plusMillis(500);
-        assertTrue(move.isDue());
-        move.advance();
-        assertEquals(List.of("move cart", "move cart"), servers.steps);
+        runToEnd();
+
+        assertEquals(
+                List.of("move cart", "move cart", "hand over", "move late", "moved", "remove record"), servers.steps);
     }
 
     @Test
-    void anAbortedItemEndsTheMoveAndLeavesTheCustomersHome() {
-        move.advance();
-        answerLastRequest(MigrationState.ABORTED, "STORE_FAILED");
-        move.advance();
+    void anAbortedItemEndsTheMoveAndLeavesTheCustomersHome() throws InterruptedException {
+        servers.items.put(new ItemId("ann", "wishes"), SOURCE);
+        servers.outcome = new MoveTracker.Outcome(MoveTracker.Result.FAILED, "STORE_FAILED", "the disk is full");
+
+        runToEnd();
 
         assertEquals(
                 List.of("move cart", "stopped: " + CART + " stays in eu-1: STORE_FAILED", "remove record"),
@@ -303,42 +272,51 @@ class CustomerMoveTest {
     }
 
     @Test
-    void anObstacleToTheHandoverIsWaitedForUntilTheDeadline() {
+    void anObstacleToTheHomeIsWaitedForUntilTheDeadline_andSendsNoKeyOffAlone() throws InterruptedException {
         servers.items.put(CART, TARGET);
         servers.obstacle = Optional.of("paused");
         now = DEADLINE;
-        move.advance();
-        move.advance();
+        assertTrue(move.advance().isPresent());
         assertEquals(List.of(), servers.steps);
-
         now = now.plusSeconds(1);
-        move.advance();
-        move.advance();
+
+        runToEnd();
+
         assertEquals(List.of("stopped: paused", "remove record"), servers.steps);
+        assertFalse(servers.listedInherited);
     }
 
     @Test
-    void theFailureOfAStoreIsThrownAndTheStepIsTriedAgain() {
+    void theFailureOfAStoreIsThrownAndTheStepIsTriedAgain() throws InterruptedException {
         servers.storeAnswers = false;
         assertThrows(StoreException.class, move::advance);
-        assertFalse(move.isDue());
-
         servers.storeAnswers = true;
-        now = now.plusMillis(500);
-        move.advance();
-        assertEquals(List.of("move cart"), servers.steps);
+
+        runToEnd();
+
+        assertEquals(List.of("move cart", "hand over", "moved", "remove record"), servers.steps);
     }
 
     @Test
-    void theRecordStaysUntilTheEndIsPublished() {
+    void theRecordStaysUntilTheEndIsPublished() throws InterruptedException {
         servers.items.put(CART, TARGET);
         servers.home = TARGET;
         servers.kafkaAnswers = false;
         assertThrows(CompletionException.class, move::advance);
         assertEquals(List.of(), servers.steps);
-
         servers.kafkaAnswers = true;
-        move.advance();
+
+        runToEnd();
+
         assertEquals(List.of("moved", "remove record"), servers.steps);
+    }
+
+    @Test
+    void aLeaderThatHasLostItsTermLeavesTheMoveToItsSuccessor() throws InterruptedException {
+        servers.afterRequest = () -> servers.isWanted = false;
+
+        runToEnd();
+
+        assertEquals(List.of("move cart"), servers.steps);
     }
 }
