@@ -204,6 +204,8 @@ enum Bug {
     WRITE_DURING_COPY_UNNOTED,
     /** The target of a customer takes a page that does not continue at its position. */
     PAGE_TAKEN_OUT_OF_ORDER,
+    /** The pass during which a customer is frozen counts as the last one. */
+    PASS_BEFORE_FREEZE_IS_LAST,
     /** The target of a customer keeps what earlier stays have left there. */
     TARGET_NOT_CLEARED,
     /** The target of a customer does not learn of the keys that live elsewhere. */
@@ -216,6 +218,8 @@ enum Bug {
     COPYING_HOME_FORGETS,
     /** No log entry shows caches that the keys of a customer are leaving. */
     COPY_LOGS_NOTHING,
+    /** A store tracks keys for caches while their customer is being copied. */
+    TRACKED_DURING_COPY,
     /** A late step begins an attempt to migrate a customer that has ended. */
     CUSTOMER_HAS_NO_FENCE,
     /** A store replaces a record of a customer that the executor has not seen. */

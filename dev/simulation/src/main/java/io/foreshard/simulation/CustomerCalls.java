@@ -88,7 +88,19 @@ final class CustomerCalls extends Actor {
         if (effect instanceof Effect.WriteKeys write && world.has(Bug.PAGE_TAKEN_OUT_OF_ORDER)) {
             installAnywhere(cluster.store(write.partition()).store.customers(), write.page());
         }
-        return effects.perform(effect, nowMillis());
+        Signal answer = effects.perform(effect, nowMillis());
+        if (!(answer instanceof Signal.KeysRead(long ticket, KeyPage page, long asOf))
+                || !page.to().beginsPass()
+                || page.isFinal()) {
+            return answer;
+        }
+        boolean freezes = ((Effect.ReadKeys) effect).freezes();
+        if (world.readsAhead && !freezes) {
+            var _ = effects.commands().read(at.record().sourceHome(), page.to());
+        }
+        return freezes && world.has(Bug.PASS_BEFORE_FREEZE_IS_LAST)
+                ? new Signal.KeysRead(ticket, new KeyPage(page.from(), KeyPosition.END, page.keys()), asOf)
+                : answer;
     }
 
     private void installAnywhere(CustomerStore target, KeyPage page) {

@@ -469,7 +469,9 @@ public final class ModelPartitionStore implements PartitionStore {
                                 clock.millis(),
                                 OptionalLong.empty(),
                                 horizon.versionFloor(),
-                                located.tracks() && !migrations.isMigrating(held) && held.track())));
+                                located.tracks()
+                                        && (!migrations.isMigrating(held) || rules.has(Bug.TRACKED_DURING_COPY))
+                                        && held.track())));
     }
 
     private static ReadOutcome asRequested(Located located, ReadOutcome outcome) {

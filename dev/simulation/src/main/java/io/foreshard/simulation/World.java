@@ -51,6 +51,9 @@ final class World {
     /** Wherever keys are forgotten, {@link Transactions} are paused for whole lives of them. */
     final boolean transacts;
 
+    /** In every seventh seed, an executor that was taken over still reads a customer's keys, and is a pass ahead of its successor. */
+    final boolean readsAhead;
+
     /** In two of five seeds whole customers migrate too. */
     final boolean migratesCustomers;
 
@@ -76,6 +79,7 @@ final class World {
         this.endsWithErasure = seed % 5 == 3 && bug.isEmpty();
         this.hasSlowHandovers = seed % 7 == 0;
         this.handsOverDuringFreeze = seed % 7 == 1;
+        this.readsAhead = seed % 7 == 2;
         this.refreshes = bug.map(Bug.REFRESH_WITHOUT_TOKEN::equals).orElse(true);
         this.looksUp = bug.map(ModelLookUps.BUGS::contains).orElse(true);
         this.migratesCustomers = bug.map(CustomerCalls.BUGS::contains).orElse(seed % 13 < 5);

@@ -25,6 +25,7 @@ class ProtocolSimulationTest {
 
     /** The first seeds that show the rarest bugs. They only save time: after a change of the simulation, the search continues from there. */
     private static final Map<Bug, Long> FIRST_SEEDS = Map.ofEntries(
+            entry(Bug.TRACKED_DURING_COPY, 5184L),
             entry(Bug.UNTRACKED_COPY_TRUSTED, 2826L),
             entry(Bug.FENCE_REMOVED_ABOVE_HORIZON, 2507L),
             entry(Bug.CLOSED_HOME_FORGETS, 1918L),
