@@ -213,12 +213,11 @@ final class StartUp {
                 () -> engine.throttle().migrations() * session.executors(),
                 supervisor.ticker());
         resources.add(mover).start(supervisor, ready);
-        if (configuration.shardMap().followItems()) {
-            var keyRules = new KeyRules(configuration.sidecar().keyRules());
-            var follower = new ItemFollower(homes, keyRules, ready, supervisor.ticker());
-            follower.tasks().forEach(supervisor::start);
-            engine.reporter().listenToMoves(follower::onMoved);
-        }
+
+        var keyRules = new KeyRules(configuration.sidecar().keyRules());
+        var follower = new ItemFollower(homes, keyRules, ready, supervisor.ticker());
+        follower.tasks().forEach(supervisor::start);
+        engine.reporter().listenToMoves(follower::onMoved);
         return mover;
     }
 }

@@ -61,8 +61,7 @@ class CustomerMoveIT {
     @BeforeAll
     void start() throws Exception {
         servers = new TestServers();
-        ConfigurationDocument document =
-                servers.document().set("shardMap.followItems", true).set("executor.freezeDeadline", "30s");
+        ConfigurationDocument document = servers.document().set("executor.freezeDeadline", "30s");
         configuration = document.toConfiguration(Map.of());
         file = servers.folder.resolve("foreshard.yaml");
         document.write(file);

@@ -66,7 +66,6 @@ public final class TestServers implements AutoCloseable {
                         "etcd.endpoints",
                         List.of(Endpoint.parse(URI.create(etcd.endpoint()).getAuthority())))
                 .set("controlGroup.share", 0)
-                .set("shardMap.followItems", false)
                 .set("executor.port", 0)
                 .set("console.port", 0)
                 .set("executor.cooldown", Duration.ofMillis(300));

@@ -19,11 +19,6 @@ public record ShardMapConfiguration(
         Duration operationRetryWindow,
 
         @Setting(
-                value = "true",
-                text = "Whether a customer's new items are created in the partition to which all its items have moved")
-        boolean followItems,
-
-        @Setting(
                 value = "local",
                 text =
                         "Where a new customer is created: local (in the region of its first write) or hash (spread over all"
@@ -48,7 +43,7 @@ public record ShardMapConfiguration(
 
     /** With the defaults for where items are created. */
     public ShardMapConfiguration(int localEntries, Duration operationRetryWindow) {
-        this(localEntries, operationRetryWindow, true, FirstHome.LOCAL, Duration.ofHours(1));
+        this(localEntries, operationRetryWindow, FirstHome.LOCAL, Duration.ofHours(1));
     }
 
     /** Returns how long the record of an ended key is kept. A file with a long retry window need not give {@code forgetAfter}. */

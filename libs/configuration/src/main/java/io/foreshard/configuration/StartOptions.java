@@ -54,7 +54,6 @@ public record StartOptions(Map<String, String> texts) {
             "(executor|console)\\.(?!(bindAddress|port|hostNames|users\\..*)$).*",
             "costs\\..*",
             "partitions\\.[^.]*\\.ignoredSlots",
-            "shardMap\\.followItems",
             "sidecar\\.(keyRules|stalenessBound)");
 
     private static final Pattern OF_SIDECAR = anyOf(
