@@ -19,18 +19,11 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 /**
- * What-if and the published figures come from {@link Replay}, which wires analyzer and planner a second time. This test feeds one log to it and to the
- * operators of both jobs, and compares their moves with each other, so it holds for any set of rules.
+ * What-if and the published figures come from {@link Replay}, which runs the job's evaluation and deciders with a clock, timers and state of its own. This test
+ * feeds one log to it and to the operators of both jobs, and compares their moves with each other, so it holds for any set of rules.
  *
- * <p>Most moves are the same to the millisecond. The others have these causes, each of which changes a forecast slightly. That can decide a close election of
- * rules, and the item then moves some accesses earlier or later.
- *
- * <ul>
- *   <li>All items teach the priors and alarm limits of their region. Flink visits the items of one window's end in another order than the replay.
- *   <li>The replay saves time by not scoring an item until a second region uses it, so such an item teaches its region later.
- *   <li>The replay repeats an unchanged score counting from that score's time, and the analyzer counting from its window. The replay also does not look
- *       again at an idle item whose score is 0.
- * </ul>
+ * <p>With the shipped defaults, every move has to be the same to the millisecond. One difference remains that could decide a close election of rules in another
+ * log: all items teach the priors and alarm limits of their region, and Flink visits the items of one window's end in another order than the replay.
  */
 class ReplayAgreementTest {
 
@@ -72,17 +65,17 @@ class ReplayAgreementTest {
     }
 
     @Test
-    void jobsThatCloseWindowsOnTheHourMoveLikeTheReplay() throws Exception {
-        assertAgreement(Duration.ZERO, 0.85);
+    void jobsWithTheShippedDefaultsMoveLikeTheReplay() throws Exception {
+        assertAgreement(SHIPPED.analyzer().lateness(), 1);
     }
 
     /**
-     * The replay does not wait for {@code analyzer.lateness}. In the jobs, a move that a window's score causes therefore comes that much later. Their forecasts
-     * also begin that far inside an hour, which spreads a little of a busy hour into the one before, so a move ahead of demand can come an hour earlier.
+     * The replay always waits for the shipped {@code analyzer.lateness}. In jobs that do not wait, a move that a window's score causes comes that much earlier,
+     * and forecasts begin at another point of the hour.
      */
     @Test
-    void jobsWithTheShippedDefaultsMoveLikeTheReplay() throws Exception {
-        assertAgreement(SHIPPED.analyzer().lateness(), 0.75);
+    void jobsThatCloseWindowsOnTheHourMoveMostlyLikeTheReplay() throws Exception {
+        assertAgreement(Duration.ZERO, 0.85);
     }
 
     private static void assertAgreement(Duration lateness, double minIdenticalShare) throws Exception {

@@ -1,5 +1,6 @@
 package io.foreshard.flink.planner;
 
+import io.foreshard.analysis.AnalyzerObservations;
 import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.Region;
@@ -90,7 +91,8 @@ record CustomerIntake(Topology topology, CustomerDecider decider, CustomerItems 
         if (customer.isEmpty() || run.getCustomerHome() == null) {
             return review(item, decisions, now, emitter);
         }
-        Review review = decider.onRun(customer.get(), item.placement(), Observations.of(run), decisions, this, now);
+        Review review =
+                decider.onRun(customer.get(), item.placement(), AnalyzerObservations.of(run), decisions, this, now);
         return finish(customer.get(), review, emitter);
     }
 

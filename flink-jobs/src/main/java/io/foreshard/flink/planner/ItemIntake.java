@@ -1,5 +1,6 @@
 package io.foreshard.flink.planner;
 
+import io.foreshard.analysis.AnalyzerObservations;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.Topology;
@@ -60,11 +61,11 @@ record ItemIntake(Topology topology, PlacementDecider decider) {
     List<PlacementDecision> take(PlannedItem item, PlannerRecord record, Instant now) {
         record.home().ifPresent(home -> decider.onHomeChanged(item.placement(), home, now));
         if (record.value() instanceof MobilityScore score) {
-            return decider.onScore(item.placement(), Observations.of(score), now);
+            return decider.onScore(item.placement(), AnalyzerObservations.of(score), now);
         }
         if (record.value() instanceof AccessRun run) {
             item.accessed();
-            return decider.onRun(item.placement(), Observations.of(run), now);
+            return decider.onRun(item.placement(), AnalyzerObservations.of(run), now);
         }
         if (record.value() instanceof MigrationEvent event) {
             onMigration(item, event, now);

@@ -1,5 +1,6 @@
 package io.foreshard.flink.planner;
 
+import io.foreshard.analysis.AnalyzerObservations;
 import io.foreshard.core.ControlGroup;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
@@ -85,7 +86,7 @@ final class Ledger {
             item.moved(/* asked= */ item.wasImposed());
         }
         if (record.value() instanceof AccessRun run) {
-            RunObservation seen = Observations.of(run);
+            RunObservation seen = AnalyzerObservations.of(run);
             book.observe(seen, prices, now).ifPresent(part -> entries.add(ended(item, part, prices)));
             bookAnswers(item, seen);
         } else if (record.value() instanceof MigrationEvent event
@@ -167,7 +168,7 @@ final class Ledger {
             item.forgetMove();
         }
         if (record.value() instanceof AccessRun run) {
-            RunObservation seen = Observations.of(run);
+            RunObservation seen = AnalyzerObservations.of(run);
             book.skip(seen);
             bookAnswers(item, seen);
         }

@@ -1,5 +1,6 @@
 package io.foreshard.flink.planner;
 
+import io.foreshard.analysis.AnalyzerObservations;
 import io.foreshard.configuration.policies.PoliciesInForce;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
@@ -26,14 +27,14 @@ final class PlannerSources {
 
     static RecordSource<MobilityScore> scores() {
         return RecordSource.of(MobilityScore.class, Topic.MOBILITY_SCORES).checkedBy(score -> {
-            readable(Observations.of(score), Observations.home(score.getHomePartition(), score.getHomeEpoch()));
+            readable(AnalyzerObservations.of(score), Observations.home(score.getHomePartition(), score.getHomeEpoch()));
             return identity(score.getCustomerId(), score.getItemId());
         });
     }
 
     static RecordSource<AccessRun> runs() {
         return RecordSource.of(AccessRun.class, Topic.ACCESS_RUNS).checkedBy(run -> {
-            readable(Observations.of(run), Observations.home(run.getHomePartition(), run.getHomeEpoch()));
+            readable(AnalyzerObservations.of(run), Observations.home(run.getHomePartition(), run.getHomeEpoch()));
             readable(Observations.customerHome(run));
             return identity(run.getCustomerId(), run.getItemId());
         });

@@ -7,6 +7,7 @@ import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.foreshard.analysis.AnalyzerObservations;
 import io.foreshard.core.Region;
 import io.foreshard.flink.analyzer.AnalysisHarness;
 import io.foreshard.schemas.MapScope;
@@ -130,7 +131,7 @@ class AlignedForecastHarnessTest {
         DataOutputSerializer out = new DataOutputSerializer(1024);
         new PlannerRecordCodec().write(PlannerRecord.of(score), out);
         PlannerRecord record = new PlannerRecordCodec().read(new DataInputDeserializer(out.getCopyOfBuffer()));
-        return Observations.of((MobilityScore) record.value())
+        return AnalyzerObservations.of((MobilityScore) record.value())
                 .demand()
                 .between(new Region(AMERICA), fromMillis, fromMillis + HOUR);
     }

@@ -2,15 +2,18 @@ package io.foreshard.whatif.analyze;
 
 import static java.util.Objects.requireNonNull;
 
+import io.foreshard.analysis.AccessSegment;
 import io.foreshard.analysis.AnalyzerSettings;
 import io.foreshard.configuration.DurationText;
 import io.foreshard.configuration.ForecastModel;
+import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.Region;
 import io.foreshard.core.Topology;
 import io.foreshard.schemas.MobilityScore;
 import io.foreshard.whatif.Access;
 import io.foreshard.whatif.AccessLog;
+import io.foreshard.whatif.LogAnalyzer;
 import io.foreshard.whatif.LogInput;
 import io.foreshard.whatif.Notes;
 import io.foreshard.whatif.Progress;
@@ -58,7 +61,7 @@ final class AnalysisRun {
         this.settings = settings;
         this.home = home;
         this.found = new FoundAnomalies(settings);
-        this.analyzer = new LogAnalyzer(settings, home, found);
+        this.analyzer = new LogAnalyzer(settings, found, item -> Optional.empty());
         this.check = new ForecastCheck(log, items, settings);
         this.progress = new Progress(input::log);
         this.itemCount = items.size();
@@ -95,7 +98,8 @@ final class AnalysisRun {
         long done = 0;
         for (Access access : log.accesses()) {
             check.advanceTo(access.timestampMillis(), analyzer);
-            analyzer.accept(access);
+            analyzer.advanceTo(access.timestampMillis());
+            analyzer.accept(access, AccessSegment.Answers.UNKNOWN, homeOf(access));
             done++;
             if (progress.isDue()) {
                 progress.report(String.format(
@@ -105,6 +109,11 @@ final class AnalysisRun {
                         log.accesses().size()));
             }
         }
+    }
+
+    private Home homeOf(Access first) {
+        Region region = home == null ? first.region() : home;
+        return new Home(settings.topology().partitionsIn(region).getFirst(), 1);
     }
 
     private void take(MobilityScore score, Selection selection, ResultFiles files) {

@@ -8,6 +8,7 @@ import io.foreshard.core.forecast.PredictiveDistribution;
 import io.foreshard.core.mobility.Outlook;
 import io.foreshard.core.window.WindowSize;
 import io.foreshard.whatif.AccessLog;
+import io.foreshard.whatif.LogAnalyzer;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.HashSet;

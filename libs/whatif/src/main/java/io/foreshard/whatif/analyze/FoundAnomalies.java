@@ -4,7 +4,6 @@ import static java.util.Objects.requireNonNull;
 
 import io.foreshard.analysis.AnalyzerSettings;
 import io.foreshard.analysis.AnomalyGrouping;
-import io.foreshard.analysis.ItemResults;
 import io.foreshard.analysis.ItemResults.Omission;
 import io.foreshard.analysis.OperatorTime;
 import io.foreshard.schemas.AccessAnomaly;
@@ -13,6 +12,7 @@ import io.foreshard.schemas.AnomalyUpdate;
 import io.foreshard.schemas.MobilityScore;
 import io.foreshard.schemas.RegionAlarm;
 import io.foreshard.schemas.codec.AnomalyFigures;
+import io.foreshard.whatif.LogAnalyzer;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -21,7 +21,7 @@ import java.util.List;
 import java.util.Map;
 
 /** Keeps the anomalies of a whole log, and the regions' alarms. Scores count only as of the log's end, so those on the way are not wanted. Not thread-safe. */
-final class FoundAnomalies implements ItemResults {
+final class FoundAnomalies implements LogAnalyzer.Results {
 
     private final AnomalyGrouping grouping;
     private final List<AnomalyRow> anomalies = new ArrayList<>();
@@ -49,7 +49,8 @@ final class FoundAnomalies implements ItemResults {
                 AnomalyRow.of(AnomalyFigures.updated(known.first, update), update.getUntil(), update.getEnded()));
     }
 
-    void advance(OperatorTime operatorTime) {
+    @Override
+    public void windowEnded(OperatorTime operatorTime) {
         grouping.advance(operatorTime, this::keep);
     }
 

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.foreshard.whatif.LogAnalyzer;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -205,7 +206,7 @@ class AnalyzeTest {
 
     @Test
     void anItemKeepsItsHistoryAmongMoreItemsThanStayUnpacked() throws IOException {
-        IntStream.rangeClosed(0, ItemTable.MAX_UNPACKED).forEach(other -> add("c" + other, "eu-west", 0, 1));
+        IntStream.rangeClosed(0, LogAnalyzer.MAX_UNPACKED).forEach(other -> add("c" + other, "eu-west", 0, 1));
         add("anna", "eu-west", 0, 3);
         add("anna", "eu-west", 1, 2);
 

@@ -1,8 +1,6 @@
 package io.foreshard.core.placement.observations;
 
 import io.foreshard.core.forecast.ExpectedDemand;
-import io.foreshard.core.mobility.Assessment;
-import io.foreshard.core.mobility.ScoreTrigger;
 import java.time.Instant;
 
 /**
@@ -21,15 +19,5 @@ public record ScoreObservation(
         if (!(score >= 0 && score <= 1)) {
             throw new IllegalArgumentException("mobility score " + score + ": expected 0 to 1");
         }
-    }
-
-    /** What the analyzer publishes of an assessment. */
-    public static ScoreObservation of(Assessment assessment) {
-        return new ScoreObservation(
-                Instant.ofEpochMilli(assessment.windowEndMillis()),
-                assessment.home().epoch(),
-                assessment.score().value(),
-                ExpectedDemand.of(assessment.windowEndMillis(), assessment.windowMillis(), assessment.forecasts()),
-                assessment.trigger() == ScoreTrigger.ANOMALY);
     }
 }

@@ -1,4 +1,4 @@
-package io.foreshard.whatif.analyze;
+package io.foreshard.whatif;
 
 import io.foreshard.analysis.Due;
 import io.foreshard.analysis.TrackedItem;
@@ -20,12 +20,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class ItemTable {
 
-    static final int MAX_UNPACKED = 20_000;
-
     /** What is known of an item without unpacking it. */
     static final class Entry {
         final ItemId id;
-        final Home home;
+        Home home;
         Due due;
 
         /** Whether its windows stay open until it is needed again. */
@@ -42,10 +40,15 @@ final class ItemTable {
     }
 
     private final Map<ItemId, Entry> entries = new HashMap<>();
+    private final int maxUnpacked;
     private int unpackedCount;
 
     /** The one item that is unpacked beyond the limit, until the next one needs its place. */
     private @Nullable Entry surplus;
+
+    ItemTable(int maxUnpacked) {
+        this.maxUnpacked = maxUnpacked;
+    }
 
     Optional<Entry> find(ItemId id) {
         return Optional.ofNullable(entries.get(id));
@@ -82,7 +85,7 @@ final class ItemTable {
         if (surplus != null) {
             pack(surplus);
         }
-        surplus = unpackedCount < MAX_UNPACKED ? null : entry;
+        surplus = unpackedCount < maxUnpacked ? null : entry;
         TrackedItem item = entry.packed == null ? new TrackedItem() : TrackedItem.fromBytes(entry.packed);
         entry.unpacked = item;
         entry.packed = null;
