@@ -28,6 +28,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -42,7 +44,7 @@ import picocli.CommandLine.Option;
             "The planner is shown with the default settings; without its threshold, cooldown and lead time; with "
                     + "each region's mean in place of the forecast, which shows what the forecast is worth; and with the policy threshold.",
             "An arrival is the first access after a change of region. It is served ahead if the data was moved there before it.",
-            "Each item starts in the region of its first access; moves take no time."
+            "Each item starts in the region of its first access."
         })
 public final class PlacementBenchmark extends BenchmarkCommand {
 
@@ -65,6 +67,18 @@ public final class PlacementBenchmark extends BenchmarkCommand {
             names = "--habit",
             description = "generate customers with this daily habit instead: ${COMPLETION-CANDIDATES}")
     private @Nullable DailyHabit habit;
+
+    @Option(
+            names = "--tenant",
+            paramLabel = "USERS",
+            description = "generate one tenant with so many users instead, whose demand leaves one region for another")
+    private @Nullable Integer tenantUsers;
+
+    @Option(
+            names = "--move-duration",
+            paramLabel = "DURATION",
+            description = "how long a move of the planner or of a rule takes; default ${DEFAULT-VALUE}")
+    private String moveDuration = "0s";
 
     @Option(
             names = "--log-delay",
@@ -110,10 +124,15 @@ public final class PlacementBenchmark extends BenchmarkCommand {
         if (customers < 1 || customers > 10_000) {
             throw new IllegalArgumentException("--customers " + customers + ": expected 1 to 10,000");
         }
-        if (trace != null && habit != null) {
-            throw new IllegalArgumentException("--trace and --habit both name the accesses: expected one of them");
+        if (tenantUsers != null && (tenantUsers < 1 || tenantUsers > 10_000)) {
+            throw new IllegalArgumentException("--tenant " + tenantUsers + ": expected 1 to 10,000 users");
         }
-        Assumptions assumptions = new Assumptions(null, Duration.ZERO, DurationText.parse(logDelay), model);
+        if (Stream.of(trace, habit, tenantUsers).filter(Objects::nonNull).count() > 1) {
+            throw new IllegalArgumentException(
+                    "--trace, --habit and --tenant each name the accesses: expected one of them");
+        }
+        Assumptions assumptions =
+                new Assumptions(null, DurationText.parse(moveDuration), DurationText.parse(logDelay), model);
         AccessLog log = trace == null ? generate() : AccessLog.read(trace, encoding.charset(), progress::log);
         if (log.skipped().count() > 0) {
             progress.log("%s", log.skipped());
@@ -123,6 +142,9 @@ public final class PlacementBenchmark extends BenchmarkCommand {
     }
 
     private AccessLog generate() {
+        if (tenantUsers != null) {
+            return TenantLog.travelling(tenantUsers);
+        }
         return habit == null ? Tides.generate(seed, DAYS, customers, 1) : habit.generate(seed, DAYS, customers);
     }
 

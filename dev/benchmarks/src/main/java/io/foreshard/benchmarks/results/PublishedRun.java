@@ -74,6 +74,7 @@ record PublishedRun(String name, String command) {
             runs.add(bench(habit + "-late", "placement --customers 20 --log-delay 1h --habit " + habit));
         }
         runs.add(bench("commuters-journey", "placement --customers 20 --habit commuters_with_journey"));
+        runs.add(bench("tenant", "placement --tenant 100 --move-duration 2s"));
         for (String trace : TRACES) {
             String option = " --trace TRACES/" + trace + ".csv.gz";
             runs.add(bench("placement-" + trace, "placement" + option));

@@ -173,6 +173,27 @@ class PlacementBenchmarkTest {
         assertTrue(placements.get(2).get("over_best_rule").asDouble() < 0.8, placements.get(2)::toString);
     }
 
+    /** Each of the 300 keys is written ten times after the journey. */
+    @Test
+    void aTravellingTenantWaitsLessThanIfEachKeyFollowsOrStays() throws IOException {
+        Path json = folder.resolve("out.json");
+        CommandLine command = new CommandLine(new PlacementBenchmark())
+                .setOut(new PrintWriter(printed))
+                .setErr(new PrintWriter(printed));
+
+        assertEquals(0, command.execute("--tenant=100", "--move-duration=2s", "--out=" + json), printed::toString);
+
+        Map<String, Integer> remote = new HashMap<>();
+        new ObjectMapper()
+                .readTree(json.toFile())
+                .get("placements")
+                .forEach(one ->
+                        remote.put(one.get("name").asText(), one.get("remote").asInt()));
+        assertEquals(3_000, remote.get("nothing moves"));
+        assertEquals(300, remote.get("follow the last access"));
+        assertTrue(remote.getOrDefault("Foreshard", Integer.MAX_VALUE) <= 20, remote::toString);
+    }
+
     @Test
     void roundTripsCount() throws IOException {
         Path trips = folder.resolve("rtt.csv");
@@ -188,10 +209,14 @@ class PlacementBenchmarkTest {
         assertEquals(2, run(write("c.csv", List.of("soon,c1,eu,doc")), out));
         assertEquals(2, run(write("d.csv", List.of()), out));
         assertEquals(2, run(write("e.csv", List.of(START + ",c1,eu,doc")), out, "--cost=0"));
+        assertEquals(2, run(folder.resolve("e.csv"), out, "--tenant=0"));
+        assertEquals(2, run(folder.resolve("e.csv"), out, "--tenant=100"));
         List<String> lines = printed.toString().lines().toList();
         assertTrue(lines.get(0).contains("a.csv line 2: region '?' is not the name of a region"), lines.get(0));
         assertTrue(lines.get(1).contains("c.csv line 2: the time is 'soon'; expected a time"), lines.get(1));
         assertTrue(lines.get(2).endsWith("d.csv holds no accesses"), lines.get(2));
         assertTrue(lines.get(3).startsWith("--cost"), lines.get(3));
+        assertEquals("--tenant 0: expected 1 to 10,000 users", lines.get(4));
+        assertTrue(lines.get(5).endsWith("expected one of them"), lines.get(5));
     }
 }

@@ -1,5 +1,9 @@
-package io.foreshard.whatif;
+package io.foreshard.benchmarks.placement;
 
+import static io.foreshard.benchmarks.placement.TenantLog.AP;
+import static io.foreshard.benchmarks.placement.TenantLog.EU;
+import static io.foreshard.benchmarks.placement.TenantLog.millis;
+import static io.foreshard.benchmarks.placement.TenantLog.user;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -7,13 +11,17 @@ import io.foreshard.configuration.document.SettingRecords;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.Region;
 import io.foreshard.core.placement.PlacementSettings;
+import io.foreshard.whatif.Access;
+import io.foreshard.whatif.AccessLog;
+import io.foreshard.whatif.Assumptions;
+import io.foreshard.whatif.RoundTrips;
+import io.foreshard.whatif.StrategyCosts;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
-import java.util.function.IntFunction;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -25,37 +33,34 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 class TenantMovesTest {
 
-    private static final Region EU = new Region("eu");
-    private static final Region AP = new Region("ap");
-    private static final long BEGIN_MILLIS = 1_767_571_200_000L;
     private static final double HOUR = 3_600;
     private static final double DAY = 24 * HOUR;
 
-    private final List<Access> log = new ArrayList<>();
+    private final TenantLog tenant = new TenantLog();
 
     @ParameterizedTest
     @CsvSource({"20,0.5,2", "100,0.5,2", "100,0.5,50", "1000,0.5,2", "100,20,2"})
     void aTenantThatTravelsArrivesWithinTwentyPages(int users, double gap, int roundsAtHome) {
-        double departure = work(EU, 0, 0.05, roundsAtHome * users, page -> user(page % users));
-        work(AP, departure, gap, 200, page -> user(page % users));
+        double departure = tenant.work(EU, 0, 0.05, roundsAtHome * users, page -> user(page % users));
+        tenant.work(AP, departure, gap, 200, page -> user(page % users));
 
         assertAtMost(20, together().waits(AP, 0));
     }
 
     @Test
     void itComesBackAsOne() {
-        work(EU, 0, 0.05, 200, page -> user(page % 100));
-        work(AP, HOUR, 0.5, 100, page -> user(page % 50));
-        work(EU, 2 * HOUR, 0.5, 200, page -> user(99 - page % 100));
+        tenant.work(EU, 0, 0.05, 200, page -> user(page % 100));
+        tenant.work(AP, HOUR, 0.5, 100, page -> user(page % 50));
+        tenant.work(EU, 2 * HOUR, 0.5, 200, page -> user(99 - page % 100));
 
         assertAtMost(20, together().waits(EU, 0));
     }
 
     @Test
     void aJobThatStaysBehindKeepsItsKeyAndHoldsNobodyBack() {
-        work(EU, 0, 0.1, 3_000, page -> "heartbeat");
-        work(EU, 0, 0.05, 200, page -> user(page % 100));
-        work(AP, 100, 0.5, 200, page -> user(page % 100));
+        tenant.work(EU, 0, 0.1, 3_000, page -> "heartbeat");
+        tenant.work(EU, 0, 0.05, 200, page -> user(page % 100));
+        tenant.work(AP, 100, 0.5, 200, page -> user(page % 100));
 
         Outcome outcome = together();
 
@@ -65,8 +70,8 @@ class TenantMovesTest {
 
     @Test
     void aTenantFollowsAlthoughBothRegionsOverlapAtFirst() {
-        work(EU, 0, 0.05, 2_000, page -> user(page % 500));
-        work(AP, 95, 0.5, 200, page -> user(page % 500));
+        tenant.work(EU, 0, 0.05, 2_000, page -> user(page % 500));
+        tenant.work(AP, 95, 0.5, 200, page -> user(page % 500));
 
         assertAtMost(40, together().waits(AP, 0));
     }
@@ -76,10 +81,10 @@ class TenantMovesTest {
     @CsvSource({"0.3,1", "0.3,150", "0.01,150", "10,150"})
     void twoOfficesAtWorkWaitNoMoreThanIfEachKeyDecidesAlone(double gap, int roundsAtHome) {
         SplittableRandom random = new SplittableRandom(1);
-        work(EU, 0, 0.01, 100, TenantMovesTest::user);
-        double opening = work(EU, 1, gap, 50 * roundsAtHome, page -> user(page % 50));
-        work(EU, opening, gap, 1_000, page -> user(random.nextInt(50)));
-        work(AP, opening + gap / 2, gap, 1_000, page -> user(50 + random.nextInt(50)));
+        tenant.work(EU, 0, 0.01, 100, TenantLog::user);
+        double opening = tenant.work(EU, 1, gap, 50 * roundsAtHome, page -> user(page % 50));
+        tenant.work(EU, opening, gap, 1_000, page -> user(random.nextInt(50)));
+        tenant.work(AP, opening + gap / 2, gap, 1_000, page -> user(50 + random.nextInt(50)));
 
         Outcome outcome = together();
 
@@ -89,14 +94,14 @@ class TenantMovesTest {
 
     @Test
     void twoOfficesThatTakeTurnsKeepTheirKeysFromTheThirdDayOn() {
-        work(EU, 0, 0.01, 110, TenantMovesTest::user);
+        tenant.work(EU, 0, 0.01, 110, TenantLog::user);
         for (int day = 0; day < 5; day++) {
             for (int office = 0; office < 2; office++) {
                 int first = 50 * office;
                 Region region = office == 0 ? EU : AP;
                 double morning = day * DAY + HOUR + office * DAY / 2;
-                work(region, morning, 1, 100, page -> "shared:" + page % 10);
-                work(region, morning + 20, 1, 500, page -> user(first + page % 50));
+                tenant.work(region, morning, 1, 100, page -> "shared:" + page % 10);
+                tenant.work(region, morning + 20, 1, 500, page -> user(first + page % 50));
             }
         }
 
@@ -111,10 +116,10 @@ class TenantMovesTest {
     @ParameterizedTest
     @ValueSource(doubles = {2.5, 10, 20})
     void aTenantThatTwoRegionsUseInTurnsDoesNotCommute(double turn) {
-        work(EU, 0, 0.01, 1, page -> "archive");
+        tenant.work(EU, 0, 0.01, 1, page -> "archive");
         for (int n = 0; n * turn < 300; n++) {
             int first = 20 * n;
-            work(n % 2 == 0 ? EU : AP, n * turn, turn / 20, 20, page -> "order:" + (first + page));
+            tenant.work(n % 2 == 0 ? EU : AP, n * turn, turn / 20, 20, page -> "order:" + (first + page));
         }
 
         assertAtMost(3, together().movesOf("archive").size());
@@ -122,9 +127,9 @@ class TenantMovesTest {
 
     @Test
     void visitorsWhoTakeTurnsSoonMoveTheTenantNoMore() {
-        work(EU, 0, 1, 1, page -> "archive");
+        tenant.work(EU, 0, 1, 1, page -> "archive");
         for (int visit = 0; visit < 20; visit++) {
-            work(visit % 2 == 0 ? EU : AP, visit * 600, 1, 30, page -> "picture:" + page);
+            tenant.work(visit % 2 == 0 ? EU : AP, visit * 600, 1, 30, page -> "picture:" + page);
         }
 
         assertAtMost(3, together().movesOf("archive").size());
@@ -132,10 +137,10 @@ class TenantMovesTest {
 
     @Test
     void aTenantWithAHabitArrivesBeforeItsUsers() {
-        work(EU, 0, 1, 1, page -> "archive");
+        tenant.work(EU, 0, 1, 1, page -> "archive");
         for (int day = 0; day < 10; day++) {
-            work(EU, day * DAY + HOUR, 30, 480, page -> user(page % 12));
-            work(AP, day * DAY + 13 * HOUR, 30, 480, page -> user(page % 12));
+            tenant.work(EU, day * DAY + HOUR, 30, 480, page -> user(page % 12));
+            tenant.work(AP, day * DAY + 13 * HOUR, 30, 480, page -> user(page % 12));
         }
 
         Outcome outcome = together();
@@ -147,9 +152,9 @@ class TenantMovesTest {
     @Test
     void aFewCommutersDoNotTakeTheTenantAlong() {
         for (int day = 0; day < 10; day++) {
-            work(EU, day * DAY + HOUR, 30, 480, page -> user(page % 12));
-            work(AP, day * DAY + 13 * HOUR, 30, 480, page -> user(page % 12));
-            work(EU, day * DAY, 30, 2_880, page -> user(12 + page % 30));
+            tenant.work(EU, day * DAY + HOUR, 30, 480, page -> user(page % 12));
+            tenant.work(AP, day * DAY + 13 * HOUR, 30, 480, page -> user(page % 12));
+            tenant.work(EU, day * DAY, 30, 2_880, page -> user(12 + page % 30));
         }
 
         assertEquals(List.of(), together().movesOf(user(20)));
@@ -159,28 +164,12 @@ class TenantMovesTest {
         assertTrue(actual <= limit, actual + ", at most " + limit);
     }
 
-    private static String user(int number) {
-        return "user:" + number;
-    }
-
-    private static long millis(double time) {
-        return BEGIN_MILLIS + Math.round(1000 * time);
-    }
-
-    /** Adds pages that write one key each, and returns when they are over. */
-    private double work(Region region, double from, double gap, int pages, IntFunction<String> keyOfPage) {
-        for (int page = 0; page < pages; page++) {
-            log.add(new Access(millis(from + page * gap), new ItemId("tenant", keyOfPage.apply(page)), region, true));
-        }
-        return from + pages * gap;
-    }
-
     private Outcome together() {
-        return new Outcome(AccessLog.of(log));
+        return new Outcome(tenant.log());
     }
 
     private Outcome alone() {
-        return new Outcome(AccessLog.of(log.stream()
+        return new Outcome(AccessLog.of(tenant.log().accesses().stream()
                 .map(access -> new Access(
                         access.timestampMillis(),
                         new ItemId(access.item().itemId().replace(':', '-'), "key"),
