@@ -142,9 +142,16 @@ class CustomerMoveIT {
 
         assertEquals(
                 "Customer " + customer
-                        + " has 1 key (4 bytes) in eu-1 in eu-west, and 1,002 keys (3.9 KiB) in ap-1 in ap-south.",
+                        + " has 1,002 keys (3.9 KiB) in ap-1 in ap-south, and 1 key (4 bytes) in eu-1 in eu-west.",
                 summary.lines().findFirst().orElseThrow());
+        assertTrue(summary.contains("Its home is ap-1, and 1 key lives elsewhere."), summary);
         assertFalse(summary.contains("It lives in"), summary);
+        String history = succeed("history", customer);
+        assertEquals(summary.lines().limit(2).toList(), history.lines().limit(2).toList());
+        assertTrue(
+                history.matches("(?s).* the whole customer +eu-1 +ap-1 +moved .* 1000 +ap-1 +eu-1 +moved .*"), history);
+        assertTrue(succeed("history", "--customer", customer, "--items").contains(customer + ":1000 "));
+        assertEquals(2, run("history", customer, "--customer", customer).code());
         assertTrue(succeed("explain", customer, "--timeout", "1", "--items").contains("It lives in"));
         assertEquals(List.of(customer, "1,002", "3.9", "KiB"), rowOf("ap-1", customer));
         assertEquals(List.of(customer, "1", "4", "bytes"), rowOf("eu-1", customer));

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.configuration.document.ConfigurationDocument;
 import io.foreshard.controlplane.client.EtcdClient;
@@ -16,6 +17,7 @@ import io.foreshard.operations.Operations;
 import io.foreshard.schemas.PartitionStatus;
 import io.foreshard.schemas.codec.Topic;
 import io.foreshard.servers.PostgresServer;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -122,6 +124,18 @@ class TableCommandsIT {
         }
     }
 
+    /** Customer 42 has 50,000 orders of at least 20 bytes, 43 has one row, and neither has a key. */
+    private void assertThatRowsCountForTheSizeOfACustomer() throws IOException {
+        JsonNode largest = run("customers", "eu-1", "--json").json().path("largest");
+        assertEquals(List.of("42", "43"), largest.findValuesAsText("customer"));
+        assertTrue(largest.at("/0/rowBytes").asLong() >= 1_000_000, largest::toString);
+        assertTrue(largest.at("/1/rowBytes").asLong() > 0, largest::toString);
+        Outcome elsewhere = run("customers", "us-1");
+        assertTrue(elsewhere.out().matches("(?s)us-1 has data of 1 customer\\..*\n7 +0 +[1-9].*"), elsewhere::toString);
+        Outcome history = run("history", "42");
+        assertTrue(history.out().startsWith("Customer 42 has rows of shop ("), history::toString);
+    }
+
     /** The policy forbids nobody at the source, which still has to tell the target who uses a row. */
     private void assertThatAPolicyKeepsTheUsersOfItsCustomer(Path club) throws SQLException {
         sql(servers.eu, "INSERT INTO club.users VALUES (8, 'x'); INSERT INTO club.members VALUES (1, 8), (2, 8)");
@@ -181,6 +195,7 @@ class TableCommandsIT {
             assertEquals(true, console.explain("42", "shop").exists(), "a running console learns of the adoption");
         }
         assertTrue(adopted.out().startsWith("customers who stay in us-1: 1"), adopted.out());
+        assertThatRowsCountForTheSizeOfACustomer();
         assertTrue(run("map", "get", "7:shop").out().startsWith("7:shop\tus-1"));
         assertTrue(
                 run("map", "get", "007:shop").out().startsWith("7:shop\tus-1"),

@@ -1,10 +1,12 @@
 package io.foreshard.flink.planner;
 
 import io.foreshard.configuration.PlannerConfiguration;
+import io.foreshard.core.ItemId;
 import io.foreshard.core.Region;
 import io.foreshard.core.migration.Cause;
 import io.foreshard.core.migration.Trigger;
 import io.foreshard.core.placement.CustomerDecider;
+import io.foreshard.core.placement.CustomerExplainer;
 import io.foreshard.core.placement.PlacementDecider;
 import io.foreshard.core.placement.PlacementDecision;
 import io.foreshard.core.placement.PlacementExplainer;
@@ -15,6 +17,7 @@ import io.foreshard.flink.state.StateCache;
 import io.foreshard.schemas.AccessRun;
 import io.foreshard.schemas.CustomerQuery;
 import io.foreshard.schemas.CustomerReport;
+import io.foreshard.schemas.ItemStanding;
 import io.foreshard.schemas.MigrationEvent;
 import io.foreshard.schemas.MigrationRequest;
 import io.foreshard.schemas.MobilityScore;
@@ -22,6 +25,7 @@ import io.foreshard.schemas.QueryKind;
 import io.foreshard.schemas.ReportingJob;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -33,6 +37,7 @@ import org.apache.flink.streaming.api.TimerService;
 import org.apache.flink.streaming.api.checkpoint.CheckpointedFunction;
 import org.apache.flink.streaming.api.functions.co.KeyedBroadcastProcessFunction;
 import org.apache.flink.util.Collector;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Decides for the items of one customer. It takes every record about them in order, and looks at them again when their ticks are due. Moves are the main
@@ -110,6 +115,7 @@ final class PlacementFunction
         moves = new RecentMoves(getRuntimeContext(), settings.itemTimeToLive());
         explanations = new PlacementReports(
                 new PlacementExplainer(settings.placement(), demands.constraints(), decider),
+                new CustomerExplainer(settings.placement(), demands.constraints()),
                 settings.placement().rules(),
                 demands);
     }
@@ -238,17 +244,27 @@ final class PlacementFunction
             moves.clear();
             context.output(Queries.REPORTS, report.build());
         } else if (Queries.wantsExplanation(query, timers)) {
-            String itemId = query.getItemId();
-            List<PlannedItem> asked = itemId == null
-                    ? items.usedLast(Queries.MAX_ITEMS)
-                    : items.find(itemId).stream().toList();
-            long watermark = timers.currentWatermark();
-            report.setPlacements(asked.stream()
-                    .map(item -> explanations.of(
-                            item, mode(item.timeAt(watermark), timers.currentProcessingTime()), watermark))
-                    .toList());
+            report.setPlacements(standings(query.getItemId(), timers));
             context.output(Queries.REPORTS, report.setMoves(moves.all()).build());
         }
+    }
+
+    /** The customer as a whole is reported only on request, because readers take an unasked entry {@code *} for a sign that the logs name no items. */
+    private List<ItemStanding> standings(@Nullable String itemId, TimerService timers) throws Exception {
+        List<PlannedItem> asked = itemId == null
+                ? items.usedLast(Queries.MAX_ITEMS)
+                : items.find(itemId).stream().toList();
+        boolean ofCustomer = asked.isEmpty() && ItemId.WHOLE_CUSTOMER.equals(itemId);
+        long watermark = timers.currentWatermark();
+        List<ItemStanding> standings = new ArrayList<>();
+        for (PlannedItem item : ofCustomer ? items.usedLast(1) : asked) {
+            DecisionEmitter.Mode mode = mode(item.timeAt(watermark), timers.currentProcessingTime());
+            standings.add(
+                    ofCustomer
+                            ? explanations.ofCustomer(customers, item, mode, watermark)
+                            : explanations.of(item, mode, watermark));
+        }
+        return standings;
     }
 
     private void take(

@@ -8,6 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.foreshard.flink.TestCustomers;
 import io.foreshard.schemas.AccessRun;
 import io.foreshard.schemas.CustomerHome;
+import io.foreshard.schemas.CustomerQuery;
+import io.foreshard.schemas.ItemStanding;
 import io.foreshard.schemas.LedgerEntry;
 import io.foreshard.schemas.MapScope;
 import io.foreshard.schemas.MigrationEvent;
@@ -102,6 +104,7 @@ class CustomerMovesHarnessTest {
             harness.read(TestCustomers.event(back, MigrationState.COMMITTED, 10, now));
 
             assertFalse(itemsOf(use(harness, "us-east", 20, again)).contains("*"));
+            assertTrue(standing(harness).getReason().startsWith("several regions use it at once"));
             assertTrue(itemsOf(use(harness, "us-east", 20, again)).contains("*"));
         }
     }
@@ -138,7 +141,73 @@ class CustomerMovesHarnessTest {
                     .build()));
 
             assertEquals(List.of(), use(harness, "us-east", 30, EUROPE));
+            assertEquals("POLICY", standing(harness).getCause());
         }
+    }
+
+    @Test
+    void theAnswerForTheWholeCustomerNamesTheNumberOfKeysAtWhichItThenMoves() throws Exception {
+        try (PlacementHarness harness = atHome(Map.of())) {
+            assertEquals("NO_DEMAND", standing(harness).getCause());
+
+            use(harness, "us-east", 3, EUROPE);
+            use(harness, "eu-west", 1, EUROPE);
+            ItemStanding waiting = standing(harness);
+            assertEquals("PATIENCE", waiting.getCause());
+            assertEquals("us-east", waiting.getWantedRegion());
+            assertEquals("us-east has waited for 3 of its keys, while other regions have used 1", waiting.getReason());
+            assertTrue(waiting.getOutlook().startsWith("That changes at 12 keys"), waiting::getOutlook);
+
+            assertFalse(itemsOf(use(harness, "us-east", 8, EUROPE)).contains("*"));
+            assertEquals(List.of("*"), itemsOf(use(harness, "us-east", 1, EUROPE)));
+            assertEquals("MOVING", standing(harness).getCause());
+            assertTrue(harness.ask(QueryKind.EXPLAIN, TENANT).getPlacements().stream()
+                    .noneMatch(item -> item.getItemId().equals("*")));
+        }
+    }
+
+    @Test
+    void theAnswerForALargeCustomerNamesThePriceOfItsMove() throws Exception {
+        try (PlacementHarness harness = atHome(Map.of())) {
+            harness.read(MigrationEvent.newBuilder(
+                            TestCustomers.event(requestOfCustomer(harness), MigrationState.COMMITTED, 9, now))
+                    .setBytes(1L << 30)
+                    .build());
+            now = now.plusSeconds(600);
+            use(harness, "eu-west", 50, AMERICA);
+
+            ItemStanding standing = standing(harness);
+            assertEquals("BENEFIT", standing.getCause());
+            assertTrue(
+                    standing.getReason().startsWith("a move of its size costs 4099 round trips"), standing::getReason);
+        }
+    }
+
+    @Test
+    void theAnswerAfterARefusalNamesTheTimeOfTheNextAttempt() throws Exception {
+        try (PlacementHarness harness = atHome(Map.of())) {
+            harness.read(TestCustomers.event(requestOfCustomer(harness), MigrationState.REFUSED, 0, now));
+
+            assertEquals("RETRY", standing(harness).getCause());
+            assertEquals(now.plusSeconds(5).toEpochMilli(), standing(harness).getUntil());
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"planner.mode,advise,ADVISING", "planner.policy,threshold,SINGLE_ITEMS", "planner.scoreHigh,1,SCORE"})
+    void theAnswerNamesTheOptionThatKeepsTheCustomer(String option, String value, String cause) throws Exception {
+        try (PlacementHarness harness = atHome(Map.of(option, value))) {
+            use(harness, "us-east", 30, EUROPE);
+
+            assertEquals(cause, standing(harness).getCause());
+        }
+    }
+
+    private ItemStanding standing(PlacementHarness harness) throws Exception {
+        return harness.ask(new CustomerQuery("whole", QueryKind.EXPLAIN, TENANT, "*", now.toEpochMilli()))
+                .orElseThrow()
+                .getPlacements()
+                .get(0);
     }
 
     private PlacementHarness atHome(Map<String, ?> settings) throws Exception {

@@ -40,7 +40,8 @@ final class Routes {
     private static final int MAX_HISTORY = 1_000;
 
     private static final Parameter CUSTOMER = new Parameter("customer", true, "The customer's id");
-    private static final Parameter ITEM = new Parameter("item", true, "The item's id, without the customer");
+    private static final Parameter ITEM =
+            new Parameter("item", true, "The item's id, without the customer; * for the whole customer");
     private static final Parameter SUBJECT = new Parameter("customer", true, "The customer's id, or CUSTOMER:ITEM");
     private static final Parameter ONLY_CUSTOMER =
             new Parameter("customer", false, "Only this customer, or CUSTOMER:ITEM");

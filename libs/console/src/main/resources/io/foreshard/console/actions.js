@@ -15,9 +15,18 @@ const EFFECTS = {
   resume: 'Migrations that wait for this pause continue, unless another pause remains.',
 };
 
-const subjectOf = ({customer, item, region, name}) => customer === undefined ? name ?? region ?? 'all regions' : visible(`${customer}:${item}`);
+const EFFECTS_ON_CUSTOMER = {
+  hold: 'The customer and all its items stay where they are until it is released. A migration may copy them, but does not switch a home.',
+  release: 'The customer may move again, and migrations that wait for it continue. The holds of single items remain.',
+  cancel: 'The move is aborted, and the customer keeps its home. Hold the customer as well if the planner must not try again.',
+  reverse: 'The customer moves back to its former home. Its writes pause briefly, as in any move.',
+};
 
-/** Returns nothing for a viewer. The target is a customer with an item, a region, the name of a pause, or empty for all regions. */
+const itemName = ({customer, item}) => visible(item === '*' ? `customer ${customer}` : `${customer}:${item}`);
+
+const subjectOf = target => target.customer === undefined ? target.name ?? target.region ?? 'all regions' : itemName(target);
+
+/** Returns nothing for a viewer. The target is a customer with an item or *, a region, the name of a pause, or empty for all regions. */
 export function actionButton(session, action, target, label = capitalized(action)) {
   return session.role === 'OPERATOR' && h('button', {
     type: 'button',
@@ -28,10 +37,9 @@ export function actionButton(session, action, target, label = capitalized(action
   }, label);
 }
 
-/** The actions that apply to an item. Its move is null if none is open. */
+/** The actions that apply to an item or a whole customer. Its move is null if none is open. */
 export function itemButtons(session, target, held, move) {
-  const isWholeCustomer = target.item === '*'; // its items have moves of their own, and those can be acted on
-  return !isWholeCustomer && [
+  return [
     actionButton(session, held ? 'release' : 'hold', target),
     move?.cancellable && actionButton(session, 'cancel', target),
     move?.state === 'COOLDOWN' && actionButton(session, 'reverse', target),
@@ -45,7 +53,7 @@ function confirm(session, action, target) {
   const field = (label, attributes) => h('label', {}, label, h('input', {required: true, autocomplete: 'off', ...attributes}));
   dialog.replaceChildren(h('form', {onsubmit: event => submit(event, action, target)},
     h('h2', {id: 'dialog-title'}, `${verb} `, h('bdi', {}, subjectOf(target)), '?'),
-    h('p', {class: 'soft'}, EFFECTS[action]),
+    h('p', {class: 'soft'}, (target.item === '*' ? EFFECTS_ON_CUSTOMER : EFFECTS)[action]),
     !session.user && field('Your name', {name: 'by', value: name, maxlength: 200}),
     field('Reason', {name: 'reason', maxlength: 1000, autofocus: Boolean(session.user || name)}),
     action === 'pause' && target.region === undefined && field('Pause name (optional)',

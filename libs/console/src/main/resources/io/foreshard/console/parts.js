@@ -75,6 +75,21 @@ function reason(text) {
   return figures ? h('details', {}, h('summary', {}, cause), figures) : prose(text);
 }
 
+const why = move => [reason(move.reason || words(move.trigger)), probationNote(move),
+  !isDropped(move) && move.failure && h('div', {}, sentence(capitalized(move.failure)))];
+
+/** The groups of a customer's history, the latest first. */
+export function moveGroups(session, groups) {
+  return table([
+    ['Time', ({first, latest}) => [first !== latest.time && [time(first), ' – '], time(latest.time)]],
+    ['What', group => id(group.subject), 'name'],
+    ['Route', ({latest}) => route(session, latest.source, latest.target)],
+    ['Outcome', ({latest}) => outcome(latest)],
+    ['Latest reason', ({latest}) => why(latest), 'text soft'],
+    ['Size', group => group.latest.outcome === 'MOVED' ? bytes(group.bytes) : null, 'number'],
+  ], [...groups].reverse(), ({latest}) => latest.id + latest.outcome);
+}
+
 /** The moves of a history, the latest first. */
 export function pastMoves(session, moves) {
   return table([
@@ -82,8 +97,7 @@ export function pastMoves(session, moves) {
     ['Item', itemLink, 'name'],
     ['Route', move => route(session, move.source, move.target)],
     ['Outcome', outcome],
-    ['Why', move => [reason(move.reason || words(move.trigger)), probationNote(move),
-      !isDropped(move) && move.failure && h('div', {}, sentence(capitalized(move.failure)))], 'text soft'],
+    ['Why', why, 'text soft'],
     ['Size', move => move.outcome === 'MOVED' ? bytes(move.bytes) : null, 'number'],
     ['Pause', move => move.outcome === 'MOVED' ? duration(move.pauseMillis) : null, 'number'],
   ], [...moves].reverse(), move => move.id + move.outcome);

@@ -7,6 +7,8 @@ import io.foreshard.controlplane.controls.ControlKeys;
 import io.foreshard.controlplane.controls.PauseName;
 import io.foreshard.controlplane.migrations.CustomerMoveRecords;
 import io.foreshard.controlplane.migrations.MigrationRecordWatch;
+import io.foreshard.controlplane.shardmap.ShardMap;
+import io.foreshard.core.DefaultRule;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.Region;
@@ -35,6 +37,7 @@ import io.foreshard.operations.moves.HistorySearch;
 import io.foreshard.operations.moves.LiveMoves;
 import io.foreshard.operations.moves.MovesUnderWay;
 import io.foreshard.operations.sizes.PartitionCustomers;
+import io.foreshard.operations.sizes.Whereabouts;
 import io.foreshard.operations.status.JobHealth;
 import io.foreshard.operations.status.Overview;
 import io.foreshard.operations.status.RecentFlows;
@@ -48,6 +51,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -149,7 +153,19 @@ public final class Operations implements AutoCloseable {
 
     /** Reads the size of every key in the partition, so the time is not bounded as that of the other calls is. */
     public PartitionCustomers customers(PartitionId partition, int limit) {
-        return guarded(() -> servers.ask(partition, store -> PartitionCustomers.survey(store, limit)));
+        return guarded(() -> {
+            Optional<DefaultRule> rule = new ShardMap(servers.etcd()).rule();
+            rule.ifPresent(servers::follow);
+            Set<String> tableGroups =
+                    rule.map(known -> known.tableGroups().keySet()).orElse(Set.of());
+            return servers.ask(partition, store -> PartitionCustomers.survey(store, tableGroups, limit));
+        });
+    }
+
+    /** @param onFailure gets the reason for each store that has not answered */
+    public Whereabouts whereabouts(String customer, Consumer<String> onFailure) {
+        return guarded(
+                () -> Whereabouts.ask(servers, threads, customer, onFailure).get());
     }
 
     public LiveMoves moves() {

@@ -1,5 +1,6 @@
 package io.foreshard.operations;
 
+import io.foreshard.core.ItemId;
 import java.math.BigDecimal;
 import java.math.MathContext;
 import java.time.Duration;
@@ -7,12 +8,14 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Locale;
+import java.util.regex.Pattern;
 
 /** Writes times and amounts for people. Stateless. */
 public final class Words {
 
     private static final List<String> BYTE_UNITS = List.of("KiB", "MiB", "GiB", "TiB");
     private static final double KIBI = 1024;
+    private static final Pattern PLAIN_WORD = Pattern.compile("[\\w:./@+-]+");
 
     private Words() {}
 
@@ -66,6 +69,14 @@ public final class Words {
             amount /= KIBI;
         }
         return text;
+    }
+
+    /** Writes the key of an item as a word of a shell command. A whole customer goes by its id alone. */
+    public static String argument(String key) {
+        String whole = ":" + ItemId.WHOLE_CUSTOMER;
+        boolean isCustomer = key.endsWith(whole) && key.indexOf(':') == key.length() - whole.length();
+        String word = isCustomer ? key.substring(0, key.indexOf(':')) : key;
+        return PLAIN_WORD.matcher(word).matches() ? word : "'" + word.replace("'", "'\\''") + "'";
     }
 
     /** Ends the text with a full stop, unless it has one. */

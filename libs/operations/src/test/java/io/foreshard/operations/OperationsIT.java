@@ -56,6 +56,7 @@ import java.net.URI;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.List;
@@ -353,6 +354,14 @@ class OperationsIT {
                 explanation.warnings().get(2).startsWith("The planner did not answer within 1 s"),
                 explanation::toString);
         assertThrows(IllegalArgumentException.class, () -> operations.explain("", null));
+    }
+
+    @Test
+    void aStoreThatIsDownIsReportedBesideTheWhereaboutsOfACustomer() {
+        List<String> failures = new ArrayList<>();
+
+        assertEquals(List.of(), operations.whereabouts("c5", failures::add).sentences());
+        assertEquals(1, failures.size(), failures::toString);
     }
 
     @Test

@@ -8,6 +8,7 @@ import io.foreshard.operations.OperationsJson;
 import io.foreshard.operations.Words;
 import io.foreshard.operations.sizes.PartitionCustomers;
 import io.foreshard.runtime.TextTable;
+import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -15,7 +16,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "customers",
         description =
-                "Lists the customers whose keys live in a partition, the largest first. It reads the size of every key there. Rows of table groups do not count.",
+                "Lists the customers whose keys or rows live in a partition, the largest first. It reads the size of every key and row there.",
         footerHeading = "%nExamples:%n",
         footer = {"  foreshard customers eu-1", "  foreshard customers eu-1 --limit 1000 --json"})
 public final class CustomersCommand extends DeploymentCommand {
@@ -31,8 +32,8 @@ public final class CustomersCommand extends DeploymentCommand {
 
     @Override
     protected int run() {
-        if (limit < 1) {
-            throw wrongUse("--limit must be at least 1");
+        if (limit < 1 || limit > PartitionCustomers.MAX_LIMIT) {
+            throw wrongUse("--limit " + limit + ": expected 1 to " + PartitionCustomers.MAX_LIMIT);
         }
         PartitionCustomers customers;
         try (Operations operations = deployment.operations()) {
@@ -43,15 +44,28 @@ public final class CustomersCommand extends DeploymentCommand {
             out().println(OperationsJson.text(customers));
             return 0;
         }
-        out().println(partition + " has keys of " + Words.count(customers.count(), "customer") + "."
+        out().println(partition + " has data of " + Words.count(customers.count(), "customer") + "."
                 + (customers.count() > limit ? " These are the largest, and --limit shows more." : ""));
         if (customers.count() > 0) {
-            TextTable table = new TextTable("CUSTOMER", "KEYS", "SIZE");
-            customers
-                    .largest()
-                    .forEach(size -> table.add(size.customer(), Words.number(size.keys()), Words.bytes(size.bytes())));
-            table.print(out());
+            print(customers.largest());
         }
         return 0;
+    }
+
+    private void print(List<PartitionCustomers.Entry> customers) {
+        boolean withRows = customers.stream().anyMatch(customer -> customer.rowBytes() > 0);
+        TextTable table = withRows
+                ? new TextTable("CUSTOMER", "KEYS", "SIZE", "OF THAT IN TABLES")
+                : new TextTable("CUSTOMER", "KEYS", "SIZE");
+        for (PartitionCustomers.Entry entry : customers) {
+            String keys = Words.number(entry.keys());
+            String size = Words.bytes(entry.bytes() + entry.rowBytes());
+            if (withRows) {
+                table.add(entry.customer(), keys, size, Words.bytes(entry.rowBytes()));
+            } else {
+                table.add(entry.customer(), keys, size);
+            }
+        }
+        table.print(out());
     }
 }

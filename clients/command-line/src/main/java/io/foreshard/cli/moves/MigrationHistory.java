@@ -2,6 +2,7 @@ package io.foreshard.cli.moves;
 
 import io.foreshard.cli.Deployment;
 import io.foreshard.core.migration.Cause;
+import io.foreshard.operations.actions.RequestedMoves;
 import io.foreshard.operations.kafka.TopicReading;
 import io.foreshard.schemas.MigrationEvent;
 import io.foreshard.schemas.MigrationState;

@@ -2,32 +2,26 @@ package io.foreshard.cli.moves;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
-import io.foreshard.controlplane.controls.OperatorControls;
-import io.foreshard.core.Region;
-import io.foreshard.core.Topology;
+import io.foreshard.controlplane.controls.ControlEntry;
 import io.foreshard.core.migration.MigrationRecord;
 import io.foreshard.core.migration.MigrationState;
 import io.foreshard.core.migration.StoredRecord;
+import io.foreshard.operations.actions.Control;
+import io.foreshard.operations.moves.MovesUnderWay;
 import io.foreshard.runtime.VisibleText;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
 /**
- * The migrations under way as people and programs read them: first those that are not over, the oldest first. Immutable.
+ * Prints the migrations under way for people and for programs: first those that are not over, the oldest first. Immutable.
  *
- * @param blockedCleanUps what keeps migrations from ending, by the migration's id
+ * @param underWay judges what they wait for
  * @param reasons of requests, by the migration's id; those that are not known are left out
  */
-record MigrationListing(
-        Topology topology,
-        OperatorControls controls,
-        Map<String, String> blockedCleanUps,
-        Map<String, String> reasons,
-        Instant now) {
+record MigrationListing(MovesUnderWay underWay, Map<String, String> reasons) {
 
     static final String HEADER = "ITEM\tFROM -> TO\tSTATE\tATTEMPT\tMIGRATION\tREMARK";
 
@@ -41,7 +35,7 @@ record MigrationListing(
     private boolean isOver(MigrationRecord record) {
         return record.state().compareTo(MigrationState.COOLDOWN) >= 0
                 && record.state().compareTo(MigrationState.DONE) <= 0
-                && !blockedCleanUps.containsKey(record.migrationId());
+                && !underWay.blockedCleanUps().containsKey(record.migrationId());
     }
 
     List<String> lines(List<StoredRecord> migrations) {
@@ -63,24 +57,22 @@ record MigrationListing(
     }
 
     private String age(MigrationRecord record) {
-        Duration age = Duration.between(record.stateSince(), now);
+        Duration age = Duration.between(record.stateSince(), underWay.now());
         return age.toMinutes() < 2 ? Math.max(0, age.toSeconds()) + " s" : age.toMinutes() + " min";
     }
 
-    /** What blocks its clean-up, or what an operator has set that keeps it from being cut over. */
+    /** Programs read these words, so they are not the sentences of the console. */
     private Optional<String> obstacle(MigrationRecord record) {
-        if (record.state().compareTo(MigrationState.FROZEN) >= 0) {
-            return Optional.ofNullable(blockedCleanUps.get(record.migrationId()))
-                    .map(reason -> "blocked: " + VisibleText.of(reason));
-        }
-        String hold = controls.held().get(record.item());
-        if (hold != null) {
-            return Optional.of("held: " + VisibleText.of(hold));
-        }
-        Optional<Region> from = topology.regionOf(record.sourceHome().partition());
-        Optional<Region> to = topology.regionOf(record.target());
-        boolean paused = from.isPresent() && to.isPresent() && controls.isPaused(record.item(), from.get(), to.get());
-        return paused ? Optional.of("paused") : Optional.empty();
+        List<Control> controls = underWay.stoppedBy(record);
+        return Optional.ofNullable(underWay.blockedCleanUps().get(record.migrationId()))
+                .filter(_ -> record.state().compareTo(MigrationState.FROZEN) >= 0)
+                .map(reason -> "blocked: " + reason)
+                .or(() -> controls.stream()
+                        .filter(control -> control.kind() == ControlEntry.Kind.HOLD)
+                        .findFirst()
+                        .map(hold -> "held: " + hold.reason()))
+                .or(() -> controls.isEmpty() ? Optional.empty() : Optional.of("paused"))
+                .map(VisibleText::of);
     }
 
     String json(List<StoredRecord> migrations) {

@@ -2,15 +2,17 @@ package io.foreshard.cli.moves;
 
 import io.foreshard.cli.DeploymentCommand;
 import io.foreshard.controlplane.client.EtcdClient;
-import io.foreshard.controlplane.controls.ControlKeys;
-import io.foreshard.controlplane.migrations.CleanUpObstacles;
 import io.foreshard.controlplane.migrations.CustomerMoveRecords;
 import io.foreshard.controlplane.migrations.MigrationRecordStore;
 import io.foreshard.controlplane.migrations.ParkedRecords;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.migration.MigrationState;
 import io.foreshard.core.migration.StoredRecord;
+import io.foreshard.operations.Servers;
+import io.foreshard.operations.actions.Controls;
+import io.foreshard.operations.actions.RequestedMoves;
 import io.foreshard.operations.kafka.TopicReading;
+import io.foreshard.operations.moves.MovesUnderWay;
 import io.foreshard.runtime.VisibleText;
 import io.foreshard.schemas.MigrationEvent;
 import io.foreshard.schemas.MigrationRequest;
@@ -92,15 +94,13 @@ public final class MigrationsCommand extends DeploymentCommand {
     }
 
     private void list() {
-        try (EtcdClient client = deployment.etcd()) {
+        try (Servers servers = deployment.servers()) {
+            EtcdClient client = servers.etcd();
             List<StoredRecord> chosen =
                     records(client).stream().filter(this::isAskedFor).toList();
+            Instant now = Instant.now();
             MigrationListing table = new MigrationListing(
-                    deployment.configuration().toTopology(),
-                    new ControlKeys(client).read(),
-                    new CleanUpObstacles(client).byMigration(),
-                    why ? reasons(chosen) : Map.of(),
-                    Instant.now());
+                    MovesUnderWay.read(servers, Controls.read(servers, now), now), why ? reasons(chosen) : Map.of());
             if (json) {
                 out().println(table.json(chosen));
             } else {

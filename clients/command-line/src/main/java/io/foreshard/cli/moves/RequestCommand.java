@@ -15,10 +15,9 @@ import io.foreshard.core.migration.MigrationState;
 import io.foreshard.core.migration.StoredRecord;
 import io.foreshard.core.policy.AllowedHomes;
 import io.foreshard.core.policy.PolicySet;
-import io.foreshard.operations.actions.OperatorRequests;
+import io.foreshard.operations.actions.RequestedMoves;
 import io.foreshard.operations.kafka.TopicReading;
 import io.foreshard.runtime.VisibleText;
-import io.foreshard.schemas.MigrationEvent;
 import io.foreshard.schemas.MigrationRequest;
 import io.foreshard.schemas.RequestTrigger;
 import io.foreshard.schemas.codec.RecordKeys;
@@ -28,7 +27,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.AuthorizationException;
@@ -51,9 +49,6 @@ abstract class RequestCommand extends DeploymentCommand {
 
     /** A request may wait five minutes for its turn, and by default its copy may take as long. */
     private static final int DEFAULT_TIMEOUT_SECONDS = 600;
-
-    /** An executor that is not at its limits accepts or refuses a request well within this time. */
-    private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(3);
 
     @Option(
             names = "--wait",
@@ -98,7 +93,7 @@ abstract class RequestCommand extends DeploymentCommand {
         try (TopicReading events = deployment.reading(Topic.MIGRATION_EVENTS)) {
             boolean following = startFollowing(events, requests.get(0).getCustomerId());
             RequestedMoves moves = new RequestedMoves(wait ? this::printProgress : line -> {});
-            requests.forEach(request -> moves.add(request, underWayToSameTarget(client, request)));
+            requests.forEach(request -> moves.add(request, client));
             byte[] key = RecordKeys.ofCustomer(requests.get(0).getCustomerId());
             Publication.send(deployment, Topic.MIGRATION_REQUESTS, key, MigrationRequest.class, requests);
             printProgress("requested " + description
@@ -187,28 +182,11 @@ abstract class RequestCommand extends DeploymentCommand {
         err().println("a refusal cannot be reported here: " + MissingRight.explain(failure, "Read"));
     }
 
-    /** The executors refuse a second request for such an item, but the migration that is under way fulfils it. */
-    private static Optional<String> underWayToSameTarget(EtcdClient client, MigrationRequest request) {
-        if (request.getItemId().equals(ItemId.WHOLE_CUSTOMER)) {
-            return new CustomerMoveRecords(client)
-                    .of(request.getCustomerId())
-                    .filter(move -> move.target().name().equals(request.getTargetPartition()))
-                    .map(CustomerMoveRecords.Move::id);
-        }
-        return new MigrationRecordStore(client)
-                .get(new ItemId(request.getCustomerId(), request.getItemId()))
-                .map(stored -> stored.record())
-                .filter(record -> record.target().name().equals(request.getTargetPartition())
-                        && record.state().compareTo(MigrationState.COOLDOWN) < 0)
-                .map(record -> record.migrationId());
-    }
-
     private int awaitAnswer(TopicReading events, RequestedMoves moves) {
         try {
-            if (!follow(events, moves, ANSWER_TIMEOUT, moves::areAnswered)) {
-                err().println("no executor has answered within " + ANSWER_TIMEOUT.toSeconds()
-                        + " s: the request waits for a limit, a pause or an executor, and expires after "
-                        + OperatorRequests.DEADLINE.toMinutes() + " minutes");
+            if (!moves.awaitAnswers(events)) {
+                err().println("no executor has answered within " + RequestedMoves.ANSWER_TIMEOUT.toSeconds()
+                        + " s: the request " + RequestedMoves.UNANSWERED);
             }
         } catch (AuthorizationException e) {
             warnOfMissingRight(e);
@@ -219,7 +197,7 @@ abstract class RequestCommand extends DeploymentCommand {
 
     private int awaitOutcome(TopicReading events, RequestedMoves moves) {
         int seconds = timeoutSeconds == null ? DEFAULT_TIMEOUT_SECONDS : timeoutSeconds;
-        boolean settled = follow(events, moves, Duration.ofSeconds(seconds), moves::areSettled);
+        boolean settled = moves.awaitOutcomes(events, Duration.ofSeconds(seconds));
         moves.failures().forEach(err()::println);
         if (!settled) {
             moves.pending().forEach(line -> err().println(line + " after " + seconds + " s"));
@@ -229,13 +207,6 @@ abstract class RequestCommand extends DeploymentCommand {
             return 1;
         }
         return settled ? 0 : TIMED_OUT;
-    }
-
-    /** Returns whether the condition came to hold in time. */
-    private static boolean follow(
-            TopicReading events, RequestedMoves moves, Duration timeout, BooleanSupplier condition) {
-        var reader = events.decoding(MigrationEvent.class, moves::accept, unreadable -> {});
-        return events.pollUntil(condition, timeout, reader);
     }
 
     private void printProgress(String line) {

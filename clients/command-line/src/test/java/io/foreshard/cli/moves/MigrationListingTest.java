@@ -3,30 +3,33 @@ package io.foreshard.cli.moves;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.foreshard.controlplane.controls.OperatorControls;
+import io.foreshard.configuration.document.ConfigurationDocument;
+import io.foreshard.controlplane.controls.ControlEntry;
 import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.Region;
-import io.foreshard.core.Topology;
 import io.foreshard.core.migration.MigrationRecord;
 import io.foreshard.core.migration.MigrationState;
 import io.foreshard.core.migration.Origin;
 import io.foreshard.core.migration.StoredRecord;
 import io.foreshard.core.migration.Verdict;
+import io.foreshard.operations.Servers;
+import io.foreshard.operations.actions.Control;
+import io.foreshard.operations.actions.Controls;
+import io.foreshard.operations.moves.MovesUnderWay;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class MigrationListingTest {
 
     private static final Instant NOW = Instant.parse("2026-03-01T12:00:00Z");
     private static final Region EU = new Region("eu");
-    private static final Region US = new Region("us");
     private static final PartitionId EU_1 = new PartitionId("eu-1");
     private static final PartitionId US_1 = new PartitionId("us-1");
     private static final ItemId HELD = new ItemId("held", "x\ny");
@@ -55,16 +58,42 @@ class MigrationListingTest {
     }
 
     private static MigrationListing table() {
-        Topology topology = new Topology(
-                List.of(EU, US), Map.of(EU, Map.of(US, Duration.ofMillis(80))), Map.of(EU_1, EU, US_1, US));
-        OperatorControls controls = new OperatorControls(
-                false, Map.of(), Map.of(), Map.of(HELD, "a test"), Map.of(), Set.of(), Set.of(), Map.of(), false);
-        return new MigrationListing(
-                topology,
+        ConfigurationDocument document = ConfigurationDocument.empty(Path.of("."))
+                .set("regions", List.of("eu", "us"))
+                .set("roundTrips.eu.us", Duration.ofMillis(80))
+                .set("kafka.bootstrapServers", List.of("127.0.0.1:1"))
+                .set("etcd.endpoints", List.of("127.0.0.1:2"));
+        Map.of("eu", 3, "us", 4)
+                .forEach((region, port) -> document.set("partitions." + region + "-1.region", region)
+                        .set("partitions." + region + "-1.kind", "redis")
+                        .set("partitions." + region + "-1.host", "127.0.0.1")
+                        .set("partitions." + region + "-1.port", port));
+        Controls controls = new Controls(List.of(
+                control(ControlEntry.Kind.PAUSE_ITEM, "paused:a"),
+                control(ControlEntry.Kind.PAUSE_ITEM, HELD.key()),
+                control(ControlEntry.Kind.HOLD, HELD.key()),
+                control(ControlEntry.Kind.HOLD, "whole:*")));
+        MovesUnderWay underWay = new MovesUnderWay(
+                new Servers(document.toConfiguration(Map.of()), EU),
                 controls,
                 Map.of("m-stuck", "the old copy in eu-1 cannot be deleted: no right"),
-                Map.of("m-young", "a run of 3 from us"),
+                true,
                 NOW);
+        return new MigrationListing(underWay, Map.of("m-young", "a run of 3 from us"));
+    }
+
+    private static Control control(ControlEntry.Kind kind, String subject) {
+        return new Control(kind, subject, null, null, null, "a test", "", null);
+    }
+
+    @Test
+    void theHoldOfACustomerIsTheObstacleOfItsItems() {
+        List<String> lines = table().lines(List.of(
+                stored(new ItemId("whole", "a"), MigrationState.READY, 3),
+                stored(new ItemId("paused", "a"), MigrationState.READY, 2)));
+
+        assertTrue(lines.get(0).endsWith("\tfor 3 min, held: a test"), lines.get(0));
+        assertTrue(lines.get(1).endsWith("\tfor 2 min, paused"), lines.get(1));
     }
 
     @Test

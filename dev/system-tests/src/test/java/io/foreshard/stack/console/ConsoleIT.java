@@ -18,9 +18,16 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.assertions.LocatorAssertions.HasTextOptions;
+import io.foreshard.controlplane.shardmap.ShardMap;
+import io.foreshard.core.Home;
+import io.foreshard.core.ItemId;
+import io.foreshard.core.PartitionId;
 import io.foreshard.operations.Servers;
+import io.foreshard.operations.actions.Author;
+import io.foreshard.operations.actions.OperatorRequests;
 import io.foreshard.runtime.Resources;
 import io.foreshard.schemas.AnomalyKind;
+import io.foreshard.schemas.MigrationRequest;
 import io.foreshard.schemas.RegionAlarm;
 import io.foreshard.schemas.codec.RecordKeys;
 import io.foreshard.schemas.codec.Topic;
@@ -34,6 +41,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -286,7 +294,7 @@ class ConsoleIT {
                 .size();
         int earlierCooling = deployment.api("moves").path("coolingDown").asInt();
         long began = System.nanoTime();
-        deployment.foreshard("migrate", "big", "--to", "eu-west");
+        requestEachItemAlone();
 
         assertThat(overview.locator(".figure").first())
                 .hasText(thousands(earlierMoves + MANY_ITEMS), new HasTextOptions().setTimeout(MANY_MOVES_MILLIS));
@@ -299,8 +307,45 @@ class ConsoleIT {
         assertThat(filter).isFocused();
     }
 
+    /** The command would move them all with their customer, in one migration. */
+    private void requestEachItemAlone() {
+        OperatorRequests byAna = OperatorRequests.by(stack.configuration(), new Author("Ana", "one by one"));
+        try (Servers servers = new Servers(stack.configuration(), HOME)) {
+            Home home = new ShardMap(servers.etcd()).homeOfCustomer("big");
+            List<MigrationRequest> requests = IntStream.range(0, MANY_ITEMS)
+                    .mapToObj(i -> byAna.of(new ItemId("big", "order-" + i), home, new PartitionId("eu-west-1")))
+                    .toList();
+            servers.publish(Topic.MIGRATION_REQUESTS, RecordKeys.ofCustomer("big"), MigrationRequest.class, requests);
+        }
+    }
+
     @Test
     @Order(9)
+    void anOperatorHoldsCancelsReleasesAndReversesAWholeCustomer() throws IOException {
+        deployment.write("firm:cart");
+        deployment.write("firm:profile");
+        Page page = chromium.open(address + "#/customer?id=firm");
+        Locator home = card(page, "Where its data lives").locator("tbody tr");
+        act(page, "Hold customer firm", "an audit");
+        assertThat(card(page, "Why it is here")).containsText("foreshard hold firm --end");
+
+        deployment.foreshard("migrate", "firm", "--to", "eu-west");
+        act(page, "Cancel customer firm", "too early");
+        assertThat(button(page, "Cancel customer firm")).hasCount(0);
+        assertThat(home).hasText(Pattern.compile("us-east-1 Home\\s*2"));
+
+        deployment.foreshard("retry", "firm");
+        act(page, "Release customer firm", "the audit is over");
+        assertThat(home).hasText(Pattern.compile("eu-west-1 Home\\s*2"));
+
+        act(page, "Reverse customer firm", "it is back");
+        assertThat(home).hasText(Pattern.compile("us-east-1 Home\\s*2"));
+        assertThat(card(page, "The last 24 hours")).containsText("the whole customer");
+        Chromium.assertUsable(page, "customer-summary");
+    }
+
+    @Test
+    @Order(10)
     void everyMetricOfTheAlertsAndTheDashboardIsExported() throws Exception {
         // Some metrics appear with their first event.
         try (Jedis sidecar = deployment.sidecar()) {
@@ -316,7 +361,7 @@ class ConsoleIT {
     }
 
     @Test
-    @Order(10)
+    @Order(11)
     void thePageOutlivesItsExecutorAndSaysWhenTheLastOneIsGone() throws Exception {
         String first = servingExecutor();
         String second = first.equals("executor-1") ? "executor-2" : "executor-1";

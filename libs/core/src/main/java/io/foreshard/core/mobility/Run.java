@@ -91,6 +91,12 @@ public record Run(Region region, long startMillis, long lastMillis, long length,
         return a;
     }
 
+    /** Returns the next length at which a run of this length is published. */
+    public static long milestoneAfter(long length) {
+        // The next Fibonacci number is at most twice this one, and the one after it is larger than that.
+        return milestoneOf(2 * milestoneOf(length));
+    }
+
     void writeTo(PackedOutput out) {
         out.text(region.name());
         out.signedVarint(startMillis);

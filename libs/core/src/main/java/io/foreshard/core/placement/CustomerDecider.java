@@ -280,13 +280,13 @@ public final class CustomerDecider {
     }
 
     /** Returns what the move costs, in mean round trips. */
-    private double price(CustomerPlacement customer, CustomerKeys keys) {
+    double price(CustomerPlacement customer, CustomerKeys keys) {
         long bytes = customer.copiedBytes > 0 ? customer.copiedBytes : keys.count() * ASSUMED_KEY_BYTES;
         return settings.moveCostRoundTrips() + settings.moveCostPerMiB() * bytes / BYTES_PER_MIB;
     }
 
     /** A customer has no published score. For the threshold, it gets that of a run with one access per key. */
-    private double score(CustomerPlacement customer, Region target, long keys) {
+    double score(CustomerPlacement customer, Region target, long keys) {
         return MobilityScore.ofRun(topology.remoteness(homeRegion(customer), target), keys);
     }
 

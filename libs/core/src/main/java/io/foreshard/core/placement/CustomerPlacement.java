@@ -57,6 +57,11 @@ public final class CustomerPlacement {
         return nowMillis;
     }
 
+    /** Returns what {@link #advance} would, without changing anything. */
+    long timeAt(Instant now) {
+        return Math.max(nowMillis, now.toEpochMilli());
+    }
+
     /** Notes the id under which the move that was just decided is requested. */
     public void requested(String migrationId) {
         requestId = migrationId;

@@ -6,7 +6,9 @@ import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
 import java.util.BitSet;
+import java.util.Comparator;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /**
@@ -23,9 +25,9 @@ final class DemandShift {
     static final int ODDS = 4;
 
     /** One page can use many keys, and the other regions need time to show that they are still there. */
-    private static final long MIN_MILLIS = 2_000;
+    static final long MIN_MILLIS = 2_000;
 
-    private static final long MAX_MILLIS = 15 * 60_000;
+    static final long MAX_MILLIS = 15 * 60_000;
 
     /** A region no longer counts once it has been silent for this long, and for this many runs that have waited. */
     private static final long SILENT_MILLIS = 10_000;
@@ -82,9 +84,18 @@ final class DemandShift {
 
     boolean hasWon(Region region) {
         Use use = regions.get(region);
-        return use != null
-                && use.lastMillis - startMillis >= MIN_MILLIS
-                && awaitedKeys(region) >= MIN_KEYS + ODDS * keysOfOthers(region);
+        return use != null && use.lastMillis - startMillis >= MIN_MILLIS && awaitedKeys(region) >= neededKeys(region);
+    }
+
+    long neededKeys(Region region) {
+        return MIN_KEYS + ODDS * keysOfOthers(region);
+    }
+
+    /** Returns the region that has waited for the most keys, or empty if no test is open. */
+    Optional<Region> leader(long nowMillis) {
+        return regions.keySet().stream()
+                .filter(region -> isOpen(nowMillis) && awaitedKeys(region) > 0)
+                .max(Comparator.comparingLong(this::awaitedKeys));
     }
 
     /** After a stray access, the test has to begin again, or the keys that the home has used since would outweigh a real change. */

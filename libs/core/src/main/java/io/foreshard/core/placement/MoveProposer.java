@@ -3,7 +3,9 @@ package io.foreshard.core.placement;
 import io.foreshard.core.Region;
 import io.foreshard.core.migration.Verdict;
 import io.foreshard.core.mobility.MobilityScore;
+import io.foreshard.core.mobility.Run;
 import io.foreshard.core.placement.BenefitEstimator.Estimate;
+import io.foreshard.core.placement.habits.FirstVisits;
 import io.foreshard.core.placement.habits.Timetable;
 import io.foreshard.core.placement.prices.AccessCosts;
 import io.foreshard.core.placement.prices.HorizonPlan;
@@ -145,7 +147,8 @@ record MoveProposer(DecisionGate gate, BenefitEstimator benefits, Population pop
             return Optional.empty();
         }
         String text = "a run of " + item.run.length()
-                + " is not enough: the item is new, and many other new items have not been used again after such a run";
+                + " is not enough: the item is new, and many other new items have not been used again after such a run; that no longer counts at a run of "
+                + FirstVisits.MAX_LENGTH;
         return Optional.of(new Obstacle(PlacementExplanation.Cause.PATIENCE, "patience", text, Obstacle.UNTIL_NEWS));
     }
 
@@ -228,6 +231,10 @@ record MoveProposer(DecisionGate gate, BenefitEstimator benefits, Population pop
             return SingleReads.obstacle(item.regions.region(item.run.region()));
         }
         String text = "a run of " + item.run.length() + " is not enough: " + describeLeader(item, prices);
+        if (item.virtual.leader().patience(false, prices.move()) == Rule.ENDLESS) {
+            text += "; that takes no fixed number of accesses, and the rule decides again by a run of "
+                    + Run.milestoneAfter(item.run.length());
+        }
         return new Obstacle(PlacementExplanation.Cause.PATIENCE, "patience", text, Obstacle.UNTIL_NEWS);
     }
 

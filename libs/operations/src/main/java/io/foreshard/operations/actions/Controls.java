@@ -10,6 +10,7 @@ import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** The pauses, holds, drains and limits that are in force, in words. Immutable. */
 public record Controls(List<Control> all) {
@@ -60,14 +61,26 @@ public record Controls(List<Control> all) {
         String which = entry.name()
                 .map(name -> "named " + name)
                 .orElse("of " + (entry.subject().isEmpty() ? "everything" : entry.subject()));
-        String option = switch (entry.kind()) {
-            case PAUSE_REGION -> " --region " + entry.subject();
-            case PAUSE_ITEM -> " --item " + entry.subject();
-            default -> entry.name().map(name -> " --name " + name).orElse("");
-        };
         return Optional.of("The pause " + which
                 + age.map(known -> " has lasted " + Words.duration(known)).orElse(" is of unknown age")
-                + ". If it was forgotten, end it with: foreshard resume" + option);
+                + ". If it was forgotten, end it with: "
+                + resumption(entry.kind(), entry.subject(), entry.name().orElse(null)));
+    }
+
+    /** Returns the command that ends a hold or a pause. */
+    public static String commandToEnd(Control control) {
+        return control.kind() == ControlEntry.Kind.HOLD
+                ? "foreshard hold " + Words.argument(control.subject()) + " --end"
+                : resumption(control.kind(), control.subject(), control.name());
+    }
+
+    private static String resumption(ControlEntry.Kind kind, String subject, @Nullable String name) {
+        return "foreshard resume"
+                + switch (kind) {
+                    case PAUSE_REGION -> " --region " + subject;
+                    case PAUSE_ITEM -> " --item " + Words.argument(subject);
+                    default -> name == null ? "" : " --name " + name;
+                };
     }
 
     public boolean has(ControlEntry.Kind kind, String subject) {
@@ -83,24 +96,19 @@ public record Controls(List<Control> all) {
                 .findFirst();
     }
 
-    /** Returns those that concern an item which is in, or goes to, one of these partitions and regions. */
+    /** Returns those that concern an item which is in, or goes to, one of these partitions and regions. What is set for a customer concerns all its items. */
     public List<Control> concerning(ItemId item, Collection<String> partitions, Collection<String> regions) {
         return all.stream()
                 .filter(control -> switch (control.kind()) {
                     case PAUSE_ALL -> true;
                     case PAUSE_REGION -> regions.contains(control.subject());
-                    case PAUSE_ITEM, HOLD -> control.subject().equals(item.key());
+                    case PAUSE_ITEM, HOLD ->
+                        control.subject().equals(item.key())
+                                || control.subject().equals(new ItemId(item.customerId(), ItemId.WHOLE_CUSTOMER).key());
                     case DRAIN, EVACUATION -> partitions.contains(control.subject());
                     case LIMIT -> false;
                 })
                 .toList();
-    }
-
-    /** Returns the first pause that keeps the old copy of an item which has moved between these regions. */
-    public Optional<Control> pausing(ItemId item, Collection<String> regions) {
-        return concerning(item, List.of(), regions).stream()
-                .filter(control -> control.kind() != ControlEntry.Kind.HOLD)
-                .findFirst();
     }
 
     /** Returns the first hold or pause that keeps the item from moving between these regions. */

@@ -10,14 +10,10 @@ import io.foreshard.core.migration.MigrationState;
 import io.foreshard.core.migration.StoredRecord;
 import io.foreshard.operations.OperationException;
 import io.foreshard.operations.Servers;
-import io.foreshard.operations.kafka.TopicReading;
-import io.foreshard.schemas.MigrationEvent;
 import io.foreshard.schemas.MigrationRequest;
-import io.foreshard.schemas.MoveOutcome;
 import io.foreshard.schemas.codec.RecordKeys;
 import io.foreshard.schemas.codec.Topic;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -26,9 +22,6 @@ import java.util.concurrent.TimeUnit;
 public record MoveActions(Servers servers) {
 
     private static final Duration POLL = Duration.ofMillis(100);
-
-    /** An executor that is not at its limits accepts or refuses a request well within this time. */
-    private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(3);
 
     public String cancel(ItemId item, Author author, Duration timeout) {
         MigrationRecordStore records = new MigrationRecordStore(servers.etcd());
@@ -105,32 +98,17 @@ public record MoveActions(Servers servers) {
         MigrationRequest request =
                 OperatorRequests.by(servers.configuration(), author).reversal(new ShardMap(servers.etcd()), item);
         String move = "the move of " + item + " back to " + request.getTargetPartition();
-        Optional<MigrationEvent> answer = servers.read(Topic.MIGRATION_EVENTS, events -> send(request, events));
-        if (answer.isEmpty()) {
-            return move + " is requested; it waits for a limit, a pause or an executor, and expires after "
-                    + OperatorRequests.DEADLINE.toMinutes() + " minutes";
-        }
-        if (answer.get().getOutcome() == MoveOutcome.REFUSED) {
-            throw OperationException.refused(
-                    move + " was refused: " + answer.get().getDetail());
-        }
-        return move + " has begun";
-    }
-
-    private Optional<MigrationEvent> send(MigrationRequest request, TopicReading events) {
+        RequestedMoves moves = new RequestedMoves(_ -> {});
+        moves.add(request, servers.etcd());
         byte[] key = RecordKeys.ofCustomer(request.getCustomerId());
-        events.seekToEndOf(key);
-        servers.publish(Topic.MIGRATION_REQUESTS, key, MigrationRequest.class, List.of(request));
-        List<MigrationEvent> answers = new ArrayList<>();
-        var reader = events.decoding(
-                MigrationEvent.class,
-                event -> {
-                    if (event.getMigrationId().equals(request.getId())) {
-                        answers.add(event);
-                    }
-                },
-                unreadable -> {});
-        boolean answered = events.pollUntil(() -> !answers.isEmpty(), ANSWER_TIMEOUT, reader);
-        return answered ? Optional.of(answers.get(0)) : Optional.empty();
+        boolean answered = servers.read(Topic.MIGRATION_EVENTS, events -> {
+            events.seekToEndOf(key);
+            servers.publish(Topic.MIGRATION_REQUESTS, key, MigrationRequest.class, List.of(request));
+            return moves.awaitAnswers(events);
+        });
+        if (!moves.refusals().isEmpty()) {
+            throw OperationException.refused(moves.refusals().getFirst());
+        }
+        return move + (answered ? " has begun" : " is requested; it " + RequestedMoves.UNANSWERED);
     }
 }

@@ -23,11 +23,13 @@ import io.foreshard.operations.demand.DemandSurvey;
 import io.foreshard.operations.kafka.JobQueries;
 import io.foreshard.operations.moves.History;
 import io.foreshard.operations.moves.HistorySearch;
+import io.foreshard.operations.moves.LiveMove;
 import io.foreshard.operations.moves.MovesUnderWay;
 import io.foreshard.operations.moves.PastMove;
 import io.foreshard.operations.moves.PastMoves;
-import io.foreshard.operations.sizes.CustomerSize;
+import io.foreshard.operations.sizes.Whereabouts;
 import io.foreshard.schemas.CustomerReport;
+import io.foreshard.schemas.ItemStanding;
 import io.foreshard.schemas.MigrationEvent;
 import io.foreshard.schemas.ReportingJob;
 import java.time.Instant;
@@ -39,6 +41,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -51,7 +54,6 @@ public final class CustomerSurvey {
 
     private static final int MAX_ITEMS = 20;
     private static final int MAX_MOVES = 10;
-    private static final int MAX_COUNTED_KEYS = 10_000;
 
     /** How far it looks back in the customer's Kafka partition for moves that the planner does not report. */
     private static final long MAX_EVENTS = 200_000;
@@ -78,6 +80,8 @@ public final class CustomerSurvey {
     public Explanation explain(JobQueries queries, KnownPolicies knownPolicies, DemandSurvey demand, Rank rank) {
         PendingAnswer<Map<ReportingJob, CustomerReport>> ofJobs =
                 PendingAnswer.ask(threads, () -> queries.ask(customer, wantedItem));
+        PendingAnswer<Optional<ItemStanding>> ofWhole = PendingAnswer.ask(
+                threads, () -> wantedItem == null ? queries.askAboutWhole(customer) : Optional.empty());
         PendingAnswer<KnownPolicies.Content> ofPolicies = PendingAnswer.ask(threads, knownPolicies::read);
         PartitionId newItems = map.homeOfCustomer(customer).partition();
         if (new ErasureRegister(servers.etcd()).unfinished().containsKey(customer)) {
@@ -85,9 +89,12 @@ public final class CustomerSurvey {
             allStoresAnswered = false;
         }
         map.rule().ifPresent(servers::follow);
-        List<PendingAnswer<List<String>>> shares = wantedItem == null ? askShares() : List.of();
+        Optional<Supplier<Whereabouts>> ofShares = wantedItem == null
+                ? Optional.of(Whereabouts.ask(servers, threads, customer, this::warnOfStore))
+                : Optional.empty();
         Set<String> stored = storedItems();
-        Set<String> sizes = awaitAll(shares);
+        Optional<Whereabouts> whereabouts = ofShares.map(Supplier::get);
+        whereabouts.ifPresent(known -> known.shares().forEach(share -> stored.addAll(share.tableGroups())));
         Optional<Map<ReportingJob, CustomerReport>> answers =
                 ofJobs.await(why -> warn("The jobs cannot be asked", why));
         answers.ifPresent(known -> JobQueries.JOBS.stream()
@@ -124,20 +131,33 @@ public final class CustomerSurvey {
         boolean exists = !stored.isEmpty();
         boolean controlGroup = servers.configuration().controlGroup().contains(customer);
 
-        List<String> sentences = new ArrayList<>(List.of(exists ? presence(newItems) : absence(!facts.isEmpty())));
-        if (exists && !sizes.isEmpty()) {
-            sentences.addFirst("Customer " + customer + " has " + String.join(", and ", sizes) + ".");
-        }
+        Optional<LiveMove> request =
+                new CustomerMoveRecords(servers.etcd()).of(customer).map(underWay::describe);
+        // If that query has failed, so has the other one to the jobs, which has left a warning.
+        Optional<Explanation.Whole> whole = whereabouts
+                .filter(_ -> exists)
+                .map(known -> explainer.explainCustomer(
+                        factsOfCustomer(),
+                        known,
+                        request,
+                        ofWhole.await(_ -> {}).flatMap(standing -> standing)));
+        List<String> sentences = new ArrayList<>();
+        whereabouts.filter(_ -> exists).ifPresent(known -> sentences.addAll(known.sentences()));
+        sentences.add(exists ? presence(newItems) : absence(!facts.isEmpty()));
         if (servers.configuration().controlGroup().share() > 0 && (exists || !facts.isEmpty())) {
             sentences.add(
                     controlGroup
                             ? "The customer is in the control group, which the planner never moves, so that the benefit can be measured."
                             : "The customer is not in the control group.");
         }
-        new CustomerMoveRecords(servers.etcd())
-                .of(customer)
-                .ifPresent(move -> sentences.add(
-                        (underWay.describe(move).text() + " " + PastMoves.why(move.trigger(), move.reason())).strip()));
+        request.ifPresent(
+                move -> sentences.add((move.text() + " " + PastMoves.why(move.trigger(), move.reason())).strip()));
+        // Where the logs name no items, the entry of the item * has the same reason. A table group has its own.
+        if (facts.stream().noneMatch(item -> item.item().itemId().equals(ItemId.WHOLE_CUSTOMER))) {
+            whole.filter(known -> known.shares().stream().anyMatch(share -> share.keys() > 0))
+                    .map(Explanation.Whole::stay)
+                    .ifPresent(stay -> sentences.add(stay.text()));
+        }
         return new Explanation(
                 now,
                 customer,
@@ -149,7 +169,8 @@ public final class CustomerSurvey {
                 names.size() > MAX_ITEMS,
                 moves,
                 List.copyOf(warnings),
-                anomalies.get());
+                anomalies.get(),
+                whole.orElse(null));
     }
 
     /** Programs take a warning for an incomplete explanation, which the lack of anomalies does not make it. */
@@ -181,35 +202,18 @@ public final class CustomerSurvey {
         warnings.add(Words.sentence(what + ": " + why));
     }
 
-    /** Returns some of the items that have data, and more than {@link #MAX_ITEMS} if there are that many. */
+    /** Returns some of the items that have data, and more than {@link #MAX_ITEMS} if there are that many. The table groups of a whole customer are not among them. */
     private Set<String> storedItems() {
         List<PendingAnswer<List<String>>> answers = new ArrayList<>();
         if (wantedItem != null) {
             answers.add(askHome(wantedItem));
         } else {
-            map.rule().ifPresent(rule -> rule.tableGroups().keySet().forEach(group -> answers.add(askHome(group))));
             servers.configuration()
                     .partitions()
                     .keySet()
                     .forEach(id -> answers.add(PendingAnswer.ask(threads, () -> ownedBy(id))));
         }
         return awaitAll(answers);
-    }
-
-    private List<PendingAnswer<List<String>>> askShares() {
-        return servers.configuration().partitions().keySet().stream()
-                .map(id -> PendingAnswer.ask(threads, () -> shareOf(id)))
-                .toList();
-    }
-
-    /** Returns what the partition has of the customer's keys in words, or nothing. */
-    private List<String> shareOf(PartitionId partition) {
-        CustomerSize size = servers.ask(
-                partition, store -> CustomerSize.measure(store, customer, CustomerSize.LIVING, MAX_COUNTED_KEYS));
-        String amount = (size.keys() >= MAX_COUNTED_KEYS ? "at least " : "") + size.describe();
-        return size.keys() == 0
-                ? List.of()
-                : List.of(amount + " in " + partition + " in " + servers.regionOf(partition.name()));
     }
 
     private Set<String> awaitAll(List<PendingAnswer<List<String>>> answers) {
@@ -261,6 +265,18 @@ public final class CustomerSurvey {
                         ? map.entryOf(item).flatMap(MapEntry::migrationId)
                         : Optional.empty(),
                 new MigrationRecordStore(servers.etcd()).get(item).map(StoredRecord::record));
+    }
+
+    private ItemFacts factsOfCustomer() {
+        ItemId whole = new ItemId(customer, ItemId.WHOLE_CUSTOMER);
+        return new ItemFacts(
+                whole,
+                true,
+                map.locate(whole),
+                map.customer(customer)
+                        .filter(entry -> entry.previous().isPresent())
+                        .flatMap(MapEntry::migrationId),
+                new MigrationRecordStore(servers.etcd()).get(whole).map(StoredRecord::record));
     }
 
     /** An item that was asked for by its name may owe its home to a move of the whole customer. */

@@ -5,6 +5,7 @@ import io.foreshard.operations.actions.Policy;
 import io.foreshard.operations.demand.AnomalyList;
 import io.foreshard.operations.moves.LiveMove;
 import io.foreshard.operations.moves.PastMove;
+import io.foreshard.operations.sizes.Whereabouts;
 import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -21,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param moves the latest moves and failed attempts, the oldest first
  * @param warnings a sentence for each job or server that did not answer, so that the explanation is incomplete
  * @param anomalies what could not be read of them is among their own gaps, and is no warning
+ * @param whole the customer as a whole; absent if one item was asked for, or if no data of the customer was found
  */
 public record Explanation(
         Instant time,
@@ -33,13 +35,38 @@ public record Explanation(
         boolean moreItems,
         List<PastMove> moves,
         List<String> warnings,
-        AnomalyList anomalies) {
+        AnomalyList anomalies,
+        @Nullable Whole whole) {
 
     public Explanation {
         sentences = List.copyOf(sentences);
         items = List.copyOf(items);
         moves = List.copyOf(moves);
         warnings = List.copyOf(warnings);
+    }
+
+    /**
+     * The customer as a whole.
+     *
+     * @param partition its home
+     * @param shares its data by partition
+     * @param held whether an operator holds the whole customer
+     * @param moving whether a move of the whole customer is under way
+     * @param reversible whether a move has brought it to its home, and no other is under way
+     * @param stay why it does not move now; absent if nothing stops it and it is being moved, or the planner has no answer
+     */
+    public record Whole(
+            String partition,
+            String region,
+            List<Whereabouts.Share> shares,
+            boolean held,
+            boolean moving,
+            boolean reversible,
+            @Nullable Stay stay) {
+
+        public Whole {
+            shares = List.copyOf(shares);
+        }
     }
 
     /**

@@ -3,9 +3,7 @@ package io.foreshard.operations.explain;
 import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.controlplane.controls.ControlEntry;
 import io.foreshard.core.ItemId;
-import io.foreshard.core.PartitionId;
 import io.foreshard.core.migration.MigrationRecord;
-import io.foreshard.core.migration.MigrationState;
 import io.foreshard.core.migration.Trigger;
 import io.foreshard.core.policy.OperatorPolicy;
 import io.foreshard.core.policy.PolicySet;
@@ -18,6 +16,7 @@ import io.foreshard.operations.moves.LiveMove;
 import io.foreshard.operations.moves.MovesUnderWay;
 import io.foreshard.operations.moves.PastMove;
 import io.foreshard.operations.moves.PastMoves;
+import io.foreshard.operations.sizes.Whereabouts;
 import io.foreshard.schemas.ItemStanding;
 import io.foreshard.schemas.MobilityScore;
 import io.foreshard.schemas.PlacementPolicy;
@@ -28,7 +27,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
@@ -81,7 +79,7 @@ final class ItemExplainer {
                 .orElse(configuration.planner().placement().scoreHigh());
         Optional<Instant> nextScore = demand.flatMap(
                 report -> report.nextScore(configuration.analyzer().lateness()));
-        Optional<Stay> stay = stay(facts, policy, regions, standing);
+        Optional<Stay> stay = new StayReasons(underWay, reports, item, policy).ofItem(facts, regions, standing);
 
         List<String> sentences = new ArrayList<>(List.of(whereabouts(facts, region, since)));
         policy.ifPresent(one -> sentences.addAll(describe(one)));
@@ -89,7 +87,7 @@ final class ItemExplainer {
         demand.ifPresent(report -> sentences.addAll(report.sentences(now)));
         score.ifPresent(value -> sentences.add(describeScore(value, scoreReason, threshold, nextScore)));
         score.flatMap(value -> describeChange(value, demand)).ifPresent(sentences::add);
-        move.filter(one -> isMoving(facts) || one.stuck()).ifPresent(one -> sentences.addAll(describe(one, controls)));
+        move.filter(one -> facts.isMoving() || one.stuck()).ifPresent(one -> sentences.addAll(describe(one, controls)));
         stay.ifPresent(one -> sentences.add(one.text()));
         return new Explanation.Item(
                 item.itemId(),
@@ -108,12 +106,6 @@ final class ItemExplainer {
                 move.orElse(null),
                 stay.orElse(null),
                 sentences);
-    }
-
-    private static boolean isMoving(ItemFacts facts) {
-        return facts.migration()
-                .filter(record -> record.state() != MigrationState.COOLDOWN)
-                .isPresent();
     }
 
     private Optional<PastMove> arrival(ItemFacts facts) {
@@ -233,88 +225,28 @@ final class ItemExplainer {
                 .toList();
     }
 
-    /** What rules out every move comes first, because the planner's reason would suggest that more accesses help. */
-    private Optional<Stay> stay(
-            ItemFacts facts, Optional<OperatorPolicy> policy, List<String> regions, Optional<ItemStanding> standing) {
-        Optional<Stay> stopped =
-                underWay.controls().stopping(facts.item(), regions).map(ItemExplainer::stay);
-        if (isMoving(facts)) {
-            return stopped.filter(_ -> facts.migration()
-                    .filter(record -> record.state().compareTo(MigrationState.FROZEN) < 0)
-                    .isPresent());
-        }
-        if (!facts.mayExist()) {
-            return Optional.of(stay("NO_DATA", "it was never written, or has been deleted", "A write creates it."));
-        }
-        if (configuration.controlGroup().contains(facts.item().customerId())) {
-            return Optional.of(stay(
-                    "CONTROL_GROUP",
-                    "the customer is in the control group",
-                    "An operator or a policy can still move it."));
-        }
-        return policy.flatMap(one -> stay(one, facts.located().home().partition()))
-                .or(() -> stopped)
-                .or(() -> standing.map(known -> stay(facts.item(), known)))
-                .or(() -> Optional.of(stayWithoutStanding(facts.item())));
-    }
-
-    private static Optional<Stay> stay(OperatorPolicy policy, PartitionId home) {
-        String outlook = "That lasts until an operator changes the policy.";
-        if (policy.excluded()) {
-            return Optional.of(stay("POLICY", "policy " + policy.id() + " excludes it from moves", outlook));
-        }
-        return policy.pinnedPartition()
-                .filter(home::equals)
-                .map(pin -> stay("POLICY", "policy " + policy.residencyId() + " pins it to " + pin, outlook));
-    }
-
-    private static Stay stay(Control control) {
-        return control.kind() == ControlEntry.Kind.HOLD
-                ? stay("HELD", "an operator holds it", "That lasts until the hold is ended.")
-                : stay("PAUSED", "an operator has paused its moves", "That lasts until they are resumed.");
-    }
-
-    /** An item that no other region asks for by its name still moves if they ask for its customer. */
-    private Stay stay(ItemId item, ItemStanding standing) {
-        if (standing.getCause().equals("NO_DEMAND")
-                && !item.itemId().equals(ItemId.WHOLE_CUSTOMER)
-                && reports.standingOf(ItemId.WHOLE_CUSTOMER).isPresent()) {
-            return withCustomer(item);
-        }
-        boolean isAboutToMove = Set.of("DUE", "MOVING", "PROBATION").contains(standing.getCause());
-        String wanted = standing.getWantedRegion();
-        String stays =
-                wanted == null ? "It does not move now: " : "It does not move now, though " + wanted + " asks for it: ";
-        String opening = isAboutToMove ? "No executor has begun its move yet: " : stays;
-        return new Stay(
-                standing.getCause(),
-                (Words.sentence(opening + standing.getReason()) + " " + standing.getOutlook()).strip(),
-                Optional.ofNullable(standing.getUntil()).map(this::clockTime).orElse(null));
-    }
-
-    private Stay stayWithoutStanding(ItemId item) {
-        if (!reports.hasPlanner()) {
-            return new Stay("UNKNOWN", "Only the planner can say why it does not move, and it has not answered.", null);
-        }
-        if (reports.standingOf(ItemId.WHOLE_CUSTOMER).isPresent()) {
-            return withCustomer(item);
-        }
-        boolean unused =
-                reports.hasAnalyzer() && reports.demandOf(item.itemId()).isEmpty();
-        return stay(
-                "NO_DEMAND",
-                unused ? "no access to it is known" : "the planner knows no access from another region",
-                "That changes when accesses come from another region.");
-    }
-
-    private static Stay withCustomer(ItemId item) {
-        return new Stay(
-                "WITH_CUSTOMER",
-                "It moves with its customer: the access logs name no items, so see " + item.customerId() + ":*.",
-                null);
-    }
-
-    private static Stay stay(String code, String reason, String outlook) {
-        return new Stay(code, "It does not move now: " + reason + ". " + outlook, null);
+    /**
+     * Describes the customer as a whole.
+     *
+     * @param facts of its item {@code *}
+     * @param request the move of the customer that an executor has taken
+     * @param standing what the planner has answered for the whole customer
+     */
+    Explanation.Whole explainCustomer(
+            ItemFacts facts, Whereabouts whereabouts, Optional<LiveMove> request, Optional<ItemStanding> standing) {
+        ItemId whole = facts.item();
+        List<String> regions = Stream.concat(
+                        Stream.of(whereabouts.region()), standing.map(ItemStanding::getWantedRegion).stream())
+                .toList();
+        StayReasons reasons = new StayReasons(underWay, reports, whole, policies.of(whole));
+        boolean moving = request.isPresent() || facts.isMoving();
+        return new Explanation.Whole(
+                whereabouts.partition(),
+                whereabouts.region(),
+                whereabouts.shares(),
+                underWay.controls().has(ControlEntry.Kind.HOLD, whole.key()),
+                moving,
+                !moving && facts.movedBy().isPresent(),
+                reasons.ofCustomer(facts, moving, regions, standing).orElse(null));
     }
 }

@@ -3,6 +3,7 @@ package io.foreshard.operations.explain;
 import io.foreshard.controlplane.shardmap.Located;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.migration.MigrationRecord;
+import io.foreshard.core.migration.MigrationState;
 import java.util.Optional;
 
 /**
@@ -13,8 +14,11 @@ import java.util.Optional;
  * @param migration the one that is under way or cooling down
  */
 record ItemFacts(
-        ItemId item,
-        boolean mayExist,
-        Located located,
-        Optional<String> movedBy,
-        Optional<MigrationRecord> migration) {}
+        ItemId item, boolean mayExist, Located located, Optional<String> movedBy, Optional<MigrationRecord> migration) {
+
+    boolean isMoving() {
+        return migration
+                .filter(record -> record.state() != MigrationState.COOLDOWN)
+                .isPresent();
+    }
+}

@@ -1,8 +1,10 @@
 package io.foreshard.operations.kafka;
 
+import io.foreshard.core.ItemId;
 import io.foreshard.operations.Servers;
 import io.foreshard.schemas.CustomerQuery;
 import io.foreshard.schemas.CustomerReport;
+import io.foreshard.schemas.ItemStanding;
 import io.foreshard.schemas.QueryKind;
 import io.foreshard.schemas.ReportingJob;
 import io.foreshard.schemas.codec.RecordKeys;
@@ -43,6 +45,14 @@ public record JobQueries(Servers servers, Duration timeout) {
     /** Returns the reports of the jobs that have answered in time. */
     public Map<ReportingJob, CustomerReport> ask(String customer, @Nullable String item) {
         return send(QueryKind.EXPLAIN, customer, item, JOBS);
+    }
+
+    /** Returns why the planner leaves the customer as a whole where it is. A planner of release 0.6 has no answer to that. */
+    public Optional<ItemStanding> askAboutWhole(String customer) {
+        Map<ReportingJob, CustomerReport> reports =
+                send(QueryKind.EXPLAIN, customer, ItemId.WHOLE_CUSTOMER, List.of(ReportingJob.PLANNER));
+        return Optional.ofNullable(reports.get(ReportingJob.PLANNER))
+                .flatMap(report -> report.getPlacements().stream().findFirst());
     }
 
     /** Returns the analyzer's report if it comes in time, and does not wait for a planner. */

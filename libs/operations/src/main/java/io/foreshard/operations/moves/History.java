@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param shadowsConfirmed how many of the listed moves have followed a probation
  * @param shadowsDropped how many of the listed entries are shadows on probation that were not needed
  * @param summary counts the moves in words
+ * @param groups sums up the listed moves; empty unless they are those of one customer
  */
 public record History(
         Instant since,
@@ -21,10 +22,12 @@ public record History(
         boolean truncated,
         long shadowsConfirmed,
         long shadowsDropped,
-        String summary) {
+        String summary,
+        List<MoveGroup> groups) {
 
     public History {
         moves = List.copyOf(moves);
+        groups = List.copyOf(groups);
     }
 
     /**

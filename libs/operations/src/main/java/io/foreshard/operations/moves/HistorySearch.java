@@ -42,7 +42,8 @@ public record HistorySearch(Servers servers) {
                 truncated,
                 count(moves, PastMove.Probation.CONFIRMED),
                 count(moves, PastMove.Probation.DROPPED),
-                summary(moves, truncated, filter.since(), until));
+                summary(moves, truncated, filter.since(), until),
+                filter.customer() == null ? List.of() : MoveGroup.of(moves));
     }
 
     /** Adds events to the moves, and returns false if it has given up. */

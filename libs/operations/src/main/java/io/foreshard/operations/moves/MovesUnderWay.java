@@ -120,6 +120,10 @@ public record MovesUnderWay(
     }
 
     public LiveMove describe(CustomerMoveRecords.Move move) {
+        ItemId whole = new ItemId(move.customerId(), ItemId.WHOLE_CUSTOMER);
+        List<String> regions = List.of(
+                servers.regionOf(move.source().name()),
+                servers.regionOf(move.target().name()));
         return new LiveMove(
                 move.id(),
                 move.customerId(),
@@ -130,23 +134,31 @@ public record MovesUnderWay(
                 null,
                 move.trigger(),
                 move.reason(),
-                anyExecutor ? null : NO_EXECUTOR,
-                false,
+                anyExecutor
+                        ? controls.stopping(whole, regions).map(Control::text).orElse(null)
+                        : NO_EXECUTOR,
+                controls.has(ControlEntry.Kind.HOLD, whole.key()),
                 !anyExecutor,
                 false,
-                "The whole customer is being moved to " + move.target() + ", item by item.");
+                "The whole customer is being moved to " + move.target() + ".");
     }
 
-    /** Holds and pauses stop a move before it freezes its item. Afterwards only a pause matters, which keeps an old copy that is due. */
     private Optional<Control> waitsFor(MigrationRecord record) {
+        return stoppedBy(record).stream().findFirst();
+    }
+
+    /** Returns the holds and pauses that a migration waits for. Once it has frozen its item only a pause matters, which keeps an old copy that is due. */
+    public List<Control> stoppedBy(MigrationRecord record) {
         boolean beforeFreeze = record.state().compareTo(MigrationState.FROZEN) < 0;
         if (controls.all().isEmpty() || !(beforeFreeze || isDueForDeletion(record))) {
-            return Optional.empty();
+            return List.of();
         }
         List<String> regions = List.of(
                 servers.regionOf(record.sourceHome().partition().name()),
                 servers.regionOf(record.target().name()));
-        return beforeFreeze ? controls.stopping(record.item(), regions) : controls.pausing(record.item(), regions);
+        return controls.concerning(record.item(), List.of(), regions).stream()
+                .filter(control -> beforeFreeze || control.kind().isPause())
+                .toList();
     }
 
     /** A clean-up that is blocked needs an operator, whether or not it is paused as well. */

@@ -1,5 +1,8 @@
 package io.foreshard.operations.sizes;
 
+import io.foreshard.core.ItemId;
+import io.foreshard.core.store.ItemSnapshot;
+import io.foreshard.core.store.ItemValue.RowsValue;
 import io.foreshard.core.store.PartitionStore;
 import io.foreshard.core.store.PartitionStore.Listed;
 import io.foreshard.core.store.Role;
@@ -37,11 +40,20 @@ public record CustomerSize(String customer, long keys, long bytes) {
         }
     }
 
-    static CustomerSize of(Listed key) {
+    /** Returns the rough size of a customer's rows in a table group, of which the store measures the first 100,000. Blocks. */
+    static long rowBytes(PartitionStore store, ItemId group) {
+        return store.inspect(group)
+                .snapshot()
+                .flatMap(ItemSnapshot::value)
+                .map(value -> value instanceof RowsValue rows ? rows.size() : 0L)
+                .orElse(0L);
+    }
+
+    private static CustomerSize of(Listed key) {
         return new CustomerSize(key.item().customerId(), 1, key.bytes());
     }
 
-    CustomerSize plus(CustomerSize other) {
+    private CustomerSize plus(CustomerSize other) {
         return new CustomerSize(customer, keys + other.keys, bytes + other.bytes);
     }
 

@@ -3,6 +3,7 @@ package io.foreshard.operations.explain;
 import static io.foreshard.operations.Samples.NOW;
 import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -21,6 +22,7 @@ import io.foreshard.operations.actions.KnownPolicies;
 import io.foreshard.operations.moves.History;
 import io.foreshard.operations.moves.MovesUnderWay;
 import io.foreshard.operations.moves.PastMoves;
+import io.foreshard.operations.sizes.Whereabouts;
 import io.foreshard.schemas.CustomerReport;
 import io.foreshard.schemas.ItemDemand;
 import io.foreshard.schemas.ItemStanding;
@@ -42,11 +44,12 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ItemExplainerTest {
 
     private static final ItemId CART = new ItemId("ann", "cart");
+    private static final Located HOME = new Located(new Home(Samples.EU, 3), Located.Level.CUSTOMER, 1, 1);
 
     private final ConfigurationDocument document = Samples.document();
     private final Map<ReportingJob, CustomerReport> reports = new EnumMap<>(ReportingJob.class);
@@ -61,16 +64,17 @@ class ItemExplainerTest {
     }
 
     private Explanation.Item explain(ItemId item, MigrationRecord... migration) {
-        MovesUnderWay underWay =
-                new MovesUnderWay(Samples.servers(document), new Controls(controls), Map.of(), true, NOW);
-        Located home = new Located(new Home(Samples.EU, 3), Located.Level.CUSTOMER, 1, 1);
-        return new ItemExplainer(
-                        underWay,
-                        new JobReports(reports),
-                        Optional.of(new KnownPolicies.Content(policies, List.of(), false, List.of())),
-                        moves.list())
+        return explainer()
                 .explain(new ItemFacts(
-                        item, true, home, Optional.empty(), Stream.of(migration).findFirst()));
+                        item, true, HOME, Optional.empty(), Stream.of(migration).findFirst()));
+    }
+
+    private ItemExplainer explainer() {
+        return new ItemExplainer(
+                new MovesUnderWay(Samples.servers(document), new Controls(controls), Map.of(), true, NOW),
+                new JobReports(reports),
+                Optional.of(new KnownPolicies.Content(policies, List.of(), false, List.of())),
+                moves.list());
     }
 
     private Explanation.Stay stay() {
@@ -104,27 +108,85 @@ class ItemExplainerTest {
     }
 
     @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "NO_DEMAND",
-                "PATIENCE",
-                "SCORE",
-                "BENEFIT",
-                "COOLDOWN",
-                "RETRY",
-                "POLICY",
-                "NO_ROOM",
-                "ADVISING",
-                "CATCHING_UP"
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "NO_DEMAND|''",
+                "PATIENCE|To move it now, run: foreshard migrate ann:cart --to us",
+                "SCORE|The option planner.scoreHigh sets the threshold. To move it now, run: foreshard migrate ann:cart --to us",
+                "BENEFIT|A lower planner.moveCostRoundTrips makes moves cheaper. To move it now, run: foreshard migrate ann:cart --to us",
+                "COOLDOWN|The option planner.cooldown sets the interval. To move it now, run: foreshard migrate ann:cart --to us",
+                "RETRY|To try again now, run: foreshard retry ann:cart",
+                "POLICY|See: foreshard policy list",
+                "NO_ROOM|A partition is full at planner.capacityHeadroom of its capacity. For drains and outages, see: foreshard status",
+                "ADVISING|''",
+                "CATCHING_UP|If that takes long, see: foreshard status"
             })
-    void thePlannersReasonIsPassedOnWithItsEnd(String cause) {
+    void thePlannersReasonIsPassedOnWithItsEndAndWhatAnOperatorCanDo(String cause, String remedy) {
         plannerReports("cart", cause, NOW.plusSeconds(5));
+
+        String text = ("It does not move now, though us asks for it: the reason. The outlook. " + remedy).strip();
+        assertEquals(new Explanation.Stay(cause, text, NOW.plusSeconds(5)), stay());
+    }
+
+    @Test
+    void aThresholdThatAPolicySetsNamesThePolicyInsteadOfTheOption() {
+        plannerReports("cart", "SCORE", null);
+        policies.put(
+                "calm",
+                PlacementPolicy.newBuilder()
+                        .setId("calm")
+                        .setScoreThreshold(0.3)
+                        .build());
+
+        assertTrue(stay().text().contains("Policy calm sets the threshold."), stay()::text);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "HOLD,ann:cart,foreshard hold ann:cart --end",
+        "HOLD,ann:*,foreshard hold ann --end",
+        "PAUSE_ITEM,ann:*,foreshard resume --item ann",
+        "PAUSE_REGION,eu,foreshard resume --region eu",
+        "PAUSE_ALL,'',foreshard resume"
+    })
+    void aHoldOrPauseNamesTheCommandThatEndsIt(ControlEntry.Kind kind, String subject, String command) {
+        controls.add(Samples.control(kind, subject));
+
+        assertTrue(stay().text().endsWith("That lasts until somebody runs: " + command), stay()::text);
+    }
+
+    @Test
+    void aKeyInACommandIsQuotedForTheShell() {
+        plannerReports("a b's", "RETRY", null);
+
+        String text = requireNonNull(explain(new ItemId("ann", "a b's")).stay()).text();
+        assertTrue(text.endsWith("foreshard retry 'ann:a b'\\''s'"), text);
+    }
+
+    @Test
+    void theCustomerAsAWholeHasThePlannersReasonUnlessItIsHeld() {
+        plannerReports("*", "PATIENCE", null);
         assertEquals(
-                new Explanation.Stay(
-                        cause,
-                        "It does not move now, though us asks for it: the reason. The outlook.",
-                        NOW.plusSeconds(5)),
-                stay());
+                "The customer as a whole does not move now, though us asks for it: the reason. The outlook."
+                        + " To move it now, run: foreshard migrate ann --to us",
+                requireNonNull(explainCustomer().stay()).text());
+
+        controls.add(Samples.control(ControlEntry.Kind.HOLD, "ann:cart"));
+        assertFalse(explainCustomer().held());
+
+        controls.add(Samples.control(ControlEntry.Kind.HOLD, "ann:*"));
+        assertTrue(explainCustomer().held());
+        assertEquals("HELD", requireNonNull(explainCustomer().stay()).code());
+    }
+
+    private Explanation.Whole explainCustomer() {
+        return explainer()
+                .explainCustomer(
+                        new ItemFacts(new ItemId("ann", "*"), true, HOME, Optional.empty(), Optional.empty()),
+                        new Whereabouts("ann", "eu-1", "eu", List.of()),
+                        Optional.empty(),
+                        new JobReports(reports).standingOf("*"));
     }
 
     @Test
@@ -199,7 +261,8 @@ class ItemExplainerTest {
                         "Forecast model: ARIMA(1,0,1) for us.",
                         "Its mobility score is 0.012, and a move needs at least 0.3. The next regular score is due at"
                                 + " 2026-03-01T13:05:00Z (in 65 min).",
-                        "It does not move now, though us asks for it: the reason. The outlook."),
+                        "It does not move now, though us asks for it: the reason. The outlook. The option planner.scoreHigh"
+                                + " sets the threshold. To move it now, run: foreshard migrate ann:cart --to us"),
                 item.sentences());
     }
 

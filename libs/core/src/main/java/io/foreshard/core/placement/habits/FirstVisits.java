@@ -19,7 +19,7 @@ import java.util.List;
 public final class FirstVisits {
 
     /** From this length on, the rules alone decide about a visit. The analyzer publishes every length up to this one. */
-    private static final int MAX_LENGTH = 3;
+    public static final int MAX_LENGTH = 3;
 
     /** A visit loses 63 % of its weight over this many later ones. The memory is short, because each mistake is a move. */
     private static final double MEMORY_VISITS = 16;

@@ -1,0 +1,4 @@
+@NullMarked
+package io.foreshard.operations.sizes;
+
+import org.jspecify.annotations.NullMarked;
