@@ -79,7 +79,7 @@ final class ItemExplainer {
                 .orElse(configuration.planner().placement().scoreHigh());
         Optional<Instant> nextScore = demand.flatMap(
                 report -> report.nextScore(configuration.analyzer().lateness()));
-        Optional<Stay> stay = new StayReasons(underWay, reports, item, policy).ofItem(facts, regions, standing);
+        Optional<Stay> stay = new StayExplainer(underWay, reports, item, policy).ofItem(facts, regions, standing);
 
         List<String> sentences = new ArrayList<>(List.of(whereabouts(facts, region, since)));
         policy.ifPresent(one -> sentences.addAll(describe(one)));
@@ -238,7 +238,7 @@ final class ItemExplainer {
         List<String> regions = Stream.concat(
                         Stream.of(whereabouts.region()), standing.map(ItemStanding::getWantedRegion).stream())
                 .toList();
-        StayReasons reasons = new StayReasons(underWay, reports, whole, policies.of(whole));
+        StayExplainer stays = new StayExplainer(underWay, reports, whole, policies.of(whole));
         boolean moving = request.isPresent() || facts.isMoving();
         return new Explanation.Whole(
                 whereabouts.partition(),
@@ -247,6 +247,6 @@ final class ItemExplainer {
                 underWay.controls().has(ControlEntry.Kind.HOLD, whole.key()),
                 moving,
                 !moving && facts.movedBy().isPresent(),
-                reasons.ofCustomer(facts, moving, regions, standing).orElse(null));
+                stays.ofCustomer(facts, moving, regions, standing).orElse(null));
     }
 }

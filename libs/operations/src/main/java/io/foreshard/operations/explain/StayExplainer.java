@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param policy the one that counts for the item
  */
-record StayReasons(MovesUnderWay underWay, JobReports reports, ItemId item, Optional<OperatorPolicy> policy) {
+record StayExplainer(MovesUnderWay underWay, JobReports reports, ItemId item, Optional<OperatorPolicy> policy) {
 
     private static final String ITEM = "It";
     private static final String CUSTOMER = "The customer as a whole";
