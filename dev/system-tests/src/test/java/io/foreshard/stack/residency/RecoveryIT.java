@@ -365,7 +365,8 @@ class RecoveryIT {
         Backups.restore(deployment.etcd(), deployment.path("etcd-night"));
 
         assertContains(failing("check"), "is newer than etcd");
-        assertContains(deployment.run("map", "restore"), "us-1: 4 entries were missing or outdated");
+        // The customer and the rows of both have entries, while the cart goes by its customer's.
+        assertContains(deployment.run("map", "restore"), "us-1: 3 entries were missing or outdated");
         assertContains(repair(), "FORGOTTEN_COPY  later:shop");
         assertEquals(List.of(), deployment.sql(EU, "SELECT id FROM public.accounts WHERE id = 'later'"));
         assertContains(deployment.run("map", "get", "rowless:shop"), US);
