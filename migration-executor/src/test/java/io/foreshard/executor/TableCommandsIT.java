@@ -34,11 +34,15 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.TestMethodOrder;
 
 /** The commands for table groups against real servers, from the first check to the moves of customers. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class TableCommandsIT {
 
     private static final Duration SOON = Duration.ofSeconds(30);
@@ -69,7 +73,9 @@ class TableCommandsIT {
         return Outcome.of(file, words);
     }
 
+    /** It comes first, so that the other test meets a removed group in the default rule. */
     @Test
+    @Order(1)
     void copies_of_a_shared_row_are_named_when_they_differ_and_changed_together() throws Exception {
         Path club = servers.folder.resolve("club.yaml");
         ConfigurationDocument document = servers.document()
@@ -148,6 +154,7 @@ class TableCommandsIT {
     }
 
     @Test
+    @Order(2)
     void rows_of_a_customer_in_tables_of_ones_own_are_migrated() throws Exception {
         String tables = "CREATE TABLE customers (id bigint PRIMARY KEY, name text);"
                 + " CREATE TABLE orders (customer_id bigint NOT NULL REFERENCES customers, amount integer,"

@@ -73,6 +73,7 @@ public record Whereabouts(String customer, String partition, String region, List
         rule.ifPresent(servers::follow);
         Map<PartitionId, List<ItemId>> groups = rule.stream()
                 .flatMap(known -> known.tableGroups().keySet().stream())
+                .filter(servers.configuration().tables()::containsKey)
                 .map(group -> new ItemId(customer, group))
                 .collect(Collectors.groupingBy(group -> map.locate(group).home().partition()));
         List<PendingAnswer<Share>> answers = servers.configuration().partitions().keySet().stream()

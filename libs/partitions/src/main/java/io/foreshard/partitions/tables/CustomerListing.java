@@ -18,7 +18,10 @@ import java.util.List;
 final class CustomerListing {
 
     private static final String INSTALLED = "SELECT to_regclass('foreshard_tables.member') IS NOT NULL";
-    private static final String PAGE = "SELECT * FROM foreshard_tables.customers(?, ?, ?)";
+
+    /** The default rule still names a group that was removed, which has no customers here. */
+    private static final String PAGE =
+            "SELECT * FROM foreshard_tables.customers(?, ?, ?) WHERE EXISTS (SELECT FROM foreshard_tables.key_values(?))";
 
     private CustomerListing() {}
 
@@ -40,6 +43,7 @@ final class CustomerListing {
             query.setString(1, group);
             query.setString(2, group.equals(reached[1]) ? reached[2] : "");
             query.setInt(3, limit);
+            query.setString(4, group);
             try (ResultSet row = query.executeQuery()) {
                 while (row.next()) {
                     last = row.getString("customer");
