@@ -26,7 +26,8 @@ final class Signals {
     }
 
     static Signal ofBothCommands(Signal first, Signal second) {
-        return first instanceof Signal.Executed && second instanceof Signal.Rejected ? second : first;
+        boolean isRefusal = first instanceof Signal.Executed && second instanceof Signal.Rejected;
+        return isRefusal || second instanceof Signal.Failed ? second : first;
     }
 
     /** A final copy without an answer takes nothing from the commit. */

@@ -75,6 +75,12 @@ class ProtocolSimulationTest {
         assertHolds(new Campaign(8_010_415, 1, Optional.empty(), NOWHERE).run());
     }
 
+    /** In this seed, the release of a customer fails while its activation succeeds. Executors repeat both, and so must the model. */
+    @Test
+    void a_release_that_has_failed_is_repeated() {
+        assertHolds(new Campaign(91_004_551, 1, Optional.empty(), NOWHERE).run());
+    }
+
     @Test
     @Tag("release")
     void fresh_seeds_break_no_invariant() {
