@@ -83,8 +83,8 @@ record CustomerIntake(Topology topology, CustomerDecider decider, CustomerItems 
                 .isPresent();
     }
 
-    /** Returns the decisions that a run has caused for an item and that still stand, and requests the customer's move if it is due. */
-    List<PlacementDecision> reviewRun(
+    /** Reviews the decisions that a run has caused for an item, and requests the customer's move if it is due. */
+    Review reviewRun(
             PlannedItem item, AccessRun run, List<PlacementDecision> decisions, Instant now, DecisionEmitter emitter)
             throws Exception {
         Optional<CustomerPlacement> customer = movable(item, emitter);
@@ -97,12 +97,11 @@ record CustomerIntake(Topology topology, CustomerDecider decider, CustomerItems 
     }
 
     /** Does the same for the decisions that a score or a tick has caused. */
-    List<PlacementDecision> review(
-            PlannedItem item, List<PlacementDecision> decisions, Instant now, DecisionEmitter emitter)
+    Review review(PlannedItem item, List<PlacementDecision> decisions, Instant now, DecisionEmitter emitter)
             throws Exception {
         Optional<CustomerPlacement> customer = decisions.isEmpty() ? Optional.empty() : movable(item, emitter);
         return customer.isEmpty()
-                ? decisions
+                ? new Review(decisions, null)
                 : finish(
                         customer.get(),
                         decider.review(customer.get(), item.placement(), decisions, this, now),
@@ -114,11 +113,10 @@ record CustomerIntake(Topology topology, CustomerDecider decider, CustomerItems 
         return emitter.mayRequest(whole) ? items.customer() : Optional.empty();
     }
 
-    private List<PlacementDecision> finish(CustomerPlacement customer, Review review, DecisionEmitter emitter)
-            throws Exception {
+    private Review finish(CustomerPlacement customer, Review review, DecisionEmitter emitter) throws Exception {
         review.ofCustomer().ifPresent(move -> emitter.request(customer, move));
         items.put(customer);
-        return review.ofKey();
+        return review;
     }
 
     @Override

@@ -6,6 +6,7 @@ import io.foreshard.core.Region;
 import io.foreshard.core.migration.Cause;
 import io.foreshard.core.migration.Trigger;
 import io.foreshard.core.placement.CustomerDecider;
+import io.foreshard.core.placement.CustomerDecider.Review;
 import io.foreshard.core.placement.CustomerExplainer;
 import io.foreshard.core.placement.PlacementDecider;
 import io.foreshard.core.placement.PlacementDecision;
@@ -321,10 +322,16 @@ final class PlacementFunction
         }
         DecisionEmitter emitter = new DecisionEmitter(demands, metrics, mode, now);
         emitter.book(ledger.observe(item, record, asked, now));
-        List<PlacementDecision> standing = record.value() instanceof AccessRun run
+        Review review = record.value() instanceof AccessRun run
                 ? customers.reviewRun(item, run, decisions, now, emitter)
                 : customers.review(item, decisions, now, emitter);
-        finish(item, standing, now, emitter, changed -> items.put(changed, context.timerService()));
+        ItemWriter writer = changed -> items.put(changed, context.timerService());
+        finish(item, review.ofKey(), now, emitter, writer);
+        for (ItemId recalled : review.recalled()) {
+            PlannedItem other = items.find(recalled.itemId()).orElseThrow();
+            Instant otherNow = other.advance(now.toEpochMilli());
+            finish(other, customers.decider().recall(other.placement(), otherNow), otherNow, emitter, writer);
+        }
         items.remember(record.id());
         send(emitter, context, out);
     }
@@ -408,7 +415,8 @@ final class PlacementFunction
     }
 
     private void lookAt(PlannedItem item, Instant now, DecisionEmitter emitter, ItemWriter writer) throws Exception {
-        finish(item, customers.review(item, decider.onTick(item.placement(), now), now, emitter), now, emitter, writer);
+        Review review = customers.review(item, decider.onTick(item.placement(), now), now, emitter);
+        finish(item, review.ofKey(), now, emitter, writer);
     }
 
     private void forget(String itemId, TimerService timers) throws Exception {

@@ -25,6 +25,7 @@ import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -133,6 +134,35 @@ class CustomerMovesHarnessTest {
     }
 
     @Test
+    void anOfficeThatWasTakenAlongGetsItsKeysBackTogether() throws Exception {
+        try (PlacementHarness harness = PlacementHarness.open(Map.of())) {
+            work(harness, "eu-west", 0, 50, EUROPE);
+            nextKey = 50;
+            MigrationRequest journey = use(harness, "us-east", 12, EUROPE).getLast();
+            assertEquals("*", journey.getItemId());
+            harness.read(TestCustomers.event(journey, MigrationState.COMMITTED, 9, now));
+            work(harness, "us-east", 50, 100, AMERICA);
+            for (int key = 0; key < 50; key++) {
+                harness.read(entry(Integer.toString(key))
+                        .setPartition("us-east-1")
+                        .setEpoch(9)
+                        .setRevision(10 + key)
+                        .build());
+            }
+            now = now.plusSeconds(3_600);
+            nextKey = 0;
+
+            List<MigrationRequest> requests = use(harness, "eu-west", 8, AMERICA);
+
+            assertEquals(
+                    IntStream.range(0, 50).boxed().toList(),
+                    itemsOf(requests).stream().map(Integer::valueOf).sorted().toList());
+            assertTrue(requests.stream()
+                    .allMatch(request -> request.getTargetPartition().equals("eu-west-1")));
+        }
+    }
+
+    @Test
     void aPolicyKeepsTheCustomerInPlace() throws Exception {
         try (PlacementHarness harness = atHome(Map.of())) {
             harness.demand(PlannerRecord.of(PlacementPolicy.newBuilder()
@@ -226,25 +256,43 @@ class CustomerMovesHarnessTest {
     private List<MigrationRequest> use(PlacementHarness harness, String region, int keys, CustomerHome home)
             throws Exception {
         for (int n = 0; n < keys; n++) {
-            now = now.plusSeconds(1);
-            String itemId = Integer.toString(nextKey++ % 100);
-            long millis = now.toEpochMilli();
-            harness.reach(now)
-                    .read(AccessRun.newBuilder()
-                            .setId("run at " + now)
-                            .setCustomerId(TENANT)
-                            .setItemId(itemId)
-                            .setRegion(region)
-                            .setStart(millis)
-                            .setLastAccess(millis)
-                            .setLength(1)
-                            .setPrevious(lastRuns.put(itemId, new PreviousRun(region, millis, millis, 1L)))
-                            .setHomePartition(home.getPartition())
-                            .setHomeEpoch(home.getEpoch())
-                            .setCustomerHome(home)
-                            .build());
+            run(harness, region, Integer.toString(nextKey++ % 100), 1, home);
         }
         return harness.takeRequests();
+    }
+
+    /** Uses each of these keys ten times. */
+    private void work(PlacementHarness harness, String region, int fromKey, int untilKey, CustomerHome home)
+            throws Exception {
+        for (int key = fromKey; key < untilKey; key++) {
+            run(harness, region, Integer.toString(key), 10, home);
+        }
+        var _ = harness.takeRequests();
+    }
+
+    private void run(PlacementHarness harness, String region, String itemId, long accesses, CustomerHome home)
+            throws Exception {
+        now = now.plusSeconds(1);
+        long millis = now.toEpochMilli();
+        PreviousRun last = lastRuns.get(itemId);
+        PreviousRun present = last != null && last.getRegion().equals(region)
+                ? new PreviousRun(region, last.getStart(), millis, last.getLength() + accesses)
+                : new PreviousRun(region, millis, millis, accesses);
+        lastRuns.put(itemId, present);
+        harness.reach(now)
+                .read(AccessRun.newBuilder()
+                        .setId("run at " + now)
+                        .setCustomerId(TENANT)
+                        .setItemId(itemId)
+                        .setRegion(region)
+                        .setStart(present.getStart())
+                        .setLastAccess(millis)
+                        .setLength(present.getLength())
+                        .setPrevious(last == null || last.getRegion().equals(region) ? null : last)
+                        .setHomePartition(home.getPartition())
+                        .setHomeEpoch(home.getEpoch())
+                        .setCustomerHome(home)
+                        .build());
     }
 
     private static ShardMapChange.Builder entry(String itemId) {

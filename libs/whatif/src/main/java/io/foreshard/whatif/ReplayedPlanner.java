@@ -31,6 +31,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.PriorityQueue;
 import java.util.function.BiConsumer;
 import java.util.function.UnaryOperator;
@@ -118,7 +119,12 @@ final class ReplayedPlanner {
         plan.book.observe(run, own, now).ifPresent(part -> population.learn(part, own));
         CustomerPlacement whole = customer.placement;
         if (mayMoveAsWhole && whole != null) {
-            finish(plan, customerDecider.onRun(whole, plan.placement, run, decisions, customer, now), now);
+            Review review = customerDecider.onRun(whole, plan.placement, run, decisions, customer, now);
+            finish(plan, review, now);
+            for (ItemId id : review.recalled()) {
+                Plan other = Objects.requireNonNull(plans.get(id));
+                finish(other, new Review(customerDecider.recall(other.placement, now), null), now);
+            }
         } else {
             review(plan, decisions, now);
         }

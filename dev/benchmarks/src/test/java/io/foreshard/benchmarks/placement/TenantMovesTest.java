@@ -113,6 +113,48 @@ class TenantMovesTest {
         assertEquals(List.of(), late);
     }
 
+    /** With few rounds, the first day of the second office looks like a journey. The first office then gets its keys back together. */
+    @ParameterizedTest
+    @CsvSource({"2,60", "2,43200", "4,60", "10,60", "10,43200"})
+    void twoOfficesThatTakeTurnsWaitNoMoreThanIfEachKeyDecidesAlone(int rounds, double pause) {
+        tenant.work(EU, 0, 0.01, 100, TenantLog::user);
+        takeTurns(rounds, pause);
+
+        Outcome together = together();
+        Outcome alone = alone();
+
+        assertAtMost(alone.waits(EU, 0) + alone.waits(AP, 0), together.waits(EU, 0) + together.waits(AP, 0));
+    }
+
+    /** Its keys are new, as a travelling tenant's may be. After a short pause, the first office's runs simply go on. */
+    @ParameterizedTest
+    @ValueSource(doubles = {60, 43_200})
+    void anOfficeThatWasTakenAlongGetsItsKeysBackTogether(double pause) {
+        takeTurns(10, pause);
+
+        Outcome outcome = together();
+
+        assertEquals(
+                List.of(AP, EU),
+                outcome.movesOf(user(49)).stream()
+                        .map(StrategyCosts.Move::target)
+                        .toList());
+        assertEquals(
+                List.of(AP),
+                outcome.movesOf(user(99)).stream()
+                        .map(StrategyCosts.Move::target)
+                        .toList());
+        assertAtMost(20, outcome.waits(EU, 0));
+    }
+
+    private void takeTurns(int rounds, double pause) {
+        double time = 10;
+        for (int turn = 0; turn < 6; turn++) {
+            int first = 50 * (turn % 2);
+            time = pause + tenant.work(first == 0 ? EU : AP, time, 0.5, 50 * rounds, page -> user(first + page % 50));
+        }
+    }
+
     @ParameterizedTest
     @ValueSource(doubles = {2.5, 10, 20})
     void aTenantThatTwoRegionsUseInTurnsDoesNotCommute(double turn) {

@@ -8,7 +8,7 @@ import java.util.Optional;
  * <ul>
  *   <li>The customer may still be used at home while accesses come from afar. Each published run from afar therefore lets two local runs be published. That
  *       costs nothing for a customer without remote accesses.
- *   <li>The customer's move may have taken a busy key away from its user. A busy run from afar is therefore published every five seconds.
+ *   <li>The customer's move may have taken a key away from its user. A run from afar is therefore published every five seconds while it has accesses.
  * </ul>
  *
  * <p>Not thread-safe.
@@ -48,7 +48,7 @@ public final class RunSamples {
             return published;
         }
         long interval = remote ? REMOTE_INTERVAL_MILLIS : LOCAL_INTERVAL_MILLIS;
-        boolean isWanted = remote ? accesses.firstMillis() - beforeMillis < interval : due > 0;
+        boolean isWanted = remote || due > 0;
         if (!isWanted || accesses.lastMillis() / interval <= beforeMillis / interval) {
             return Optional.empty();
         }

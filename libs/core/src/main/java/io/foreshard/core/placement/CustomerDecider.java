@@ -44,9 +44,14 @@ public final class CustomerDecider {
     /**
      * @param ofKey the decisions about the key that still stand
      * @param ofCustomerOrNull the move of the item {@link ItemId#WHOLE_CUSTOMER}
+     * @param recalled other keys, each of which the caller passes to {@link #recall}
      */
     public record Review(
-            List<PlacementDecision> ofKey, @Nullable Move ofCustomerOrNull) {
+            List<PlacementDecision> ofKey, @Nullable Move ofCustomerOrNull, List<ItemId> recalled) {
+
+        public Review(List<PlacementDecision> ofKey, @Nullable Move ofCustomerOrNull) {
+            this(ofKey, ofCustomerOrNull, List.of());
+        }
 
         public Optional<Move> ofCustomer() {
             return Optional.ofNullable(ofCustomerOrNull);
@@ -85,13 +90,64 @@ public final class CustomerDecider {
             CustomerKeys keys,
             Instant now) {
         long nowMillis = customer.advance(now);
-        if (book(customer, key, run, nowMillis) && customer.shift.hasWon(run.region())) {
-            Optional<Move> move = followDemand(customer, run.region(), keys, nowMillis);
-            if (move.isPresent()) {
-                return new Review(withoutCarried(customer, key, decisions, nowMillis), move.get());
-            }
+        Region target = run.region();
+        if (!book(customer, key, run, nowMillis) || !hasWaitedEnough(customer, target, keys, nowMillis)) {
+            return review(customer, key, decisions, keys, now);
         }
-        return review(customer, key, decisions, keys, now);
+        KeyCensus census = census(customer, keys, nowMillis);
+        if (census.isShared(nowMillis)) {
+            return new Review(withoutCarried(customer, key, decisions, nowMillis), null);
+        }
+        long sinceMillis = customer.shift.startMillis();
+        if (census.isSplit(homeRegion(customer), target, sinceMillis)) {
+            List<ItemId> ofOffice = census.lastUsedBy(target, sinceMillis).stream()
+                    .filter(other -> isAtHome(customer, other) && !other.item().equals(key.item()))
+                    .map(ItemPlacement::item)
+                    .toList();
+            return new Review(withoutCarried(customer, key, decisions, nowMillis), null, ofOffice);
+        }
+        Move move = followDemand(customer, target, keys, nowMillis).orElse(null);
+        return new Review(withoutCarried(customer, key, decisions, nowMillis), move);
+    }
+
+    /**
+     * Brings a key back to the region that has last worked with it. That office has slept while the customer followed another one, and is now waiting for its
+     * other keys. If the key's leading rule has it there, it would move at its next access anyway, so moving now saves that wait.
+     */
+    public List<PlacementDecision> recall(ItemPlacement key, Instant now) {
+        long nowMillis = now.toEpochMilli();
+        Region target = key.regions.region(key.run.region());
+        RegionPrices own = key.prices(prices, settings.moveCostPerMiB());
+
+        double score = MobilityScore.ofRun(topology.remoteness(key.homeRegion(), target), key.run.length());
+        boolean isHeldBack = key.pendingTarget(now).isPresent()
+                || gate.obstacle(key, target, now).isPresent()
+                || key.damping.obstacle(target, nowMillis).isPresent()
+                || gate.obstacleOfScore(key, score).isPresent();
+        if (isHeldBack
+                || !key.run.comesFrom(key.virtual.track(key.virtual.leader()).place())) {
+            return List.of();
+        }
+        Instant deadline = now.plus(settings.requestDeadline());
+        key.moves.begin(target, nowMillis, deadline.toEpochMilli());
+        key.virtual.holdBack();
+        double benefitMillis = own.access(target, key.homeRegion()) * own.unitMillis();
+        return List.of(new Move(
+                key.item(),
+                key.home(),
+                key.homeRegion(),
+                target,
+                Verdict.CONFIDENT,
+                /* confirms= */ false,
+                MoveTrigger.RUN,
+                null,
+                deadline,
+                score,
+                gate.scoreThreshold(key),
+                null,
+                new ExpectedBenefit(benefitMillis, benefitMillis, benefitMillis),
+                target + " has used it last, and is waiting for the customer's other keys that it has used; benefit "
+                        + Numbers.format(benefitMillis) + " ms"));
     }
 
     /** Takes the decisions that a score or a tick has caused for a key. */
@@ -180,21 +236,20 @@ public final class CustomerDecider {
     }
 
     /** The customer moves once staying has cost more than the move would have, which is at most twice as expensive as knowing the future. */
+    private boolean hasWaitedEnough(CustomerPlacement customer, Region target, CustomerKeys keys, long nowMillis) {
+        DemandShift shift = customer.shift;
+        return shift.hasWon(target)
+                && shift.waitedRoundTrips(target) > price(customer, keys)
+                && mayMove(customer, target, shift.awaitedKeys(target), nowMillis);
+    }
+
     private Optional<Move> followDemand(CustomerPlacement customer, Region target, CustomerKeys keys, long nowMillis) {
         DemandShift shift = customer.shift;
-        double waited = shift.waitedRoundTrips(target);
-        if (waited <= price(customer, keys) || !mayMove(customer, target, shift.awaitedKeys(target), nowMillis)) {
-            return Optional.empty();
-        }
-        Region home = homeRegion(customer);
-        KeyCensus census = census(customer, keys, nowMillis);
-        if (census.isSplit(home, target, shift.startMillis()) || census.isShared(nowMillis)) {
-            return Optional.empty();
-        }
         String text = "the customer's demand has changed its region: " + target + " has waited for "
                 + shift.awaitedKeys(target) + " of its keys, while other regions have used "
                 + shift.keysOfOthers(target);
-        double saved = Math.max(waited, keys.count() * prices.access(target, home));
+        double saved =
+                Math.max(shift.waitedRoundTrips(target), keys.count() * prices.access(target, homeRegion(customer)));
         return move(customer, new Evidence(target, shift.awaitedKeys(target), saved, null, text), keys, nowMillis);
     }
 

@@ -3,6 +3,7 @@ package io.foreshard.core.placement;
 import io.foreshard.core.Region;
 import java.time.Duration;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.stream.IntStream;
 
 /** Says what the keys of a customer show together, including those that are not in use at present. Times are event time. Pure functions. */
@@ -19,15 +20,42 @@ record KeyCensus(List<ItemPlacement> keys) {
      * @param sinceMillis when the present demand from the target began
      */
     boolean isSplit(Region home, Region target, long sinceMillis) {
-        long atTarget = keys.stream()
-                .filter(key -> isSettled(key, target) && key.run.startMillis() < sinceMillis)
-                .count();
-        // A key that the target has used too travels with the tenant.
+        long atTarget = lastUsedBy(target, sinceMillis).size();
+        // A key that the target uses about as often travels with the tenant.
         long atHome = keys.stream()
-                .filter(key -> isSettled(key, home) && !hasUsed(target, key))
+                .filter(key -> isSettled(key, home) && accesses(key, home) > DemandShift.ODDS * accesses(key, target))
                 .count();
-        long smaller = Math.min(atTarget, atHome);
-        return smaller > 0 && DemandShift.ODDS * smaller >= Math.max(atTarget, atHome);
+        return areComparable(atTarget, atHome) || wakesOtherKeys(home, target, sinceMillis);
+    }
+
+    /**
+     * Returns whether the target waits only for stored keys that the home has hardly used, as a second office does on its first day. A tenant that travels
+     * asks for the keys that it has worked with. New keys say nothing, since both create them.
+     */
+    private boolean wakesOtherKeys(Region home, Region target, long sinceMillis) {
+        LongSummaryStatistics awaited = keys.stream()
+                .filter(key -> comesFrom(key, target) && key.run.startMillis() >= sinceMillis)
+                .mapToLong(key -> accesses(key, home))
+                .filter(byHome -> byHome > 0)
+                .summaryStatistics();
+        long busier = keys.stream()
+                .filter(key -> isSettled(key, home) && accesses(key, home) >= DemandShift.ODDS * awaited.getMax())
+                .count();
+        return awaited.getCount() >= DemandShift.MIN_KEYS / 2
+                && busier >= DemandShift.MIN_KEYS
+                && DemandShift.ODDS * busier >= keys.size() - busier;
+    }
+
+    private static boolean areComparable(long one, long other) {
+        long smaller = Math.min(one, other);
+        return smaller > 0 && DemandShift.ODDS * smaller >= Math.max(one, other);
+    }
+
+    /** Returns the keys that a region has worked with before a time, and no other region since. */
+    List<ItemPlacement> lastUsedBy(Region region, long beforeMillis) {
+        return keys.stream()
+                .filter(key -> isSettled(key, region) && key.run.startMillis() < beforeMillis)
+                .toList();
     }
 
     /**
@@ -51,11 +79,18 @@ record KeyCensus(List<ItemPlacement> keys) {
 
     /** A key that was used once, such as a token, says nothing about where its customer is now. */
     private static boolean isSettled(ItemPlacement key, Region region) {
-        return key.run.known() && key.regions.region(key.run.region()).equals(region) && key.run.length() > 1;
+        return comesFrom(key, region) && key.run.length() > 1;
     }
 
-    private static boolean hasUsed(Region region, ItemPlacement key) {
-        return key.regions.indexOf(region).stream().anyMatch(index -> key.virtual.visits(index) > 0);
+    private static boolean comesFrom(ItemPlacement key, Region region) {
+        return key.run.known() && key.regions.region(key.run.region()).equals(region);
+    }
+
+    /** The count fades over a year, and is rounded so that a few days make no difference. */
+    private static long accesses(ItemPlacement key, Region region) {
+        return Math.round(key.regions.indexOf(region).stream()
+                .mapToDouble(key.virtual::visits)
+                .sum());
     }
 
     /** Returns how many keys are forecast to be used mostly from a region during a time, or 0 unless these are four fifths of the keys in use. */
