@@ -17,21 +17,16 @@ import io.foreshard.core.store.Mutation;
 import io.foreshard.core.store.PartitionStore;
 import io.foreshard.core.store.StoreException;
 import io.foreshard.core.store.WriteOutcome;
-import io.foreshard.runtime.DaemonThreads;
 import io.foreshard.runtime.LimitedLog;
+import io.foreshard.sidecar.policy.FirstHomeQueue.Search;
 import io.foreshard.sidecar.routing.StoreWrites;
 import io.foreshard.workflows.homes.CustomerAssignments;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentMap;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -49,6 +44,9 @@ public final class FirstHomes implements AutoCloseable {
     private static final int THREADS = 8;
     private static final int MAX_QUEUED = 10_000;
 
+    /** The writes that a search is for have long been answered by then. */
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
+
     /** After this time a migration that was asked for and did not happen is asked for again. */
     private static final Duration REPEAT_AFTER = Duration.ofSeconds(5);
 
@@ -59,12 +57,12 @@ public final class FirstHomes implements AutoCloseable {
     private final MigrationRequests requests;
     private final PartitionChooser chooser;
     private final LimitedLog failures = LimitedLog.oncePer(Duration.ofSeconds(10), LOG);
-    private final ConcurrentMap<String, Map<ItemId, Homeless>> waiting = new ConcurrentHashMap<>();
+
     private final Cache<ItemId, Boolean> requested = Caffeine.newBuilder()
             .maximumSize(MAX_QUEUED)
             .expireAfterWrite(REPEAT_AFTER)
             .build();
-    private final ExecutorService threads = DaemonThreads.boundedPool("first-homes", THREADS, MAX_QUEUED);
+    private final FirstHomeQueue<String, Homeless> queue;
 
     /** Asks the executors to move an item. */
     @FunctionalInterface
@@ -94,6 +92,10 @@ public final class FirstHomes implements AutoCloseable {
         this.stores = stores;
         this.requests = requests;
         this.chooser = chooser;
+        this.queue = new FirstHomeQueue<>(
+                "first-homes",
+                new FirstHomeQueue.Limits(THREADS, MAX_QUEUED, 1, TIMEOUT),
+                batch -> batch.forEach(this::search));
     }
 
     /** Writes that create nothing where the policies forbid it. */
@@ -101,38 +103,19 @@ public final class FirstHomes implements AutoCloseable {
         return new RestrictedWrites(policies, allowed, this::find);
     }
 
-    /** Begins to look for a home, unless that is under way. */
+    /** Begins to look for a home, unless that is under way. The write that waits for it learns the result from the map. */
     void find(Homeless homeless) {
-        String customerId = homeless.item().customerId();
-        boolean[] isFirst = {false};
-        waiting.compute(customerId, (id, items) -> {
-            isFirst[0] = items == null;
-            Map<ItemId, Homeless> all = items == null ? new HashMap<>() : items;
-            all.put(homeless.item(), homeless);
-            return all;
-        });
-        if (isFirst[0] && !start(() -> find(customerId, homeless))) {
-            waiting.remove(customerId);
-        }
+        var _ = queue.join(homeless.item().customerId(), homeless);
     }
 
-    private boolean start(Runnable task) {
-        try {
-            threads.execute(task);
-            return true;
-        } catch (RejectedExecutionException e) {
-            failures.warn("{} customers wait for a first home; others have to try again", MAX_QUEUED);
-            return false;
-        }
-    }
-
-    private void find(String customerId, Homeless first) {
+    private void search(Search<String, Homeless> search) {
+        Homeless first = search.first();
         // A deleted item counts as data: its versions have to continue.
         boolean hasData = ForgettingRules.hasRecord(first.version())
                 || attempt("the first home of a customer", () -> !assign(first));
-        Map<ItemId, Homeless> items = waiting.remove(customerId);
-        if (hasData && items != null) {
-            items.values().forEach(item -> attempt("the first home of an item", () -> migrate(item)));
+        search.home().complete(first.home());
+        if (hasData) {
+            search.requests().forEach(item -> attempt("the first home of an item", () -> migrate(item)));
         }
     }
 
@@ -201,6 +184,6 @@ public final class FirstHomes implements AutoCloseable {
 
     @Override
     public void close() {
-        threads.shutdownNow();
+        queue.close();
     }
 }

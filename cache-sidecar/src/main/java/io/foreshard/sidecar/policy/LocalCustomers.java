@@ -6,22 +6,20 @@ import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.store.StoreException;
-import io.foreshard.runtime.Callbacks;
 import io.foreshard.runtime.LimitedLog;
-import io.foreshard.sidecar.routing.BatchWorkerPool;
+import io.foreshard.sidecar.policy.FirstHomeQueue.Search;
 import io.foreshard.sidecar.routing.HomeAssigner;
 import io.foreshard.workflows.homes.CustomerAssignments;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -42,17 +40,13 @@ public final class LocalCustomers implements HomeAssigner, AutoCloseable {
     /** After this time without contact, writes do not wait for etcd. */
     private static final Duration SILENCE = Duration.ofSeconds(2);
 
-    private final long timeoutMillis;
     private final ShardMapReader map;
     private final CustomerAssignments assignments;
     private final NearestHome nearest;
     private final Counter placed;
     private final Counter failed;
-    private final Map<String, CompletableFuture<Home>> underWay = new ConcurrentHashMap<>();
-    private final BatchWorkerPool<Request> pool;
+    private final FirstHomeQueue<String, PartitionId> queue;
     private final LimitedLog failures = LimitedLog.oncePer(Duration.ofSeconds(10), LOG);
-
-    private record Request(String customerId, PartitionId wanted, CompletableFuture<Home> home) {}
 
     /** @param timeout how long a write waits for the home of its customer */
     public LocalCustomers(
@@ -61,14 +55,15 @@ public final class LocalCustomers implements HomeAssigner, AutoCloseable {
             CustomerAssignments assignments,
             Duration timeout,
             MeterRegistry registry) {
-        this.timeoutMillis = Math.min(timeout.toMillis(), MAX_TIMEOUT.toMillis());
+
         this.nearest = nearest;
         this.map = map;
         this.assignments = assignments;
         this.placed = counter(registry, "assigned");
         this.failed = counter(registry, "failed");
-        this.pool = new BatchWorkerPool<>(
-                "new-customers", THREADS, MAX_QUEUED, CustomerAssignments.MAX_CUSTOMERS, this::assign);
+        var limits = new FirstHomeQueue.Limits(
+                THREADS, MAX_QUEUED, CustomerAssignments.MAX_CUSTOMERS, Collections.min(List.of(timeout, MAX_TIMEOUT)));
+        this.queue = new FirstHomeQueue<>("new-customers", limits, new Assignment());
     }
 
     private static Counter counter(MeterRegistry registry, String outcome) {
@@ -87,57 +82,52 @@ public final class LocalCustomers implements HomeAssigner, AutoCloseable {
 
     @Override
     public CompletableFuture<Home> place(ItemId first, Home byRule) {
-        String customerId = first.customerId();
+
         Optional<PartitionId> wanted = nearest.of(first).filter(partition -> !partition.equals(byRule.partition()));
         if (wanted.isEmpty()) {
             return CompletableFuture.completedFuture(byRule);
         }
-        CompletableFuture<Home> home = new CompletableFuture<>();
-        CompletableFuture<Home> earlier = underWay.putIfAbsent(customerId, home);
-        if (earlier == null) {
-            Callbacks.whenDone(home, (given, failure) -> {
-                underWay.remove(customerId, home);
-                (failure == null ? placed : failed).increment();
-            });
-            request(new Request(customerId, wanted.get(), home));
-        }
-        return (earlier == null ? home : earlier).exceptionally(failure -> byRule);
-    }
-
-    private void request(Request request) {
         if (map.silence().compareTo(SILENCE) > 0) {
-            fail(List.of(request), "etcd does not answer");
-        } else if (!pool.offer(request)) {
-            fail(List.of(request), MAX_QUEUED + " customers wait for a home");
-        } else {
-            var _ = request.home().orTimeout(timeoutMillis, TimeUnit.MILLISECONDS);
+            failed.increment();
+            warn("etcd does not answer");
+            return CompletableFuture.completedFuture(byRule);
         }
+        return queue.join(first.customerId(), wanted.get()).exceptionally(failure -> byRule);
     }
 
-    private void assign(List<Request> batch) {
-        Map<String, Request> requests = new HashMap<>();
-        batch.stream().filter(one -> !one.home().isDone()).forEach(one -> requests.put(one.customerId(), one));
-        Map<String, PartitionId> wanted = new HashMap<>();
-        requests.forEach((customerId, request) -> wanted.put(customerId, request.wanted()));
-        try {
-            assignments.assignNew(
-                    wanted,
-                    (customerId, home) -> Objects.requireNonNull(requests.get(customerId))
-                            .home()
-                            .complete(home));
-        } catch (StoreException | ControlPlaneException e) {
-            fail(batch, String.valueOf(e.getMessage()));
-        }
-    }
-
-    private void fail(List<Request> requests, String why) {
+    private void warn(String why) {
         failures.warn("new customers are created where the default rule says, since no home can be assigned: {}", why);
-        IllegalStateException failure = new IllegalStateException(why);
-        requests.forEach(request -> request.home().completeExceptionally(failure));
+    }
+
+    private final class Assignment implements FirstHomeQueue.Protocol<String, PartitionId> {
+
+        @Override
+        public void run(List<Search<String, PartitionId>> batch) {
+            Map<String, PartitionId> wanted = new HashMap<>();
+            Map<String, CompletableFuture<Home>> homes = new HashMap<>();
+            for (Search<String, PartitionId> search : batch) {
+                wanted.put(search.key(), search.first());
+                homes.put(search.key(), search.home());
+            }
+            try {
+                assignments.assignNew(
+                        wanted,
+                        (customerId, home) ->
+                                Objects.requireNonNull(homes.get(customerId)).complete(home));
+            } catch (StoreException | ControlPlaneException e) {
+                warn(String.valueOf(e.getMessage()));
+                homes.values().forEach(home -> home.completeExceptionally(e));
+            }
+        }
+
+        @Override
+        public void onEnd(boolean hasFailed) {
+            (hasFailed ? failed : placed).increment();
+        }
     }
 
     @Override
     public void close() {
-        pool.close();
+        queue.close();
     }
 }

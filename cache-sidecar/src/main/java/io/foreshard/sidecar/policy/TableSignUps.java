@@ -10,7 +10,6 @@ import io.foreshard.core.policy.AllowedHomes;
 import io.foreshard.core.store.StoreException;
 import io.foreshard.partitions.SignUpRefusedException;
 import io.foreshard.runtime.Callbacks;
-import io.foreshard.runtime.DaemonThreads;
 import io.foreshard.runtime.LimitedLog;
 import io.foreshard.sidecar.command.HomeCommands;
 import io.foreshard.sidecar.items.Key;
@@ -18,13 +17,8 @@ import io.foreshard.sidecar.routing.HomeException;
 import io.foreshard.sidecar.routing.HomeMap;
 import io.foreshard.workflows.homes.SignUps;
 import java.time.Duration;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -48,8 +42,7 @@ public final class TableSignUps implements HomeCommands.TableHomes, AutoCloseabl
     private final SignUps signUps;
     private final Moves moves;
     private final LimitedLog failures = LimitedLog.oncePer(Duration.ofSeconds(10), LOG);
-    private final Map<ItemId, CompletableFuture<Home>> underWay = new ConcurrentHashMap<>();
-    private final ExecutorService threads = DaemonThreads.boundedPool("sign-up", THREADS, MAX_QUEUED);
+    private final FirstHomeQueue<ItemId, ItemId> queue;
 
     /** How a migration is requested, and where its outcome shows. */
     public record Moves(FirstHomes.MigrationRequests requests, HomeMap map) {}
@@ -60,6 +53,10 @@ public final class TableSignUps implements HomeCommands.TableHomes, AutoCloseabl
         this.policies = policies;
         this.signUps = signUps;
         this.moves = moves;
+        this.queue = new FirstHomeQueue<>(
+                "sign-up",
+                new FirstHomeQueue.Limits(THREADS, MAX_QUEUED, 1, TIMEOUT),
+                batch -> batch.forEach(search -> begin(search.key(), search.home())));
     }
 
     /** A customer who exists in this region needs no agreement, so the region's stores are asked while etcd is. */
@@ -76,19 +73,7 @@ public final class TableSignUps implements HomeCommands.TableHomes, AutoCloseabl
     }
 
     private CompletableFuture<Home> agreedHome(ItemId item) {
-        CompletableFuture<Home> home = new CompletableFuture<>();
-        CompletableFuture<Home> earlier = underWay.putIfAbsent(item, home);
-        if (earlier == null) {
-            Callbacks.whenDone(
-                    home.orTimeout(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS),
-                    (found, failure) -> underWay.remove(item, home));
-            try {
-                threads.execute(() -> begin(item, home));
-            } catch (RejectedExecutionException e) {
-                home.completeExceptionally(e);
-            }
-        }
-        return (earlier == null ? home : earlier)
+        return queue.join(item, item)
                 .exceptionallyCompose(failure -> CompletableFuture.failedFuture(answer(item, failure)));
     }
 
@@ -108,9 +93,7 @@ public final class TableSignUps implements HomeCommands.TableHomes, AutoCloseabl
     }
 
     private void begin(ItemId item, CompletableFuture<Home> home) {
-        if (home.isDone()) {
-            return;
-        }
+
         try {
             if (!policies.areKnown() && !policies.isEveryHomeAllowed()) {
                 throw new IllegalStateException("the placement policies were not read yet");
@@ -149,6 +132,6 @@ public final class TableSignUps implements HomeCommands.TableHomes, AutoCloseabl
 
     @Override
     public void close() {
-        threads.shutdownNow();
+        queue.close();
     }
 }
