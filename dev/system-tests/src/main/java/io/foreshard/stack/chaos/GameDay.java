@@ -115,8 +115,16 @@ final class GameDay {
 
     private boolean setsPolicy(RegionCustomers customers) {
         String region = customers.region().name();
-        String[] words = {"policy", "set", region, "--customers", customers.residents(), "--regions", region};
-        Programs.Result result = stack.installed().foreshard(stack.configurationFile(), words);
+        return succeeds("policy", "set", region, "--customers", customers.residents(), "--regions", region);
+    }
+
+    private void migrate(String customer, Region region) {
+        progress.log("moving " + customer + ", which has started at its default partition");
+        var _ = succeeds("migrate", customer, "--to", region.name(), "--wait");
+    }
+
+    private boolean succeeds(String... command) {
+        Programs.Result result = stack.installed().foreshard(stack.configurationFile(), command);
         if (result.exitCode() != 0) {
             progress.log(result.output().strip());
         }
@@ -130,7 +138,7 @@ final class GameDay {
             require("creating customers", ofAllClients(client -> {
                 ForeshardDataSource dataSource = shop.dataSource(client.region());
                 dataSources.add(dataSource);
-                return client.creation(dataSource, unseen);
+                return client.creation(dataSource, unseen, customer -> migrate(customer, client.region()));
             }));
         } finally {
             dataSources.forEach(ForeshardDataSource::close);

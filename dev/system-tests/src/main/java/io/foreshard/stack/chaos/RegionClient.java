@@ -81,10 +81,11 @@ final class RegionClient {
      * Returns the steps that create this region's data, by key. Each is repeated until it succeeds, and they may run in parallel.
      *
      * @param unseen how many requests of each unseen kind will be sent
+     * @param bringHere gets each customer that has started in another region
      */
-    Map<String, HealthCheck> creation(ForeshardDataSource shop, int unseen) {
+    Map<String, HealthCheck> creation(ForeshardDataSource shop, int unseen, Consumer<String> bringHere) {
         Map<String, HealthCheck> steps = new LinkedHashMap<>();
-        Consumer<ItemId> key = item -> steps.put(item.key(), () -> createsAtHome(item));
+        Consumer<ItemId> key = item -> steps.put(item.key(), () -> createsAtHome(item, bringHere));
         Consumer<String> rows = id -> steps.put(Shop.item(id).key(), () -> signsUp(new ShopCustomer(id, shop)));
         for (int i = 0; i < MIX; i++) {
             key.accept(counter(customers.seen(i)));
@@ -106,8 +107,16 @@ final class RegionClient {
         return steps;
     }
 
-    private boolean createsAtHome(ItemId item) {
-        return write(item) == Outcome.SERVED && homeByCommand(item) == Outcome.SERVED;
+    /** A sidecar that has just started may not find a first home in time. The customer then starts at its default partition, and no planner runs to move it. */
+    private boolean createsAtHome(ItemId item, Consumer<String> bringHere) {
+        if (write(item) != Outcome.SERVED) {
+            return false;
+        }
+        Outcome home = homeByCommand(item);
+        if (home == Outcome.WRONG) {
+            bringHere.accept(item.customerId());
+        }
+        return home == Outcome.SERVED;
     }
 
     private boolean createsLocalSession(int number) {
