@@ -8,6 +8,7 @@ import io.foreshard.core.keys.KeyRules;
 import io.foreshard.core.policy.AllowedHomes;
 import io.foreshard.core.policy.KeyPolicies;
 import io.foreshard.core.policy.PolicyCompliance;
+import io.foreshard.executor.customers.BusyCustomers;
 import io.foreshard.executor.customers.CustomerHomes;
 import io.foreshard.executor.customers.CustomerMover;
 import io.foreshard.executor.customers.CustomerRequests;
@@ -148,7 +149,8 @@ final class StartUp {
                 engine.throttle(),
                 policies::of,
                 keyPolicies,
-                engine.sweeper());
+                engine.sweeper(),
+                new BusyCustomers());
         var starter = new RequestStarter(
                 policies, keyPolicies, engine.stores(), engine.throttle(), engine.runner(), customers);
         var queue = new RequestQueue(

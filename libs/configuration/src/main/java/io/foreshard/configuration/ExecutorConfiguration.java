@@ -35,7 +35,8 @@ public record ExecutorConfiguration(
         @Setting(
                 value = "5m",
                 range = "1s..7d",
-                text = "Time allowed for a migration to copy its item before it is aborted")
+                text =
+                        "Time allowed for a migration to copy its item, or the next page of a customer's keys, before it is aborted")
         Duration migrationDeadline,
 
         @Setting(

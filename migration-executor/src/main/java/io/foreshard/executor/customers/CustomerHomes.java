@@ -44,7 +44,8 @@ public record CustomerHomes(
         MigrationThrottle throttle,
         Function<ItemId, Optional<OperatorPolicy>> policies,
         KeyPolicies keyPolicies,
-        OldCopySweeper sweeper)
+        OldCopySweeper sweeper,
+        BusyCustomers busy)
         implements CustomerMove.Homes {
 
     private static final Logger LOG = LoggerFactory.getLogger(CustomerHomes.class);
@@ -92,7 +93,10 @@ public record CustomerHomes(
                 : Optional.empty();
     }
 
-    /** Returns false if a policy or an operator may keep some of the keys, and while a store still serves release 0.6, whose processes do not know such a migration. */
+    /**
+     * Returns false if a policy or an operator may keep some of the keys, if the customer is too busy for one pause, and while a store still serves release
+     * 0.6, whose processes do not know such a migration.
+     */
     @Override
     public boolean migratesAsOne(Relocation.Wanted move) {
         String customerId = move.item().customerId();
@@ -101,10 +105,16 @@ public record CustomerHomes(
                         .keepingFrom(customerId, move.target(), move.trigger())
                         .isEmpty()
                 && !throttle.stopsKeyOf(customerId)
+                && (move.trigger().followsDemand() || !busy.contains(customerId))
                 && Stream.of(move.source(), move.target())
                         .map(all::get)
                         .filter(Objects::nonNull)
                         .allMatch(store -> store.operationIds().areGone());
+    }
+
+    @Override
+    public void onOutcome(String customerId, MoveTracker.Outcome outcome) {
+        busy.onOutcome(customerId, outcome.result());
     }
 
     /** The customer's last migration must have ended, so its cooldown ends now, and a later call succeeds. */
@@ -121,6 +131,7 @@ public record CustomerHomes(
                     "migration " + earlier.get().record().migrationId() + " of the customer has not ended");
         }
         var _ = new CustomerAssignments(etcd, stores.byPartition()).handOver(customerId, target, migrationId);
+        busy.forget(customerId);
         log(customerId, target, migrationId);
     }
 

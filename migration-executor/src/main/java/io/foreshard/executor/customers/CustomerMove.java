@@ -35,6 +35,9 @@ final class CustomerMove {
         /** Returns whether the keys at the customer's home can take one migration. */
         boolean migratesAsOne(Relocation.Wanted move);
 
+        /** Learns how the migration of the keys at a customer's home has ended. Does not block. */
+        void onOutcome(String customerId, MoveTracker.Outcome outcome);
+
         /**
          * Changes the home of the customer's future keys, and gives each existing one an entry.
          *
@@ -53,7 +56,7 @@ final class CustomerMove {
         boolean mayRequest();
 
         /** The result completes after the requester has noted the outcome. */
-        CompletableFuture<?> request(Relocation.Wanted move, Home home, boolean keysAtHome);
+        CompletableFuture<MoveTracker.Outcome> request(Relocation.Wanted move, Home home, boolean keysAtHome);
 
         void onBlocked(String obstacle);
 
@@ -117,7 +120,9 @@ final class CustomerMove {
 
     private CompletableFuture<?> changeHome(Relocation.Wanted move, Home home) {
         if (homes.migratesAsOne(move)) {
-            return requester.request(move, home, /* keysAtHome= */ true);
+            return requester
+                    .request(move, home, /* keysAtHome= */ true)
+                    .thenAccept(outcome -> homes.onOutcome(goal.customerId(), outcome));
         }
         requester.handOver(move, name -> homes.handOver(move, name));
         return NOTHING_TO_AWAIT;

@@ -4,6 +4,7 @@ import io.foreshard.controlplane.client.ControlPlaneException;
 import io.foreshard.controlplane.client.WatchedKeys;
 import io.foreshard.controlplane.migrations.CustomerMoveRecords;
 import io.foreshard.controlplane.migrations.CustomerMoveRecords.Move;
+import io.foreshard.controlplane.migrations.MigrationRecordStore;
 import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.store.StoreException;
@@ -276,6 +277,14 @@ public final class CustomerMover implements AutoCloseable {
                     : homes.map()
                             .locate(new ItemId(request.getCustomerId(), request.getItemId()))
                             .home();
+        }
+
+        @Override
+        public boolean isRunning(MigrationRequest request) {
+            return new MigrationRecordStore(homes.etcd())
+                    .getActive(new ItemId(request.getCustomerId(), request.getItemId()))
+                    .filter(stored -> stored.record().migrationId().equals(request.getId()))
+                    .isPresent();
         }
     }
 

@@ -170,17 +170,18 @@ public final class MoveRound {
         }
 
         @Override
-        public CompletableFuture<?> request(Relocation.Wanted move, Home home, boolean keysAtHome) {
+        public CompletableFuture<MoveTracker.Outcome> request(Relocation.Wanted move, Home home, boolean keysAtHome) {
             MigrationRequest request = requests.of(move.trigger(), move.item(), home, move.target(), move.reason())
                     .setKeysAtHome(keysAtHome)
                     .build();
-            return servers.request(request).thenAccept(outcome -> {
+            return servers.request(request).thenApply(outcome -> {
                 if (outcome.result() == MoveTracker.Result.ARRIVED) {
                     moved.incrementAndGet();
                 } else {
                     note(outcome.obstacle());
                 }
                 steps.incrementAndGet();
+                return outcome;
             });
         }
 

@@ -45,6 +45,9 @@ final class MoveTracker {
 
         /** Returns the present home of what the request is to move. */
         Home homeOf(MigrationRequest request);
+
+        /** Returns whether etcd has the migration of this request. */
+        boolean isRunning(MigrationRequest request);
     }
 
     /** How a request has ended. */
@@ -52,6 +55,8 @@ final class MoveTracker {
         ARRIVED,
         /** Another migration came first, or no executor got to it. A later request may succeed. */
         NOT_STARTED,
+        /** Too much was written during the copy for the pause to stay within its limit. */
+        TOO_BUSY,
         FAILED
     }
 
@@ -73,8 +78,9 @@ final class MoveTracker {
             String cause = detail.isEmpty() ? code : code + " (" + detail + ")";
             boolean isAbortOnRequest = code.equals(Cause.ABORT_REQUESTED.name()) && !detail.isEmpty();
             boolean isExpired = event.getOutcome() == MoveOutcome.REFUSED && code.equals("EXPIRED");
+            Result failed = code.equals(Cause.PAUSE_TOO_LONG.name()) ? Result.TOO_BUSY : Result.FAILED;
             return new Outcome(
-                    OutcomeRules.isOvertaken(code) || isExpired ? Result.NOT_STARTED : Result.FAILED,
+                    OutcomeRules.isOvertaken(code) || isExpired ? Result.NOT_STARTED : failed,
                     cause,
                     Objects.requireNonNullElse(event.getLastFailure(), isAbortOnRequest ? detail : cause));
         }
@@ -155,17 +161,19 @@ final class MoveTracker {
         if (!home.equals(new Home(new PartitionId(request.getSourcePartition()), request.getExpectedEpoch()))) {
             return Optional.of(Outcome.notStarted("MAP_CHANGED"));
         }
-        return hasPassed(GIVE_UP_AFTER, tracked.firstSentAtNanos)
+        return hasPassed(GIVE_UP_AFTER, tracked.firstSentAtNanos) && !servers.isRunning(request)
                 ? Optional.of(Outcome.notStarted("no executor has answered"))
                 : Optional.empty();
     }
 
-    /** A repetition has the same id, so an executor ignores it while the migration runs. */
+    /** A repetition has the same id, so an executor ignores it if the migration has begun. A large customer may be copied for hours without an event. */
     private void keepWaiting(Tracked tracked) {
         tracked.heardAtNanos = ticker.nanos();
         if (hasPassed(REPEAT_AFTER, tracked.sentAtNanos) && hasPassed(REPEAT_AFTER, answeredAtNanos)) {
             tracked.sentAtNanos = ticker.nanos();
-            servers.send(tracked.request);
+            if (!servers.isRunning(tracked.request)) {
+                servers.send(tracked.request);
+            }
         }
     }
 

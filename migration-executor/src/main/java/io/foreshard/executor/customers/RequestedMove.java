@@ -229,7 +229,7 @@ final class RequestedMove implements Goal, CustomerMove.Requester {
     }
 
     @Override
-    public CompletableFuture<?> request(Relocation.Wanted wanted, Home home, boolean keysAtHome) {
+    public CompletableFuture<MoveTracker.Outcome> request(Relocation.Wanted wanted, Home home, boolean keysAtHome) {
         Attempt present = attempt;
         present.hasActed = true;
         MigrationRequest request = requests.of(wanted.trigger(), wanted.item(), home, wanted.target(), wanted.reason())
@@ -238,13 +238,26 @@ final class RequestedMove implements Goal, CustomerMove.Requester {
                 .setPartOfCustomerMove(true)
                 .setKeysAtHome(keysAtHome)
                 .build();
-        return servers.request(request).thenAccept(outcome -> {
+        return servers.request(request).thenApply(outcome -> {
             switch (outcome.result()) {
                 case ARRIVED -> arrived.add(wanted.item());
                 case NOT_STARTED -> present.hasToWait = true;
-                case FAILED -> failure = wanted.item() + " stays in " + wanted.source() + ": " + outcome.cause();
+                case TOO_BUSY -> {
+                    // After a few attempts the keys move one by one, which the planner does by itself.
+                    if (keysAtHome && !wanted.trigger().followsDemand()) {
+                        present.hasToWait = true;
+                    } else {
+                        failBy(wanted, outcome);
+                    }
+                }
+                case FAILED -> failBy(wanted, outcome);
             }
+            return outcome;
         });
+    }
+
+    private void failBy(Relocation.Wanted wanted, MoveTracker.Outcome outcome) {
+        failure = wanted.item() + " stays in " + wanted.source() + ": " + outcome.cause();
     }
 
     @Override

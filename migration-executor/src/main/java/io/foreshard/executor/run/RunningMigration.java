@@ -1,6 +1,7 @@
 package io.foreshard.executor.run;
 
 import io.foreshard.controlplane.controls.OperatorControls.Cancellation;
+import io.foreshard.core.migration.Cause;
 import io.foreshard.core.migration.CompatibleTexts;
 import io.foreshard.core.migration.Effect;
 import io.foreshard.core.migration.Migration;
@@ -245,7 +246,8 @@ final class RunningMigration {
     /** Aborts a freeze that lasts too long. It tries again later if no abort can be decided yet, as while a takeover waits for etcd. */
     private synchronized void endFreeze() {
         freeze.forgetDeadline();
-        accept(new Signal.Abort("frozen for " + context.settings().limits().maxFreeze() + ", executor.freezeDeadline"));
+        String why = "frozen for " + context.settings().limits().maxFreeze() + ", executor.freezeDeadline";
+        accept(new Signal.Abort(Cause.PAUSE_TOO_LONG, why, /* overrules= */ false));
     }
 
     /** Reports whether the migration rests or works. A blocked deletion may wait for days, so it must not occupy one of the places of executor.concurrency. */

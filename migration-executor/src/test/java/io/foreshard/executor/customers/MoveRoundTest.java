@@ -18,6 +18,7 @@ import io.foreshard.schemas.MigrationRequest;
 import io.foreshard.workflows.residency.MoveRequests;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -47,6 +48,7 @@ class MoveRoundTest {
     private static final class FakeServers implements MoveRound.Servers, CustomerMove.Homes {
 
         final StoreException outage = new StoreException(StoreException.Code.UNREACHABLE, "no answer", null);
+        final BusyCustomers busy = new BusyCustomers();
         final List<String> steps = new CopyOnWriteArrayList<>();
         final Set<String> unreachable = ConcurrentHashMap.newKeySet();
         volatile Function<MigrationRequest, CompletableFuture<MoveTracker.Outcome>> answer =
@@ -64,7 +66,12 @@ class MoveRoundTest {
 
         @Override
         public boolean migratesAsOne(Relocation.Wanted move) {
-            return migratesAsOne;
+            return migratesAsOne && !busy.contains(move.item().customerId());
+        }
+
+        @Override
+        public void onOutcome(String customerId, MoveTracker.Outcome outcome) {
+            busy.onOutcome(customerId, outcome.result());
         }
 
         @Override
@@ -239,5 +246,21 @@ class MoveRoundTest {
 
             assertEquals(ProbeResult.FINE, health.get(30, TimeUnit.SECONDS));
         }
+    }
+
+    @Test
+    void aCustomerThatIsTooBusyForOnePauseLeavesKeyByKeyInTheFourthRound() throws InterruptedException {
+        servers.migratesAsOne = true;
+        var tooBusy = new MoveTracker.Outcome(MoveTracker.Result.TOO_BUSY, "PAUSE_TOO_LONG", "frozen for 2s");
+        servers.answer = request ->
+                CompletableFuture.completedFuture(request.getKeysAtHome() ? tooBusy : MoveTracker.Outcome.ARRIVED);
+        var requests = new MoveRequests(TimeScale.REAL, InstantSource.system(), Duration.ofMinutes(5));
+
+        for (int n = 0; n < 4; n++) {
+            new MoveRound(servers, requests, () -> true).run(List.of(new Leaving("ann")), () -> {});
+        }
+
+        assertEquals(3, Collections.frequency(servers.steps, "move ann:*"));
+        assertEquals(List.of("move ann:cart", "move ann:profile", "hand over ann"), servers.steps.subList(6, 9));
     }
 }

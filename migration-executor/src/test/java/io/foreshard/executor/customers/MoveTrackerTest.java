@@ -32,6 +32,7 @@ class MoveTrackerTest {
 
     private final List<MigrationRequest> sent = new ArrayList<>();
     private Home home = SOURCE;
+    private boolean isRunning;
     private long seconds;
     private final MoveTracker tracker = new MoveTracker(
             new MoveTracker.Servers() {
@@ -43,6 +44,11 @@ class MoveTrackerTest {
                 @Override
                 public Home homeOf(MigrationRequest request) {
                     return home;
+                }
+
+                @Override
+                public boolean isRunning(MigrationRequest request) {
+                    return isRunning;
                 }
             },
             () -> TimeUnit.SECONDS.toNanos(seconds));
@@ -175,5 +181,16 @@ class MoveTrackerTest {
         }
 
         assertEquals(List.of(cart, other), sent);
+    }
+
+    @Test
+    void aCopyThatTakesAnHourIsNeitherRepeatedNorGivenUp() {
+        isRunning = true;
+
+        pass(3_600);
+        answer(cart, MigrationState.ABORTED, "PAUSE_TOO_LONG", "");
+
+        assertEquals(List.of(cart), sent);
+        assertEquals(Optional.of(MoveTracker.Result.TOO_BUSY), result());
     }
 }

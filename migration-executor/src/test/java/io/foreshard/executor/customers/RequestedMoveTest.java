@@ -23,6 +23,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -32,6 +33,7 @@ import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class RequestedMoveTest {
@@ -58,6 +60,7 @@ class RequestedMoveTest {
 
         final Map<ItemId, Home> items = new TreeMap<>(Map.of(CART, SOURCE));
         final List<MigrationRequest> requests = new ArrayList<>();
+        final BusyCustomers busy = new BusyCustomers();
         final List<String> steps = new ArrayList<>();
         Home home = SOURCE;
         Optional<String> obstacle = Optional.empty();
@@ -100,7 +103,12 @@ class RequestedMoveTest {
 
         @Override
         public boolean migratesAsOne(Relocation.Wanted wanted) {
-            return migratesAsOne;
+            return migratesAsOne && !busy.contains("ann");
+        }
+
+        @Override
+        public void onOutcome(String customerId, MoveTracker.Outcome ended) {
+            busy.onOutcome(customerId, ended.result());
         }
 
         @Override
@@ -318,5 +326,20 @@ class RequestedMoveTest {
         runToEnd();
 
         assertEquals(List.of("move cart"), servers.steps);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"MANUAL,3,hand over", "RUN,1,stopped: ann:* stays in eu-1: PAUSE_TOO_LONG"})
+    void onlyAMoveThatWasOrderedOutlastsPausesThatAreTooLong(String trigger, int attempts, String next)
+            throws InterruptedException {
+        servers.migratesAsOne = true;
+        servers.items.clear();
+        servers.outcome = new MoveTracker.Outcome(MoveTracker.Result.TOO_BUSY, "PAUSE_TOO_LONG", "frozen for 2s");
+        move = moveFor(trigger);
+
+        runToEnd();
+
+        assertEquals(Collections.nCopies(attempts, "move *"), servers.steps.subList(0, attempts));
+        assertEquals(next, servers.steps.get(attempts));
     }
 }

@@ -23,9 +23,13 @@ import java.util.stream.Stream;
 /** Turns what was seen into what is reported. Pure; the same evidence gives the same result. */
 final class DemoAnalysis {
 
-    /** Aborts that are decisions and not failures: the demand did not come, or something overtook the plan. */
+    /** Aborts that are decisions and not failures: the demand did not come, writers were not kept waiting, or something overtook the plan. */
     private static final Set<String> DECIDED = Stream.of(
-                    Cause.DEADLINE, Cause.ABORT_REQUESTED, Cause.MAP_CHANGED, Cause.NOTHING_TO_MOVE)
+                    Cause.DEADLINE,
+                    Cause.ABORT_REQUESTED,
+                    Cause.PAUSE_TOO_LONG,
+                    Cause.MAP_CHANGED,
+                    Cause.NOTHING_TO_MOVE)
             .map(Cause::name)
             .collect(Collectors.toUnmodifiableSet());
 

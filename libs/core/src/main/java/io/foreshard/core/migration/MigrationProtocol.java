@@ -90,7 +90,7 @@ public final class MigrationProtocol {
         }
         Row row = MigrationTable.find(new Guard.Context(migration, signal, now, limits))
                 .orElseThrow(() -> new IllegalSignalException(migration, signal));
-        Migration next = move(absorb(migration, signal), row, signal, now);
+        Migration next = move(migration, row, signal, now);
         Optional<Effect> effect = row.move() == Move.STAY ? Optional.empty() : PhaseEffects.of(next);
         return new Step(next, effect, transition(migration, next, now), wakeAt(next), Optional.of(row));
     }
@@ -162,11 +162,12 @@ public final class MigrationProtocol {
         };
     }
 
-    private Migration move(Migration at, Row row, Signal signal, Instant now) {
+    private Migration move(Migration before, Row row, Signal signal, Instant now) {
+        Migration at = absorb(before, signal);
         return switch (row.move()) {
             case STAY -> at;
             case REPEAT -> at.again(ABORT_PHASES.contains(at.phase()) ? at.detail() : words(signal));
-            case ENTER -> arrive(at, enter(at, row, signal, now), now);
+            case ENTER -> arrive(before, enter(at, row, signal, now), now);
         };
     }
 
@@ -194,7 +195,8 @@ public final class MigrationProtocol {
         String words = isOverdue && wasConfirmed(at) ? CompatibleTexts.NOT_FROZEN_IN_TIME : words(signal);
         String detail =
                 lastFailure.map(failure -> withLastFailure(words, failure)).orElse(words);
-        return at.entering(row.to(), now, row.cause(), detail)
+        Cause cause = signal instanceof Signal.Abort abort ? abort.cause() : row.cause();
+        return at.entering(row.to(), now, cause, detail)
                 .with(new AbortFacts(isUnneeded && at.record().verdict() == Verdict.PROBATION, lastFailure));
     }
 
@@ -211,7 +213,10 @@ public final class MigrationProtocol {
     /** Updates the migration with whatever begins or ends when it enters a phase. */
     private Migration arrive(Migration from, Migration at, Instant now) {
         boolean claimed = from.phase() == Phase.CLAIMING;
-        boolean restarted = claimed || at.phase() == Phase.INTENDING || at.phase() == Phase.FREEZING;
+        // A customer may have any size, so its time runs from the last page that has arrived.
+        boolean hasProgressed =
+                !at.copy().keys().position().equals(from.copy().keys().position());
+        boolean restarted = claimed || hasProgressed || at.phase() == Phase.INTENDING || at.phase() == Phase.FREEZING;
         Migration timed = restarted ? at.abortingAt(deadline(at, now)) : at;
         return switch (timed.phase()) {
             case RECOPYING ->

@@ -188,7 +188,11 @@ public sealed interface Signal {
      *
      * @param overrules whether a move to another target takes the place of the shadow
      */
-    record Abort(String why, boolean overrules) implements Signal {
+    record Abort(Cause cause, String why, boolean overrules) implements Signal {
+        public Abort(String why, boolean overrules) {
+            this(Cause.ABORT_REQUESTED, why, overrules);
+        }
+
         public Abort(String why) {
             this(why, /* overrules= */ false);
         }
