@@ -41,6 +41,9 @@ final class RegionClient {
 
     static final Duration TIMEOUT = Duration.ofMillis(SidecarConnection.ANSWER_MILLIS);
 
+    /** A write may be answered before its customer's first home is in the sidecar's map. */
+    private static final Duration MAP_LAG = Duration.ofSeconds(5);
+
     private static final ObjectMapper JSON = new ObjectMapper();
 
     private final RegionCustomers customers;
@@ -51,6 +54,7 @@ final class RegionClient {
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     private final Map<RequestKind, Integer> sent = new ConcurrentHashMap<>();
     private final Set<ItemId> written = ConcurrentHashMap.newKeySet();
+    private final Map<ItemId, Long> firstWrong = new ConcurrentHashMap<>();
     private final Map<Integer, ItemId> localSessions = new ConcurrentHashMap<>();
 
     RegionClient(LocalStack stack, RegionCustomers customers, History history) {
@@ -113,7 +117,8 @@ final class RegionClient {
             return false;
         }
         Outcome home = homeByCommand(item);
-        if (home == Outcome.WRONG) {
+        long now = System.nanoTime();
+        if (home == Outcome.WRONG && now - firstWrong.computeIfAbsent(item, _ -> now) > MAP_LAG.toNanos()) {
             bringHere.accept(item.customerId());
         }
         return home == Outcome.SERVED;
