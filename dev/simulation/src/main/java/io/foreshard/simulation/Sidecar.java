@@ -133,6 +133,9 @@ final class Sidecar extends Actor {
         private WriteAttempts earlier = WriteAttempts.WITHOUT_EFFECT;
         private boolean isPlaced;
         private boolean isLate;
+
+        /** The life of the key in which it was last checked against the policy. */
+        private int checkedLife;
         private boolean hasTriedAssignment;
 
         Writing(
@@ -150,6 +153,7 @@ final class Sidecar extends Actor {
         /** At a forbidden home, only an item that exists is written. */
         @Override
         void askHome(Home home) {
+            checkedLife = cluster.truth(write.item()).life();
             boolean unchecked = (isLate && world.has(Bug.LATE_FIRST_HOME_IGNORES_POLICY))
                     || (!mayBeFirst(home.epoch()) && !isLate && world.has(Bug.LATER_ITEMS_IGNORE_POLICY));
             if (!isForbidden(home.partition()) || !write.mutation().creates() || unchecked) {
@@ -243,7 +247,8 @@ final class Sidecar extends Actor {
                     : write.mutation();
             var attempt = new PartitionStore.Write(write.item(), epoch, mutation, mayBeFirst(epoch), false, false);
             return answer -> store.write(write.id(), batch, attempt, outcome -> {
-                if (isForbidden(store.id())) {
+                // Sweepers forget at once here. A real store keeps an ended key for longer than it accepts a batch, which is dated before the check.
+                if (isForbidden(store.id()) && cluster.truth(write.item()).life() == checkedLife) {
                     cluster.invariants.wroteWhereForbidden(store, write.item(), write.id(), outcome);
                 }
                 answer.accept(outcome);

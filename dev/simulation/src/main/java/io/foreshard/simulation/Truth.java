@@ -146,6 +146,11 @@ final class Truth {
         forgotten = versions.size();
     }
 
+    /** Returns a number that changes whenever a record of the item is forgotten. */
+    int life() {
+        return forgotten;
+    }
+
     /** Whether any client may carry this epoch: it was committed. */
     boolean isKnown(long epoch) {
         return homes.containsKey(epoch)

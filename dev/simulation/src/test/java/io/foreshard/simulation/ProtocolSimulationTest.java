@@ -1,4 +1,6 @@
 package io.foreshard.simulation;
+import io.foreshard.core.store.ForgettingRules;
+import io.foreshard.core.store.PartitionStore;
 
 import static java.util.Map.entry;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -79,6 +81,13 @@ class ProtocolSimulationTest {
     @Test
     void a_release_that_has_failed_is_repeated() {
         assertHolds(new Campaign(91_004_551, 1, Optional.empty(), NOWHERE).run());
+    }
+
+    /** In this seed, a key in a forbidden home is deleted and forgotten between the check of a write and its arrival. Only this limit rules that out. */
+    @Test
+    void a_write_cannot_outlast_the_record_that_it_was_checked_against() {
+        assertTrue(PartitionStore.MAX_WRITE_DELAY.compareTo(ForgettingRules.MIN_KEPT) < 0);
+        assertHolds(new Campaign(93_102_416, 1, Optional.empty(), NOWHERE).run());
     }
 
     @Test
