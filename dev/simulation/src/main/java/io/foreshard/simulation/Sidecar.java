@@ -136,6 +136,7 @@ final class Sidecar extends Actor {
 
         /** The life of the key in which it was last checked against the policy. */
         private int checkedLife;
+
         private boolean hasTriedAssignment;
 
         Writing(
@@ -247,7 +248,8 @@ final class Sidecar extends Actor {
                     : write.mutation();
             var attempt = new PartitionStore.Write(write.item(), epoch, mutation, mayBeFirst(epoch), false, false);
             return answer -> store.write(write.id(), batch, attempt, outcome -> {
-                // Sweepers forget at once here. A real store keeps an ended key for longer than it accepts a batch, which is dated before the check.
+                // Sweepers forget at once here. A real store keeps an ended key for longer than it accepts a batch,
+                // which is dated before the check.
                 if (isForbidden(store.id()) && cluster.truth(write.item()).life() == checkedLife) {
                     cluster.invariants.wroteWhereForbidden(store, write.item(), write.id(), outcome);
                 }

@@ -1,6 +1,4 @@
 package io.foreshard.simulation;
-import io.foreshard.core.store.ForgettingRules;
-import io.foreshard.core.store.PartitionStore;
 
 import static java.util.Map.entry;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -8,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.foreshard.core.migration.MigrationState;
+import io.foreshard.core.store.ForgettingRules;
+import io.foreshard.core.store.PartitionStore;
 import io.foreshard.simulation.Campaign.Report;
 import java.io.PrintWriter;
 import java.io.Writer;
