@@ -83,6 +83,11 @@ record Breakdown(AccessLog log, RegionPrices prices, Assumptions assumptions, Ca
             protected void countMove(long timeMillis, ItemId item, Region from, Region target) {
                 timeline.countMove(timeMillis);
             }
+
+            @Override
+            protected boolean countsMigrations() {
+                return true;
+            }
         }.replay(log.accesses(), moves);
         WhatIfResult.Placement counted = timeline.placement(means.label, false, 0, 0);
         return new Step(
@@ -137,7 +142,7 @@ record Breakdown(AccessLog log, RegionPrices prices, Assumptions assumptions, Ca
                 long arrival = access.timestampMillis() + reactionMillis;
                 Long next = Objects.requireNonNull(times.get(move.item())).higher(move.timeMillis());
                 if (next == null || arrival < next) {
-                    moves.add(new Move(arrival, move.item(), move.target()));
+                    moves.add(new Move(arrival, move.item(), move.target()).sharing(move.sharesMigration()));
                 }
             }
         }

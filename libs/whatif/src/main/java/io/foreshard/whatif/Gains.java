@@ -89,6 +89,11 @@ final class Gains {
             protected void countMove(long timeMillis, ItemId item, Region from, Region target) {
                 of.apply(item).moves++;
             }
+
+            @Override
+            protected boolean countsMigrations() {
+                return true;
+            }
         }.replay(log.accesses(), made);
         return counts;
     }

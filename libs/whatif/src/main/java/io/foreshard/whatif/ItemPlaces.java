@@ -59,6 +59,15 @@ public abstract class ItemPlaces {
     }
 
     private void move(StrategyCosts.Move move) {
-        move(move.timeMillis(), move.item(), move.target());
+        if (move.sharesMigration() && countsMigrations()) {
+            places.put(move.item(), move.target());
+        } else {
+            move(move.timeMillis(), move.item(), move.target());
+        }
+    }
+
+    /** Returns whether the keys of a customer that move together count as one move, as they do for the planner. */
+    protected boolean countsMigrations() {
+        return false;
     }
 }

@@ -36,8 +36,16 @@ public final class StrategyCosts {
      * A move that the planner decided on.
      *
      * @param isAhead whether it was for accesses that had not begun yet
+     * @param sharesMigration whether it is one of a customer's keys that move together, and not the first of them
      */
-    public record Move(long timeMillis, ItemId item, Region target, boolean isAhead) {
+    public record Move(long timeMillis, ItemId item, Region target, boolean isAhead, boolean sharesMigration) {
+        public Move(long timeMillis, ItemId item, Region target, boolean isAhead) {
+            this(timeMillis, item, target, isAhead, false);
+        }
+
+        Move sharing(boolean shares) {
+            return new Move(timeMillis, item, target, isAhead, shares);
+        }
 
         public Move(long timeMillis, ItemId item, Region target) {
             this(timeMillis, item, target, false);
@@ -100,6 +108,11 @@ public final class StrategyCosts {
             public void movedAhead(long time, ItemId item, Region target) {
                 moves.add(new Move(time, item, target, true));
                 named.move(item, target);
+            }
+
+            @Override
+            public void sharesMigration() {
+                moves.add(moves.removeLast().sharing(true));
             }
         };
         Replay replay = new Replay(topology, settings, forecast, collector, assumptions);

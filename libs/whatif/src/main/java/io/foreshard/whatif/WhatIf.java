@@ -169,6 +169,11 @@ public final class WhatIf implements Callable<Integer> {
                 .toList();
         List<String> notes = new ArrayList<>(input.notes(log, assumptions.home(), distances));
         notes.addAll(Notes.ofModel(log, result, assumptions, !caching.equals(Caching.NONE)));
+        if (moves.stream().anyMatch(StrategyCosts.Move::sharesMigration)) {
+            notes.add(
+                    "A customer that moves as a whole counts as one move. Only the comparison with simple rules charges a move for each of its"
+                            + " keys, since those rules move single keys.");
+        }
         return new WhatIfReport(
                 WhatIfVerdict.of(result, steps, log.skippedShare()),
                 result,

@@ -213,6 +213,29 @@ class WhatIfTest {
                 result.at("/example/homes/1/from_ms").asLong());
     }
 
+    /** The tenant has 200 keys, uses each twice a day, and changes its region six times. */
+    @Test
+    void aTenantThatTravelsIsChargedOneMoveForAllKeysThatGoTogether() throws IOException {
+        List<String> rows = new ArrayList<>(List.of("timestamp_ms,customer_id,region,data_item"));
+        for (int n = 0; n < 22 * 400; n++) {
+            int day = n / 400;
+            long time = START + (day * 1_440L + n % 400) * MINUTE;
+            rows.add(time + ",acme," + (day % 7 < 5 ? "eu-west" : "ap-northeast") + ",user" + n % 200);
+        }
+        Path json = folder.resolve("result.json");
+        String log = write("trips.csv", rows).toString();
+
+        assertEquals(
+                0,
+                run(log, "--home=eu-west", "--json=" + json, "--html=" + folder.resolve("page.html")),
+                printed::toString);
+
+        JsonNode result = new ObjectMapper().readTree(json.toFile());
+        assertTrue(result.at("/verdict/sentence").asText().startsWith("Worth it"), printed::toString);
+        // Before each of its six moves, a few keys go alone.
+        assertTrue(result.at("/top_customers/0/moves").asLong() <= 6 * 10, printed::toString);
+    }
+
     @Test
     void movesThatCostMoreThanTheySaveAreNotWorthIt() throws IOException {
         JsonNode result = compare(csv(), "planner: {policy: follow-last, cooldown: 0s, scoreHigh: 0}", "--cost=1.5");
