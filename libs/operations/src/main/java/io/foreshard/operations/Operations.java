@@ -225,7 +225,7 @@ public final class Operations implements AutoCloseable {
 
     /** Ends the hold of an item. */
     public ActionResult release(ItemId item, Author author) {
-        return control(author, keys -> keys.endHold(item), item + " is not held");
+        return control(author, keys -> keys.endHold(item), item + " is released: its migrations go on");
     }
 
     /** Aborts the item's migration unless it is committed, and waits for its end. */

@@ -10,6 +10,7 @@ import io.foreshard.core.migration.MigrationState;
 import io.foreshard.core.migration.StoredRecord;
 import io.foreshard.operations.OperationException;
 import io.foreshard.operations.Servers;
+import io.foreshard.operations.Words;
 import io.foreshard.schemas.MigrationRequest;
 import io.foreshard.schemas.codec.RecordKeys;
 import io.foreshard.schemas.codec.Topic;
@@ -90,7 +91,8 @@ public record MoveActions(Servers servers) {
         MigrationState state = record.state();
         if (state.compareTo(MigrationState.COMMITTED) >= 0 && state != MigrationState.ABORTING) {
             throw OperationException.refused("migration " + record.migrationId() + " of " + record.item()
-                    + " is committed (state " + state + "): reverse it with: foreshard reverse " + record.item());
+                    + " is committed (state " + state + "): reverse it with: foreshard reverse "
+                    + Words.argument(record.item().key()));
         }
     }
 

@@ -47,11 +47,23 @@ record StayExplainer(MovesUnderWay underWay, JobReports reports, ItemId item, Op
                 .or(() -> Optional.of(withoutStanding()));
     }
 
-    /** Returns empty if nothing stops the customer and the planner has no answer for it. */
+    /** Returns empty if nothing stops the customer and the planner has not answered. */
     Optional<Stay> ofCustomer(ItemFacts facts, boolean moving, List<String> regions, Optional<ItemStanding> standing) {
         return moving
                 ? stopped(CUSTOMER, regions)
-                : ruledOut(CUSTOMER, facts, regions).or(() -> standing.map(known -> planned(CUSTOMER, known)));
+                : ruledOut(CUSTOMER, facts, regions)
+                        .or(() -> standing.map(known -> planned(CUSTOMER, known)))
+                        .or(this::unusedCustomer);
+    }
+
+    private Optional<Stay> unusedCustomer() {
+        return reports.hasPlanner() && reports.hasAnalyzer() && reports.items().isEmpty()
+                ? Optional.of(stay(
+                        CUSTOMER,
+                        "NO_DEMAND",
+                        "no access to it is known",
+                        "That changes when the access logs show accesses from another region."))
+                : Optional.empty();
     }
 
     private Optional<Stay> ruledOut(String subject, ItemFacts facts, List<String> regions) {

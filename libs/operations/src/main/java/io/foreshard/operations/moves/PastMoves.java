@@ -7,6 +7,7 @@ import io.foreshard.operations.Words;
 import io.foreshard.schemas.MigrationEvent;
 import io.foreshard.schemas.MigrationState;
 import io.foreshard.schemas.Verdict;
+import io.foreshard.schemas.moves.OutcomeRules;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -144,20 +145,37 @@ public final class PastMoves {
 
     /** Returns the moves with the oldest first. */
     public List<PastMove> list() {
-        // The migration of a customer's keys shows its move, with size and pause, so the end of the request would show
-        // it twice.
-        Set<String> shown = byTime.stream()
+        List<Entry> ofCustomers = byTime.stream()
+                .filter(entry -> entry.first().getItemId().equals(ItemId.WHOLE_CUSTOMER))
+                .toList();
+        // The migration of a customer's keys shows its move or its abort, so the end of the request would show it
+        // twice.
+        Set<String> shown = ofCustomers.stream()
+                .filter(entry -> entry.first().getGroup() != null
+                        && !entry.first().getMigrationId().equals(entry.first().getGroup()))
+                .map(entry -> entry.outcome() + entry.first().getGroup())
+                .collect(Collectors.toSet());
+        Set<List<String>> arrivals = ofCustomers.stream()
                 .filter(entry -> entry.outcome() == PastMove.Outcome.MOVED)
-                .map(Entry::first)
-                .filter(event -> event.getItemId().equals(ItemId.WHOLE_CUSTOMER))
-                .filter(event ->
-                        event.getGroup() != null && !event.getMigrationId().equals(event.getGroup()))
-                .map(event -> PastMove.Outcome.MOVED + event.getGroup())
+                .map(PastMoves::purposeOf)
                 .collect(Collectors.toSet());
         return byTime.stream()
                 .filter(entry -> !isRepeat(entry) && !shown.contains(entry.key()))
+                .filter(entry -> !(isOvertaken(entry) && arrivals.contains(purposeOf(entry))))
                 .map(this::describe)
                 .toList();
+    }
+
+    /** The request for a key has not failed if its customer has taken it to the same place for the same reason. */
+    private static boolean isOvertaken(Entry entry) {
+        return entry.outcome() == PastMove.Outcome.REFUSED
+                && !entry.first().getItemId().equals(ItemId.WHOLE_CUSTOMER)
+                && OutcomeRules.isOvertaken(entry.first().getCause());
+    }
+
+    private static List<String> purposeOf(Entry entry) {
+        MigrationEvent event = entry.first();
+        return List.of(event.getCustomerId(), event.getTargetPartition(), event.getTrigger());
     }
 
     /** A request that Kafka delivers again is refused, although it was carried out. */

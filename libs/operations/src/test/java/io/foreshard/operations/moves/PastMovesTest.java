@@ -117,6 +117,32 @@ class PastMovesTest {
                         .toList());
     }
 
+    @Test
+    void aCancelledMoveOfACustomerIsOneFailedAttempt() {
+        PastMoves moves = since(Instant.EPOCH, 10);
+        moves.add(ofCustomer("ann", "keys", MigrationState.ABORTED)
+                .setCause("ABORT_REQUESTED")
+                .build());
+        moves.add(ofCustomer("ann", "ann", MigrationState.ABORTED)
+                .setCause("INCOMPLETE")
+                .build());
+        assertEquals(List.of("keys"), moves.list().stream().map(PastMove::id).toList());
+    }
+
+    @Test
+    void aKeyThatItsCustomerHasTakenAlongIsNoFailedAttempt() {
+        PastMoves moves = since(Instant.EPOCH, 10);
+        moves.add(ofCustomer("ann", "keys", MigrationState.COMMITTED).build());
+        for (String customer : List.of("ann", "bob")) {
+            moves.add(event(customer, MigrationState.REFUSED, NOW.plusSeconds(1))
+                    .setCause("MAP_CHANGED")
+                    .build());
+        }
+        assertEquals(
+                List.of("ann", "bob"),
+                moves.list().stream().map(PastMove::customer).toList());
+    }
+
     private static MigrationEvent.Builder ofCustomer(String customer, String id, MigrationState state) {
         return event(customer, state, NOW).setItemId("*").setMigrationId(id).setGroup(customer);
     }
