@@ -197,6 +197,21 @@ class CustomerMovesHarnessTest {
     }
 
     @Test
+    void theAnswerForTwoBusyOfficesNamesNoNumberOfKeysThatItCannotReach() throws Exception {
+        try (PlacementHarness harness = atHome(Map.of())) {
+            for (int n = 0; n < 40; n++) {
+                use(harness, "us-east", 1, EUROPE);
+                use(harness, "eu-west", 1, EUROPE);
+            }
+
+            assertEquals("SINGLE_ITEMS", standing(harness).getCause());
+            assertEquals(
+                    "That changes when the other regions fall silent.",
+                    standing(harness).getOutlook());
+        }
+    }
+
+    @Test
     void theAnswerForALargeCustomerNamesThePriceOfItsMove() throws Exception {
         try (PlacementHarness harness = atHome(Map.of())) {
             harness.read(MigrationEvent.newBuilder(

@@ -147,6 +147,34 @@ class TenantMovesTest {
         assertAtMost(20, outcome.waits(EU, 0));
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {10, 50})
+    void anOfficeGetsItsKeysBackWhileTheOtherOneStillWorks(int otherUsers) {
+        double opening = 60 + tenant.work(EU, 0, 0.1, 1_000, page -> user(page % 100));
+        tenant.work(AP, opening, 0.5, 2_000, page -> user(100 + page % otherUsers));
+        tenant.work(EU, opening + 600, 0.5, 300, page -> user(page % 100));
+
+        assertAtMost(20, together().waits(EU, 0));
+    }
+
+    @Test
+    void aJobThatStaysBehindBringsNoKeysOfATravellingTenantBack() {
+        double departure = tenant.work(EU, 0, 0.05, 2_000, page -> user(page % 500));
+        tenant.work(AP, departure, 0.5, 1_000, page -> user(page % 100));
+        tenant.work(EU, departure + 200, 1, 12, page -> user(400 + page));
+
+        assertEquals(1, together().movesOf(user(300)).size());
+    }
+
+    @Test
+    void theNewKeysOfASmallBranchDoNotTakeTheTenantAwayAtNight() {
+        tenant.work(EU, 0, 0.1, 2_000, page -> user(page % 200));
+        tenant.work(AP, 0, 1, 200, page -> user(200 + page % 20));
+        tenant.work(AP, DAY / 2, 0.5, 300, page -> "order:" + page / 3);
+
+        assertEquals(List.of(), together().movesOf(user(0)));
+    }
+
     private void takeTurns(int rounds, double pause) {
         double time = 10;
         for (int turn = 0; turn < 6; turn++) {

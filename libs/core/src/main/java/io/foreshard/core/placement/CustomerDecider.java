@@ -91,27 +91,41 @@ public final class CustomerDecider {
             Instant now) {
         long nowMillis = customer.advance(now);
         Region target = run.region();
-        if (!book(customer, key, run, nowMillis) || !hasWaitedEnough(customer, target, keys, nowMillis)) {
+        boolean waits = book(customer, key, run, nowMillis);
+        boolean hasWon = waits && hasWaitedEnough(customer, target, keys, nowMillis);
+        if (!hasWon && !(waits && isBackWhileHomeWorks(customer, target, nowMillis))) {
             return review(customer, key, decisions, keys, now);
         }
         KeyCensus census = census(customer, keys, nowMillis);
-        if (census.isShared(nowMillis)) {
-            return new Review(withoutCarried(customer, key, decisions, nowMillis), null);
-        }
+        Region home = homeRegion(customer);
         long sinceMillis = customer.shift.startMillis();
-        if (census.isSplit(homeRegion(customer), target, sinceMillis)) {
-            List<ItemId> ofOffice = census.lastUsedBy(target, sinceMillis).stream()
-                    .filter(other -> isAtHome(customer, other) && !other.item().equals(key.item()))
-                    .map(ItemPlacement::item)
-                    .toList();
-            return new Review(withoutCarried(customer, key, decisions, nowMillis), null, ofOffice);
-        }
-        Move move = followDemand(customer, target, keys, nowMillis).orElse(null);
-        return new Review(withoutCarried(customer, key, decisions, nowMillis), move);
+        boolean hasOffices = hasWon ? census.isSplit(home, target, sinceMillis) : census.isOtherOffice(home, target);
+        boolean isShared = census.isShared(nowMillis);
+        Move move = hasWon && !hasOffices && !isShared
+                ? followDemand(customer, target, keys, nowMillis).orElse(null)
+                : null;
+        List<ItemId> recalled = census.lastUsedBy(target, sinceMillis).stream()
+                .filter(other -> hasOffices && !isShared && isAtHome(customer, other))
+                .map(ItemPlacement::item)
+                .filter(other -> !other.equals(key.item()))
+                .toList();
+        return new Review(withoutCarried(customer, key, decisions, nowMillis), move, recalled);
+    }
+
+    /** Returns whether the region that the planner took the customer from is waiting again, and cannot win because the new home is busy too. */
+    private boolean isBackWhileHomeWorks(CustomerPlacement customer, Region target, long nowMillis) {
+        CustomerPlacement.Route route = customer.route;
+        return route != null
+                && route.target().equals(customer.home.partition())
+                && topology.regionOf(route.source()).equals(Optional.of(target))
+                && topology.regionOf(route.target()).isPresent()
+                && nowMillis >= customer.nextCensusMillis
+                && customer.shift.awaitedKeys(target) >= DemandShift.MIN_KEYS
+                && customer.shift.keysOfOthers(target) >= KeyCensus.FEW_KEYS;
     }
 
     /**
-     * Brings a key back to the region that has last worked with it. That office has slept while the customer followed another one, and is now waiting for its
+     * Brings a key back to the region that has last worked with it. That office was silent while the customer followed another one, and is now waiting for its
      * other keys. If the key's leading rule has it there, it would move at its next access anyway, so moving now saves that wait.
      */
     public List<PlacementDecision> recall(ItemPlacement key, Instant now) {

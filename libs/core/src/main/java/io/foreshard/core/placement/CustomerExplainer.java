@@ -92,6 +92,7 @@ public final class CustomerExplainer {
     private CustomerExplanation towards(CustomerPlacement customer, Region target, CustomerKeys keys, long nowMillis) {
         return refusal(customer, target)
                 .or(() -> cooldown(customer, target, nowMillis))
+                .or(() -> busyElsewhere(customer.shift, target, keys))
                 .or(() -> tooFewKeys(customer.shift, target))
                 .or(() -> tooExpensive(customer, target, keys))
                 .or(() -> customer.damping
@@ -127,6 +128,17 @@ public final class CustomerExplainer {
 
     private static CustomerExplanation ending(Cause cause, Region target, String reason, long untilMillis) {
         return new CustomerExplanation(cause, target, reason, cause.outlook(), Instant.ofEpochMilli(untilMillis));
+    }
+
+    /** More accesses from the target cannot help if it would have to wait for more keys than there are. */
+    private static Optional<CustomerExplanation> busyElsewhere(DemandShift shift, Region target, CustomerKeys keys) {
+        if (shift.keysOfOthers(target) == 0 || shift.neededKeys(target) <= keys.count()) {
+            return Optional.empty();
+        }
+        String reason = "other regions are using about " + shift.keysOfOthers(target) + " of its " + keys.count()
+                + " keys too, so each key moves alone, to where it is used";
+        return Optional.of(new CustomerExplanation(
+                Cause.SINGLE_ITEMS, target, reason, "That changes when the other regions fall silent.", null));
     }
 
     private static Optional<CustomerExplanation> tooFewKeys(DemandShift shift, Region target) {
@@ -168,8 +180,8 @@ public final class CustomerExplainer {
         Region home = constraints.topology().regionOf(customer.home.partition()).orElseThrow();
         if (census.isSplit(home, target, customer.shift.startMillis())) {
             String reason = home + " and " + target + " each use keys of their own, so those move alone";
-            String outlook =
-                    "That changes when one of them has over " + DemandShift.ODDS + " times as many keys as the other.";
+            String outlook = "That changes when " + target + " has over " + DemandShift.ODDS + " times as many keys as "
+                    + home + ".";
             return Optional.of(new CustomerExplanation(Cause.SINGLE_ITEMS, target, reason, outlook, null));
         }
         String reason = "regions take short turns at its keys, so those move alone";

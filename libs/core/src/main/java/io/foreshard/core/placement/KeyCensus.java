@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** Says what the keys of a customer show together, including those that are not in use at present. Times are event time. Pure functions. */
 record KeyCensus(List<ItemPlacement> keys) {
@@ -13,19 +14,48 @@ record KeyCensus(List<ItemPlacement> keys) {
     private static final long IN_USE_MILLIS = 8 * DAY_MILLIS;
     private static final double MIN_SHARED_SHARE = 0.125;
 
+    /** Fewer keys than this may be those of a job, and show no office. */
+    static final int FEW_KEYS = DemandShift.MIN_KEYS / 2;
+
     /**
      * Returns whether each of two regions has a fair share of keys of its own, as a tenant with two offices does. While one office sleeps, the other one looks
-     * like all of the demand.
+     * like all of the demand. A small branch counts too, for as long as it does not ask for the keys that the home works with.
      *
      * @param sinceMillis when the present demand from the target began
      */
     boolean isSplit(Region home, Region target, long sinceMillis) {
         long atTarget = lastUsedBy(target, sinceMillis).size();
-        // A key that the target uses about as often travels with the tenant.
-        long atHome = keys.stream()
-                .filter(key -> isSettled(key, home) && accesses(key, home) > DemandShift.ODDS * accesses(key, target))
+        long atHome = ownKeys(home, target);
+        long smaller = Math.min(atTarget, atHome);
+        boolean areComparable = smaller > 0 && DemandShift.ODDS * smaller >= Math.max(atTarget, atHome);
+        boolean isBranch = atTarget >= DemandShift.MIN_KEYS
+                && atHome > atTarget
+                && awaited(target, sinceMillis)
+                                .filter(key -> accesses(key, home) > 1)
+                                .count()
+                        < FEW_KEYS;
+        return areComparable || isBranch || wakesOtherKeys(home, target, sinceMillis);
+    }
+
+    /** Returns whether the customer's new home works with keys of its own, and hardly with those of the region that it came from. */
+    boolean isOtherOffice(Region home, Region former) {
+        long own = ownKeys(home, former);
+        long travelled = keys.stream()
+                .filter(key -> comesFrom(key, home) && accesses(key, former) > 1)
                 .count();
-        return areComparable(atTarget, atHome) || wakesOtherKeys(home, target, sinceMillis);
+        return own >= FEW_KEYS && own >= DemandShift.ODDS * travelled;
+    }
+
+    /** A key that the other region uses about as often travels with the tenant. */
+    private long ownKeys(Region region, Region other) {
+        return keys.stream()
+                .filter(key ->
+                        isSettled(key, region) && accesses(key, region) > DemandShift.ODDS * accesses(key, other))
+                .count();
+    }
+
+    private Stream<ItemPlacement> awaited(Region target, long sinceMillis) {
+        return keys.stream().filter(key -> comesFrom(key, target) && key.run.startMillis() >= sinceMillis);
     }
 
     /**
@@ -33,22 +63,16 @@ record KeyCensus(List<ItemPlacement> keys) {
      * asks for the keys that it has worked with. New keys say nothing, since both create them.
      */
     private boolean wakesOtherKeys(Region home, Region target, long sinceMillis) {
-        LongSummaryStatistics awaited = keys.stream()
-                .filter(key -> comesFrom(key, target) && key.run.startMillis() >= sinceMillis)
+        LongSummaryStatistics awaited = awaited(target, sinceMillis)
                 .mapToLong(key -> accesses(key, home))
                 .filter(byHome -> byHome > 0)
                 .summaryStatistics();
         long busier = keys.stream()
                 .filter(key -> isSettled(key, home) && accesses(key, home) >= DemandShift.ODDS * awaited.getMax())
                 .count();
-        return awaited.getCount() >= DemandShift.MIN_KEYS / 2
+        return awaited.getCount() >= FEW_KEYS
                 && busier >= DemandShift.MIN_KEYS
                 && DemandShift.ODDS * busier >= keys.size() - busier;
-    }
-
-    private static boolean areComparable(long one, long other) {
-        long smaller = Math.min(one, other);
-        return smaller > 0 && DemandShift.ODDS * smaller >= Math.max(one, other);
     }
 
     /** Returns the keys that a region has worked with before a time, and no other region since. */
