@@ -71,9 +71,9 @@ public record Whereabouts(String customer, String partition, String region, List
         String home = map.homeOfCustomer(customer).partition().name();
         Optional<DefaultRule> rule = map.rule();
         rule.ifPresent(servers::follow);
-        Map<PartitionId, List<ItemId>> groups = rule.map(DefaultRule::tableGroups).stream()
-                .flatMap(named -> named.keySet().stream())
-                .filter(servers.configuration().tables()::containsKey)
+        Map<PartitionId, List<ItemId>> groups = rule.stream()
+                .flatMap(known -> known.tableGroups().keySet().stream())
+                .filter(group -> servers.configuration().tables().containsKey(group))
                 .map(group -> new ItemId(customer, group))
                 .collect(Collectors.groupingBy(group -> map.locate(group).home().partition()));
         List<PendingAnswer<Share>> answers = servers.configuration().partitions().keySet().stream()
