@@ -12,6 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -57,15 +58,17 @@ final class FirstHomeQueue<K, R> implements AutoCloseable {
 
     /** Begins a search, or joins the one that is under way for this key. */
     CompletableFuture<Home> join(K key, R request) {
-        CompletableFuture<Home> home = new CompletableFuture<>();
+        AtomicBoolean isNew = new AtomicBoolean();
         Search<K, R> search = underWay.compute(key, (_, earlier) -> {
-            Search<K, R> joined = earlier == null || earlier.home().isDone()
-                    ? new Search<>(key, request, ConcurrentHashMap.newKeySet(), home)
-                    : earlier;
+            Search<K, R> joined = earlier;
+            if (joined == null || joined.home().isDone()) {
+                joined = new Search<>(key, request, ConcurrentHashMap.newKeySet(), new CompletableFuture<>());
+                isNew.set(true);
+            }
             joined.requests().add(request);
             return joined;
         });
-        if (search.home().equals(home)) {
+        if (isNew.get()) {
             begin(search);
         }
         return search.home();
