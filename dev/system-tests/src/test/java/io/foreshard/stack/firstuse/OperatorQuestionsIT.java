@@ -272,7 +272,8 @@ class OperatorQuestionsIT {
             }
         });
         moves.remove("felix to eu-west-1"); // it may follow its demand now that the drain has ended
-        assertEquals(List.of("alice to eu-west-1", "bruno to eu-west-1", "dario to eu-west-1"), moves);
+        assertEquals(List.of("alice to eu-west-1", "dario to eu-west-1"), moves);
+        assertContains(operator.run(0, "history", "bruno"), "the whole customer", "policy eu-only forbids us-east-1");
         assertContains(
                 operator.run(0, "history", "--since", "12h"),
                 "TIME",
