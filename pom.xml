@@ -75,6 +75,7 @@
     <lettuce.version>7.9.0.RELEASE</lettuce.version>
     <postgresql.version>42.7.15</postgresql.version>
     <hikaricp.version>7.1.0</hikaricp.version>
+    <msgpack.version>0.9.12</msgpack.version>
     <luajava.version>4.0.2</luajava.version>
     <caffeine.version>3.3.1</caffeine.version>
     <commons-math.version>3.6.1</commons-math.version>
@@ -186,6 +187,7 @@
       <dependency><groupId>org.postgresql</groupId><artifactId>postgresql</artifactId><version>${postgresql.version}</version></dependency>
       <dependency><groupId>com.zaxxer</groupId><artifactId>HikariCP</artifactId><version>${hikaricp.version}</version></dependency>
       <dependency><groupId>com.github.ben-manes.caffeine</groupId><artifactId>caffeine</artifactId><version>${caffeine.version}</version></dependency>
+      <dependency><groupId>org.msgpack</groupId><artifactId>msgpack-core</artifactId><version>${msgpack.version}</version></dependency>
       <dependency><groupId>party.iroiro.luajava</groupId><artifactId>lua51</artifactId><version>${luajava.version}</version></dependency>
       <dependency><groupId>party.iroiro.luajava</groupId><artifactId>lua51-platform</artifactId><version>${luajava.version}</version><classifier>natives-desktop</classifier></dependency>
       <dependency><groupId>org.apache.commons</groupId><artifactId>commons-math3</artifactId><version>${commons-math.version}</version></dependency>

@@ -37,9 +37,9 @@ async function listing(client, c) {
 }
 
 async function transactions(client, c) {
-    await assert.rejects(client.multi().set(`${c}:t`, '1').get(`${c}:u`).exec());
+    await assert.rejects(client.multi().set(`${c}:t`, '1').get(`other-${c}:u`).exec());
     assert.equal(await client.get(`${c}:t`), null);
-    assert.deepEqual(await client.multi().set(`${c}:t`, '1').get(`${c}:t`).exec(), ['OK', '1']);
+    assert.deepEqual(await client.multi().set(`${c}:t`, '1').get(`${c}:t`).get(`${c}:u`).exec(), ['OK', '1', null]);
 }
 
 for (const RESP of [2, 3]) {

@@ -78,7 +78,7 @@ for ($attempt = 1; $attempt < 8; $attempt++) {
 expect(3, $passed);
 
 try {
-    $us->connection()->sadd('tags', 'a');
+    $us->connection()->pfadd('visitors', ['a']);
     echo "a refusal went unnoticed\n";
 } catch (RedisException $refusal) {
     echo "ok\n";

@@ -13,6 +13,7 @@ import io.foreshard.runtime.Resources;
 import io.foreshard.runtime.Supervisor;
 import io.foreshard.runtime.Task;
 import io.foreshard.sidecar.policy.FirstHomes;
+import io.foreshard.sidecar.policy.KeyGatherer;
 import io.foreshard.sidecar.policy.LocalCustomers;
 import io.foreshard.sidecar.policy.LocalStarts;
 import io.foreshard.sidecar.policy.NearestHome;
@@ -64,6 +65,11 @@ record NewHomes(
         supervisor.start(Task.every("abandoned-assignments", RECOVER_EVERY, abandoned::complete)
                 .failureMeans("first homes that others have begun to assign cannot be completed"));
         return firstHomes;
+    }
+
+    KeyGatherer gatherer(RegionPolicies policies) {
+        return new KeyGatherer(
+                policies, new AllowedHomes(configuration.toTopology()), partitions.all(), messaging::requestMigration);
     }
 
     LocalStarts localStarts(

@@ -368,6 +368,7 @@ final class SidecarProcess implements Service {
                         newCustomers)
                 .withReachability(partitions::reachability);
         HomeRouter all = new HomeRouter(stores, homes, asking, watermarks, timer, clock);
+        all.jointHomes().gatherBy(newHomes.gatherer(policies));
         all.restrictTo(keyLayout::mayUse);
         return resources.add(new DataPlane(settings, all, regional, shadows, policies::allows, timer, clock));
     }

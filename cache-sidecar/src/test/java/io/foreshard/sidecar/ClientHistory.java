@@ -20,7 +20,8 @@ final class ClientHistory {
     private static final Pattern WORD = Pattern.compile("\"[^\"]*\"|\\S+");
     private static final Pattern REFUSAL =
             Pattern.compile("(\\*\\d+\r\n)?(-(TRYAGAIN|UNAVAILABLE|OVERLOADED) .*\r\n)+");
-    private static final String STATE = "GET KEY & HMGET KEY f g & TTL KEY";
+    private static final String STATE =
+            "GET SIBLING & LLEN SIBLING & GET KEY & HMGET KEY f g & LRANGE KEY 0 -1 & SCARD KEY & ZSCORE KEY a & TTL KEY";
     private static final int TTL_STEP_SECONDS = 1000;
 
     private final Map<String, String> keys;
@@ -59,7 +60,11 @@ final class ClientHistory {
     record Sent(RawConnection client, List<String> calls, int time) {}
 
     ClientHistory(ItemId item) {
-        this.keys = Map.of("KEY", item.key(), "SIBLING", item.customerId() + ":sibling");
+        this.keys = Map.of("KEY", item.key(), "SIBLING", siblingOf(item).key());
+    }
+
+    static ItemId siblingOf(ItemId item) {
+        return new ItemId(item.customerId(), "sibling");
     }
 
     Sent send(RawConnection client, String pipeline) throws IOException {
@@ -80,9 +85,8 @@ final class ClientHistory {
         receive(send(client, pipeline));
     }
 
-    /** The sidecar writes each key of a command by itself, so an unknown outcome says nothing about the sibling. */
     void readState(RawConnection client) throws IOException {
-        call(client, calls.stream().anyMatch(Call::isUnknown) ? STATE : "GET SIBLING & " + STATE);
+        call(client, STATE);
     }
 
     /** Returns whether a call was refused, or has an unknown outcome. */

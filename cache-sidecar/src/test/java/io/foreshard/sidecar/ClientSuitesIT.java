@@ -92,10 +92,10 @@ class ClientSuitesIT {
         KeyScanCursor<String> found = redis.scan(ScanArgs.Builder.matches(customer + ":*"));
         assertTrue(found.isFinished());
         assertEquals(List.of(hash, text), found.getKeys().stream().sorted().toList());
-        transaction(redis, customer + ":one", customer + ":other");
+        transaction(redis, customer + ":one", "other-" + customer + ":one");
     }
 
-    /** A transaction on one key is done. One on two keys leaves nothing done, and a connection that continues. */
+    /** A transaction on one key is done. One on two customers leaves nothing done, and a connection that continues. */
     private static void transaction(RedisCommands<String, String> redis, String key, String other) {
         assertEquals("OK", redis.multi());
         assertNull(redis.set(key, "1"));

@@ -143,7 +143,7 @@ class CustomerOrderIT {
                 "SET c:lock held;SET c:far 1;GET c:lock;DEL c:lock",
                 "INCR c:near;GET c:near;INCR c:near;GET c:near;INCR c:near;GET c:far;DEL c:lock",
                 "MULTI;INCR c:far;EXEC;DEL c:lock",
-                "RENAME c:far c:new;DEL c:lock",
+                "RENAME c:far e:new;DEL c:lock",
                 "SET c:far 1;MULTI;DEL c:lock;EXEC",
                 "EVAL return(redis.call('incr',KEYS[1])) 1 c:far;DEL c:lock"
             })

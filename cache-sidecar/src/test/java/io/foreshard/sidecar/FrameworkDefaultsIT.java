@@ -61,18 +61,18 @@ class FrameworkDefaultsIT {
     void every_refusal_is_counted_and_commands_that_clients_probe_keep_their_error() throws IOException {
         try (RawConnection client = SidecarWorld.connect(sidecar)) {
             assertEquals(
-                    "-UNSUPPORTED lists are not supported; use a plain Redis for them and for queues (ERR unknown command 'lpush')\r\n",
-                    client.call("LPUSH", "c:list", "a"));
+                    "-UNSUPPORTED commands that block are not supported; use their forms without the B, or a plain Redis for queues (ERR unknown command 'blpop')\r\n",
+                    client.call("BLPOP", "c:list", "0"));
             assertEquals(
                     "-ERR unknown command 'WAIT', with args beginning with: '1' '0' \r\n",
                     client.call("WAIT", "1", "0"));
-            assertTrue(client.call("EVALSHA_RO", "f", "0").startsWith("-ERR unknown command 'EVALSHA_RO'"));
+            assertTrue(client.call("FUNCTION", "LIST").startsWith("-ERR unknown command 'FUNCTION'"));
             assertTrue(client.call("JSON.GET", "c:a").startsWith("-ERR unknown command"));
             assertTrue(client.call("CONFIG", "SET", "notify-keyspace-events", "Egx")
                     .startsWith("-ERR unknown sub"));
         }
         String metrics = sidecar.metrics().registry().scrape();
-        for (String command : List.of("lpush", "wait", "evalsha_ro", "unknown", "config")) {
+        for (String command : List.of("blpop", "wait", "function", "unknown", "config")) {
             assertTrue(metrics.contains("foreshard_sidecar_refusals_total{command=\"" + command + "\"} 1.0"), command);
         }
     }

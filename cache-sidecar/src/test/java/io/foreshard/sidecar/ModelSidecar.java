@@ -8,6 +8,9 @@ import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.Region;
 import io.foreshard.core.Topology;
+import io.foreshard.core.customers.CustomerCommands;
+import io.foreshard.core.customers.CustomerRules;
+import io.foreshard.core.customers.KeyPosition;
 import io.foreshard.core.store.Fence;
 import io.foreshard.core.store.ItemSnapshot;
 import io.foreshard.core.store.PartitionStore;
@@ -30,6 +33,7 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -79,8 +83,10 @@ final class ModelSidecar implements AutoCloseable {
     /** False makes it refuse every key, as if the other sidecars had other key rules. */
     final AtomicBoolean acceptsKeys = new AtomicBoolean(true);
 
+    final HomeRouter homes;
     final DataPlane plane;
     final Listeners listeners;
+    private final Map<String, Home> movedCustomers = new ConcurrentHashMap<>();
     private final InstantSource clock;
     private final EventLoops loops = new EventLoops(2);
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
@@ -136,7 +142,8 @@ final class ModelSidecar implements AutoCloseable {
         map = new HomeMap() {
             @Override
             public CompletableFuture<Home> locate(ItemId item) {
-                return CompletableFuture.completedFuture(exceptions.getOrDefault(item, rule.homeOf(item.customerId())));
+                return CompletableFuture.completedFuture(
+                        exceptions.getOrDefault(item, homeOfCustomer(item.customerId())));
             }
 
             @Override
@@ -146,8 +153,7 @@ final class ModelSidecar implements AutoCloseable {
         };
         SidecarSettings settings = configuration.sidecar();
         var asking = RouterSettings.of(settings, Set.of(EU_1), 8, writes, HomeAssigner.BY_RULE);
-        HomeRouter homes =
-                new HomeRouter(distant(distanceMillis), map, asking, ChangeLogWatermarks.none(), timer, clock);
+        homes = new HomeRouter(distant(distanceMillis), map, asking, ChangeLogWatermarks.none(), timer, clock);
         LocalShadows shadows = new LocalShadows(Map.of(), map, key -> true, new SimpleMeterRegistry());
         plane = new DataPlane(settings, homes, RegionalCache.NONE, shadows, key -> true, timer, clock);
         KeySpace keys =
@@ -235,6 +241,37 @@ final class ModelSidecar implements AutoCloseable {
         exceptions.put(item, new Home(to.id(), epoch));
         to.execute(item, new StoreCommand.Activate(fence));
         from.execute(item, new StoreCommand.Release(fence, to.id()));
+    }
+
+    private Home homeOfCustomer(String customerId) {
+        return movedCustomers.getOrDefault(customerId, rule.homeOf(customerId));
+    }
+
+    /** Moves a customer with all keys to the other partition. */
+    void moveCustomer(String customerId, long epoch) {
+        Home home = homeOfCustomer(customerId);
+        PartitionId target = home.partition().equals(EU_1) ? US_1 : EU_1;
+        CustomerCommands from = commands(home.partition(), customerId, epoch);
+        CustomerCommands to = commands(target, customerId, epoch);
+        KeyPosition reached = KeyPosition.START;
+        while (reached.pass() == KeyPosition.START.pass()) {
+            reached = to.write(from.read(home, reached).value().orElseThrow())
+                    .value()
+                    .orElseThrow();
+        }
+        while (!reached.equals(KeyPosition.END)) {
+            reached =
+                    to.write(from.freeze(reached).value().orElseThrow()).value().orElseThrow();
+        }
+        movedCustomers.put(customerId, new Home(target, epoch));
+        to.execute(new StoreCommand.Activate(new Fence(epoch, 1)));
+        from.execute(new StoreCommand.Release(new Fence(epoch, 1), target));
+    }
+
+    private CustomerCommands commands(PartitionId partition, String customerId, long epoch) {
+        PartitionStore store = Objects.requireNonNull(stores.get(partition));
+        return new CustomerCommands(
+                store.customers(), new HashMap<>(), new CustomerRules(partition, customerId, epoch));
     }
 
     /** Begins the first move of an item and never ends it, so that its writes and strict reads are refused. */

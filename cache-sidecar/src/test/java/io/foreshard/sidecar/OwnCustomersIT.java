@@ -21,6 +21,7 @@ import io.foreshard.core.PartitionId;
 import io.foreshard.core.recovery.KnownStores;
 import io.foreshard.core.recovery.StoreProof;
 import io.foreshard.core.recovery.StoreStamp;
+import io.foreshard.core.store.CommandOutcome;
 import io.foreshard.core.store.Fence;
 import io.foreshard.core.store.ItemSnapshot;
 import io.foreshard.core.store.StoreCommand;
@@ -169,9 +170,8 @@ class OwnCustomersIT {
         ItemId item = ItemId.parse(key);
         Fence fence = new Fence(++epoch, 1);
         ItemSnapshot copy = store(from).inspect(item).snapshot().orElseThrow();
-        assertTrue(store(to)
-                .execute(item, new StoreCommand.InstallShadow(fence, copy, 1))
-                .done());
+        CommandOutcome installed = store(to).execute(item, new StoreCommand.InstallShadow(fence, copy, 1));
+        assertTrue(installed.done(), () -> copy + ": " + installed);
         ItemSnapshot last = store(from)
                 .execute(item, new StoreCommand.Freeze(fence))
                 .finalCopy()

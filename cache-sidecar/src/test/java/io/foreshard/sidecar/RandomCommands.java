@@ -14,7 +14,11 @@ import java.util.TreeSet;
  */
 final class RandomCommands {
 
-    /** In a pattern: {@code k} a key, {@code v} a value, {@code f} a field, {@code n} a number or none, {@code t} a time. */
+    /**
+     * In a pattern: {@code k} any key; {@code h}, {@code l}, {@code s} and {@code z} a key that is mostly a hash, a list, a set or a sorted set; {@code v} a
+     * value, {@code f} a field or a member, {@code n} a number or none, {@code t} a time, {@code i} an index, {@code c} a count, {@code d} a score, and
+     * {@code r} a bound of scores. The members of the sorted set {@code x} all have one score, and {@code b} is a bound of them.
+     */
     private static final List<String> PATTERNS = List.of(
             "GET k",
             "GET k",
@@ -79,6 +83,120 @@ final class RandomCommands {
             "PING",
             "PING v",
             "ECHO v",
+            "MSETNX k v k v",
+            "GETRANGE k i i",
+            "SUBSTR k i i",
+            "SETRANGE k c v",
+            "LCS k k",
+            "LCS k k IDX MINMATCHLEN c WITHMATCHLEN",
+            "LCS k k LEN",
+            "GETBIT k c",
+            "SETBIT k c 1",
+            "BITCOUNT k",
+            "BITCOUNT k i i BIT",
+            "BITPOS k 0",
+            "BITPOS k 1 i i",
+            "BITOP XOR k k k",
+            "BITOP NOT k k",
+            "BITFIELD k INCRBY i5 c i OVERFLOW SAT SET u3 #1 i GET i9 c",
+            "BITFIELD_RO k GET u7 c",
+            "HRANDFIELD k 0",
+            "HSCAN k 0 MATCH a*a COUNT 100000",
+            "RENAMENX k k",
+            "COPY k k",
+            "COPY k k REPLACE",
+            "MOVE k 0",
+            "TOUCH k k",
+            "EXPIRETIME k",
+            "PEXPIRETIME k",
+            "SORT l ALPHA DESC LIMIT c i",
+            "SORT_RO l",
+            "SORT s ALPHA STORE l",
+            "LLEN l",
+            "LINDEX l i",
+            "LRANGE l i i",
+            "LRANGE l 0 -1",
+            "LPOS l f RANK i COUNT c",
+            "LPUSH l f f",
+            "RPUSH l f f v",
+            "RPUSH l f",
+            "LPUSHX l f",
+            "RPUSHX l f",
+            "LPOP l",
+            "RPOP l c",
+            "LSET l i v",
+            "LINSERT l BEFORE f v",
+            "LINSERT l AFTER f f",
+            "LREM l i f",
+            "LTRIM l i i",
+            "LMOVE l l LEFT RIGHT",
+            "RPOPLPUSH l l",
+            "LMPOP 2 l l RIGHT COUNT c",
+            "SCARD s",
+            "SMEMBERS s",
+            "SISMEMBER s f",
+            "SMISMEMBER s f v",
+            "SRANDMEMBER s 0",
+            "SSCAN s 0 MATCH a*a COUNT 100000",
+            "SINTERCARD 2 s s LIMIT c",
+            "SADD s f v f",
+            "SADD s f",
+            "SREM s f f",
+            "SPOP s 0",
+            "SMOVE s s f",
+            "SINTER s s",
+            "SUNION s s",
+            "SDIFF s s",
+            "SINTERSTORE s s s",
+            "SUNIONSTORE s s s",
+            "SDIFFSTORE s s s",
+            "ZCARD z",
+            "ZSCORE z f",
+            "ZMSCORE z f v",
+            "ZRANK z f",
+            "ZREVRANK z f",
+            "ZCOUNT z r r",
+            "ZADD x 0 f 0 v 0 v",
+            "ZLEXCOUNT x b b",
+            "ZRANDMEMBER z 0",
+            "ZSCAN z 0 MATCH a*a COUNT 100000",
+            "ZADD z d f d v d f",
+            "ZADD z d f",
+            "ZADD z GT CH d f",
+            "ZADD z NX INCR d f",
+            "ZINCRBY z d f",
+            "ZREM z f f",
+            "ZPOPMIN z",
+            "ZPOPMAX z c",
+            "ZMPOP 2 z z MIN COUNT c",
+            "ZRANGE z i i WITHSCORES",
+            "ZRANGE z 0 -1 WITHSCORES",
+            "ZRANGE z r r BYSCORE REV LIMIT c i",
+            "ZREVRANGE z i i",
+            "ZRANGEBYSCORE z r r WITHSCORES LIMIT c i",
+            "ZREVRANGEBYSCORE z r r",
+            "ZRANGEBYLEX x b b LIMIT c i",
+            "ZREVRANGEBYLEX x b b",
+            "ZRANGESTORE z z i i",
+            "ZREMRANGEBYRANK z i i",
+            "ZREMRANGEBYSCORE z r r",
+            "ZREMRANGEBYLEX x b b",
+            "ZUNION 2 z s WEIGHTS 2 i WITHSCORES",
+            "ZINTER 2 z z AGGREGATE MAX WITHSCORES",
+            "ZDIFF 2 z z",
+            "ZUNIONSTORE z 2 z z AGGREGATE MIN",
+            "ZINTERSTORE z 2 z s",
+            "ZDIFFSTORE z 2 z z",
+            "ZINTERCARD 2 z z",
+            "RENAME z z",
+            "COPY l l REPLACE",
+            "EXPIRE l t",
+            "HGET h f",
+            "HLEN h",
+            "HSET h f v",
+            "HDEL h f",
+            "HGETALL h",
+            "HINCRBY h f 1",
             "SELECT 0");
 
     private static final String[] VALUES = {
@@ -89,16 +207,25 @@ final class RandomCommands {
     };
     private static final String[] FIELDS = {"a", "b", "c", "", "\u00ac\u00ed\u0000", "\r\n"};
 
+    private static final String[] SCORES = {"0", "1", "2", "-1.5", "0.1", "1e10", "inf", "-inf", "x"};
+    private static final String[] BOUNDS = {"-inf", "-inf", "+inf", "+inf", "0", "(1", "2", "(40", "-1.5"};
+
+    /** Their replies depend on the time or on an order that Redis leaves open, or transactions and scripts may not have them. */
+    private static final String INDEFINITE =
+            "(SELECT|MOVE|P?TTL|P?EXPIRETIME|HGETALL|HKEYS|HVALS|SMEMBERS|SINTER|SUNION|SDIFF) .*";
+
     private RandomCommands() {}
 
-    static String[] next(Random random, String customer) {
-        List<String> call = new ArrayList<>();
-        String[] pattern = one(random, PATTERNS.toArray(new String[0])).split(" ", -1);
-        for (String word : pattern) {
-            call.add(word(random, customer, word));
-        }
+    /** A command whose keys belong to one of two customers. */
+    static String[] next(Random random, String prefix) {
+        return ofOneCustomer(random, prefix + random.nextInt(2));
+    }
+
+    static String[] ofOneCustomer(Random random, String customer) {
+        List<String> call = new ArrayList<>(List.of(fill(random, customer, PATTERNS)));
         int slip = random.nextInt(40);
-        if (slip == 0) {
+        // Without their count of 0, some commands pick an element by chance.
+        if (slip == 0 && !call.getLast().equals("0")) {
             call.remove(call.size() - 1);
         } else if (slip == 1) {
             call.add(word(random, customer, "k"));
@@ -106,19 +233,46 @@ final class RandomCommands {
         return call.isEmpty() ? new String[] {"PING"} : call.toArray(new String[0]);
     }
 
-    /** A command that can be part of a transaction on this key, and whose reply depends neither on the time nor on the order of fields. */
-    static String[] onOneKey(Random random, String key) {
-        String[] patterns = PATTERNS.stream()
-                .filter(pattern -> !pattern.matches("(RENAME|SELECT|P?TTL|HGETALL|HKEYS|HVALS) .*"))
-                .toArray(String[]::new);
-        return Arrays.stream(one(random, patterns).split(" ", -1))
-                .map(word -> word.equals("k") ? key : word(random, "", word))
+    /** A command that can be part of a transaction or a script, and has only one right reply. */
+    static String[] definite(Random random, String customer) {
+        return fill(
+                random,
+                customer,
+                PATTERNS.stream()
+                        .filter(pattern -> !pattern.matches(INDEFINITE))
+                        .toList());
+    }
+
+    /** A command that makes a collection larger than a store sends whole. */
+    static List<String> large(Random random, String customer) {
+        String[] pattern = one(random, new String[] {"HSET h", "RPUSH l", "SADD s", "ZADD z"})
+                .split(" ", -1);
+        List<String> call = new ArrayList<>(List.of(pattern[0], word(random, customer, pattern[1])));
+        for (int i = 0; i < 150; i++) {
+            call.add(Integer.toString(random.nextInt(200)));
+            call.add("a rather long element " + random.nextInt(500));
+        }
+        return call;
+    }
+
+    private static String[] fill(Random random, String customer, List<String> patterns) {
+        return Arrays.stream(patterns.get(random.nextInt(patterns.size())).split(" ", -1))
+                .map(word -> word(random, customer, word))
                 .toArray(String[]::new);
     }
 
     private static String word(Random random, String customer, String word) {
         return switch (word) {
-            case "k" -> customer + random.nextInt(2) + ":k" + random.nextInt(5);
+            case "k" ->
+                customer + ":"
+                        + (random.nextInt(20) == 0 ? "hlsz".charAt(random.nextInt(4)) + "0" : "k" + random.nextInt(5));
+            case "h", "l", "s", "z" -> customer + ":" + (random.nextInt(20) == 0 ? "k" : word) + random.nextInt(3);
+            case "i" -> Integer.toString(random.nextInt(10) == 0 ? random.nextInt(-400, 400) : random.nextInt(-5, 6));
+            case "c" -> Integer.toString(random.nextInt(4));
+            case "x" -> customer + ":names";
+            case "b" -> one(random, new String[] {"-", "+", "[a", "(a", "[c", "(7", "[", "x"});
+            case "d" -> one(random, SCORES);
+            case "r" -> one(random, BOUNDS);
             case "v" -> one(random, VALUES);
             case "f" -> one(random, FIELDS);
             case "n" -> one(random, NUMBERS);

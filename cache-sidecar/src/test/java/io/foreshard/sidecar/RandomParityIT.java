@@ -60,7 +60,7 @@ class RandomParityIT {
     }
 
     @Test
-    void random_transactions_on_one_key_get_the_same_bytes() throws IOException {
+    void random_transactions_get_the_same_bytes() throws IOException {
         long seed = Long.getLong("foreshard.test.seed", 1);
         Random random = new Random(seed);
         try (RawConnection ours = SERVERS.toSidecar();
@@ -69,10 +69,10 @@ class RandomParityIT {
                 List<String[]> calls = new ArrayList<>();
                 calls.add(new String[] {"MULTI"});
                 for (int i = random.nextInt(6); i > 0; i--) {
-                    calls.add(RandomCommands.onOneKey(random, "t" + seed + ":k"));
+                    calls.add(RandomCommands.definite(random, "t" + seed));
                 }
                 calls.add(new String[] {"EXEC"});
-                calls.add(new String[] {"TTL", "t" + seed + ":k"});
+                calls.add(new String[] {"TTL", "t" + seed + ":k0"});
                 for (String[] call : calls) {
                     String expected = theirs.call(call);
                     String actual = ours.call(call);

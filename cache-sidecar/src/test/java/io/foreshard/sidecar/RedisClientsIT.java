@@ -101,7 +101,7 @@ class RedisClientsIT {
             TTL c:cli
             CLIENT SETNAME me
             INFO server
-            LPUSH c:cli x
+            BLPOP c:cli 0
             SELECT 0
             QUIT
             """;
@@ -110,7 +110,7 @@ class RedisClientsIT {
                 output.contains("one two\n13\n13\nstring\n1\n100\n")
                         || output.contains("one two\n13\n13\nstring\n1\n99\n"),
                 output);
-        assertTrue(output.contains("UNSUPPORTED lists are not supported"), output);
+        assertTrue(output.contains("UNSUPPORTED commands that block are not supported"), output);
         assertTrue(output.contains("region:eu-west"), output);
     }
 

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * Replies byte for byte, save for what Redis itself leaves open: the order of a hash's fields, and by how much a time to live has shrunk
+ * Replies byte for byte, save for what Redis itself leaves open: the order of fields and of a set's members, and by how much a time to live has shrunk
  * between two servers that are asked one after the other.
  */
 final class ReplyComparison {
@@ -17,10 +17,11 @@ final class ReplyComparison {
 
     static boolean same(String[] call, String ours, String theirs) {
         return switch (call[0].toLowerCase(Locale.ROOT)) {
-            case "ttl" -> near(ours, theirs, 1);
-            case "pttl" -> near(ours, theirs, MILLIS_APART);
+            case "ttl", "expiretime" -> near(ours, theirs, 1);
+            case "pttl", "pexpiretime" -> near(ours, theirs, MILLIS_APART);
             case "hgetall" -> sorted(ours, 2).equals(sorted(theirs, 2));
-            case "hkeys", "hvals" -> sorted(ours, 1).equals(sorted(theirs, 1));
+            case "hkeys", "hvals", "smembers", "sinter", "sunion", "sdiff" ->
+                sorted(ours, 1).equals(sorted(theirs, 1));
             default -> ours.equals(theirs);
         };
     }

@@ -51,6 +51,13 @@ class ScriptParityIT {
             "redis.setresp(2) redis.set_repl(redis.REPL_ALL) return {redis.sha1hex(1), redis.sha1hex({}), (pcall(redis.sha1hex))}",
             "return {redis.acl_check_cmd('incr', KEYS[1]), redis.acl_check_cmd('get', 'other')}",
             "local t = {} table.foreachi({'a', 'b'}, function(i, v) t[i] = v .. i end) return {t, table.foreach({x = 7}, function(k, v) return k .. v end)}",
+            "return {cjson.encode({1, 'a/b', true, cjson.null, 0.1, 1e15, {x = {}}}), cjson.encode(ARGV[1]), cjson.encode({[1] = 1, [3] = 3})}",
+            "local v = cjson.decode('{\"a\":[1,2.5,null,\"\\\\u00e9\\\\n\"],\"b\":false}') return {v.a[1], tostring(v.a[2]), v.a[3] == cjson.null, v.a[4], v.b, #v.a}",
+            "return {(pcall(cjson.decode, '{')), (pcall(cjson.decode, '1 2')), (pcall(cjson.encode, 1/0)), (pcall(cjson.encode, type))}",
+            "return {cmsgpack.pack({1, -1, 300, -70000, 2^40, 1.5, 0.1, 'a', true, {k = 'v'}, {}}), cmsgpack.pack(ARGV[1], nil, 2)}",
+            "return {cmsgpack.unpack(cmsgpack.pack({1, {2, 'x'}}, ARGV[1], 7))}",
+            "return {bit.band(12, 10, 15), bit.bor(1, 2), bit.bxor(5, 3), bit.bnot(0), bit.lshift(1, 31), bit.rshift(-1, 28), bit.arshift(-256, 4)}",
+            "return {bit.rol(0x12345678, 8), bit.ror(1, 1), bit.bswap(0x12345678), bit.tobit(2^32 + 5), bit.tohex(255), bit.tohex(255, -4)}",
             "error('mine')",
             "return nosuch",
             "leak = 1",
@@ -120,7 +127,7 @@ class ScriptParityIT {
     @ParameterizedTest
     @ValueSource(
             strings = {
-                "pcall(function() return cjson.decode('1') end)",
+                "pcall(function() return struct.pack('b', 1) end)",
                 "pcall(loadstring, '')",
                 "pcall(redis.setresp, 3)",
                 "xpcall(function() return _G end, tostring)",

@@ -49,7 +49,7 @@ class ScriptsIT {
             String reply = client.call("EVAL", WRITE + script, "1", "c:k");
 
             assertTrue(reply.startsWith("-") && reply.contains(error), script + ": " + reply);
-            assertEquals(":0\r\n", client.call("EXISTS", "c:k", "c:other"), script);
+            assertEquals(":0\r\n", client.call("EXISTS", "c:k", "d:other"), script);
         }
     }
 
@@ -130,7 +130,7 @@ class ScriptsIT {
     }
 
     @Test
-    void a_script_reaches_nothing_but_its_key() throws IOException {
+    void a_script_reaches_nothing_but_its_customers_keys() throws IOException {
         for (String name : List.of(
                 "java",
                 "os",
@@ -150,15 +150,14 @@ class ScriptsIT {
                 "_G")) {
             assertFailsWithoutEffect("nonexistent global variable '" + name + "'", "return " + name);
         }
-        assertFailsWithoutEffect(
-                "UNSUPPORTED a script may use only one key", "redis.pcall('set', 'c:other', 1) return 1");
+        assertFailsWithoutEffect("its keys must belong to one customer", "redis.pcall('set', 'd:other', 1) return 1");
         assertFailsWithoutEffect("UNSUPPORTED messages and streams", "redis.pcall('publish', 'a', 'b') return 1");
         assertFailsWithoutEffect("UNSUPPORTED 'select' cannot be called", "redis.call('select', 1)");
-        assertFailsWithoutEffect("-UNSUPPORTED scripts cannot use the library 'cjson'", "return cjson.encode(1)");
+        assertFailsWithoutEffect("-UNSUPPORTED scripts cannot use the library 'struct'", "return struct.pack('b', 1)");
         assertFailsWithoutEffect("mine", "error('mine')");
         try (RawConnection client = new RawConnection(sidecar.port())) {
             assertTrue(
-                    client.call("EVALSHA", "f".repeat(40), "2", "c:a", "c:b").startsWith("-UNSUPPORTED"),
+                    client.call("EVALSHA", "f".repeat(40), "2", "c:a", "d:b").startsWith("-UNSUPPORTED"),
                     "NOSCRIPT would make clients load it");
             assertTrue(
                     client.call("EVAL", "return redis.call('get', 'c:k')", "0").startsWith("-UNSUPPORTED"));

@@ -68,41 +68,41 @@ class TransactionsIT {
     }
 
     @Test
-    void what_cannot_be_atomic_is_refused_before_anything_is_done() throws IOException {
+    void what_spans_customers_is_refused_before_anything_is_done() throws IOException {
         try (ModelSidecar plain = new ModelSidecar(List.of(ModelSidecar.EU_1));
                 ModelSidecar batching = plain.with(Map.of("sidecar.multiAsBatch", true));
                 RawConnection one = new RawConnection(plain.port());
                 RawConnection other = new RawConnection(batching.port())) {
-            assertTrue(last(one, "MULTI", "SET c:a 1", "SET c:b 1", "EXEC")
+            assertTrue(last(one, "MULTI", "SET c:a 1", "SET d:b 1", "EXEC")
                     .matches("-EXECABORT .*sidecar.multiAsBatch.*\r\n"));
-            assertTrue(last(one, "MULTI", "EXISTS c:a", "EXISTS c:b", "EXEC").contains("set sidecar.multiAsBatch"));
+            assertTrue(last(one, "MULTI", "EXISTS c:a", "EXISTS d:b", "EXEC").contains("set sidecar.multiAsBatch"));
             for (String second :
-                    List.of("GET c:b", "SET c:b 1 NX", "GETDEL c:b", "LPUSH c:a 1", "SELECT 1", "RENAME c:a c:b")) {
+                    List.of("GET d:b", "SET d:b 1 NX", "GETDEL d:b", "BLPOP c:a 1", "SELECT 1", "RENAME c:a d:b")) {
                 assertTrue(
                         last(other, "MULTI", "SET c:a 1", second, "EXEC")
                                 .startsWith("-EXECABORT Transaction discarded: "),
                         second);
             }
             for (String pair : List.of(
-                    "DECR c:a;INCR c:b",
-                    "HINCRBY c:a n -1;HINCRBY c:b n 1",
-                    "HSET c:a f 1;HSET c:b f 1",
-                    "HDEL c:a f;HDEL c:b f",
-                    "APPEND c:a x;APPEND c:b x",
-                    "SET c:a 1;INCR c:b",
-                    "SET c:a 1;DEL c:b",
-                    "SET c:a 1;EXPIRE c:b 100",
-                    "SET c:a 1;SET c:b 1 KEEPTTL",
-                    "MSET c:a 1 c:b 1;INCR c:a",
-                    "GET c:a;GET c:b")) {
+                    "DECR c:a;INCR d:b",
+                    "HINCRBY c:a n -1;HINCRBY d:b n 1",
+                    "HSET c:a f 1;HSET d:b f 1",
+                    "HDEL c:a f;HDEL d:b f",
+                    "APPEND c:a x;APPEND d:b x",
+                    "SET c:a 1;INCR d:b",
+                    "SET c:a 1;DEL d:b",
+                    "SET c:a 1;EXPIRE d:b 100",
+                    "SET c:a 1;SET d:b 1 KEEPTTL",
+                    "MSET c:a 1 d:b 1;INCR c:a",
+                    "GET c:a;GET d:b")) {
                 String reply = last(other, ("MULTI;" + pair + ";EXEC").split(";"));
-                assertTrue(reply.matches("-EXECABORT .*cannot be atomic.*\r\n"), pair + ": " + reply);
+                assertTrue(reply.matches("-EXECABORT .*one customer.*\r\n"), pair + ": " + reply);
             }
-            assertTrue(last(other, "WATCH c:b", "MULTI", "SET c:a 1", "EXEC").startsWith("-EXECABORT"));
+            assertTrue(last(other, "WATCH d:b", "MULTI", "SET c:a 1", "EXEC").startsWith("-EXECABORT"));
             assertTrue(
-                    last(other, "WATCH c:a c:b", "MULTI", "SET c:a 1", "EXEC").startsWith("-EXECABORT"));
+                    last(other, "WATCH c:a d:b", "MULTI", "SET c:a 1", "EXEC").startsWith("-EXECABORT"));
 
-            assertEquals(":0\r\n", other.call("EXISTS", "c:a", "c:b"));
+            assertEquals(":0\r\n", other.call("EXISTS", "c:a", "d:b"));
         }
     }
 
@@ -179,7 +179,7 @@ class TransactionsIT {
                 SidecarClient client = new SidecarClient(URI.create("redis://127.0.0.1:" + sidecar.port()))) {
             PartitionStore home = Objects.requireNonNull(sidecar.stores.get(ModelSidecar.EU_1));
             for (ItemValue value :
-                    List.of(new ItemValue.HashValue(fields), new ItemValue.StringValue(Bytes.wrap(string)))) {
+                    List.of(ItemValue.CollectionValue.hash(fields), new ItemValue.StringValue(Bytes.wrap(string)))) {
                 ItemId item = new ItemId("c", value.type().name());
                 OptionalLong expiry = OptionalLong.of(4_102_444_800_000L);
 

@@ -19,6 +19,10 @@ record WireCase(String before, String write, String next) {
     private static final String EXPIRING = "SET KEY 10 EX 5000";
     private static final String HASH = "HSET KEY f 10";
 
+    private static final String LIST = "RPUSH KEY a b";
+    private static final String ACCOUNTS = "SET KEY 10; SET SIBLING 10";
+    private static final String TRANSFER =
+            "EVAL \"redis.call('decrby', KEYS[1], 5) return redis.call('incrby', KEYS[2], 5)\" 2 KEY SIBLING";
     private static final String COUNT =
             "EVAL \"redis.call('incrby', KEYS[1], 5) return redis.call('decr', KEYS[1])\" 1 KEY";
     private static final String UNLOCK =
@@ -89,7 +93,16 @@ record WireCase(String before, String write, String next) {
             new WireCase(TEXT, "MULTI & SET KEY new & SET SIBLING new & EXEC", "SET KEY next"),
             new WireCase(NUMBER, TRANSACTION, "INCRBY KEY 100"),
             new WireCase(NUMBER + "; WATCH KEY", TRANSACTION, "INCRBY KEY 100"),
-            new WireCase("WATCH KEY", TRANSACTION, "SET KEY 100"));
+            new WireCase("WATCH KEY", TRANSACTION, "SET KEY 100"),
+            new WireCase(ACCOUNTS, "MULTI & DECRBY KEY 5 & INCRBY SIBLING 5 & EXEC", "INCRBY KEY 100"),
+            new WireCase(ACCOUNTS + "; WATCH SIBLING", TRANSACTION, "INCRBY KEY 100"),
+            new WireCase(ACCOUNTS, TRANSFER, "INCRBY KEY 100"),
+            new WireCase(NEVER_WRITTEN, "MSETNX KEY new SIBLING new", "DEL KEY"),
+            new WireCase(LIST, "RPUSH KEY c", "LPOP KEY"),
+            new WireCase(LIST, "LPOP KEY", "LPUSH KEY a"),
+            new WireCase(LIST, "RPOPLPUSH KEY SIBLING", "RPUSH KEY b"),
+            new WireCase(NEVER_WRITTEN, "SADD KEY a", "SREM KEY a"),
+            new WireCase("ZADD KEY 1 a", "ZINCRBY KEY 2 a", "ZINCRBY KEY 100 a"));
 
     /** A store keeps only a digest of so long a reply. That is of no use once the value has changed, or has moved to another kind of store. */
     boolean mayEndUnknown(WireLane.Fault fault, WireLane.Situation situation) {

@@ -5,23 +5,15 @@ import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
 import io.foreshard.core.store.PartitionStore;
 import io.foreshard.partitions.PartitionOptions;
-import io.foreshard.partitions.PartitionOptions.Kind;
-import io.foreshard.servers.PostgresServer;
-import io.foreshard.servers.RedisOptions;
-import io.foreshard.servers.RedisServer;
-import io.foreshard.servers.TemporaryFolder;
 import io.foreshard.sidecar.WireLane.Fault;
 import io.foreshard.sidecar.WireLane.Situation;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
@@ -36,21 +28,8 @@ class WireFaultsIT {
 
     private static final int MAX_SHOWN = 3;
 
-    /** A request is held while its key moves, and a busy machine must not end that early. */
-    private static final PartitionOptions.Timeouts PATIENT =
-            new PartitionOptions.Timeouts(Duration.ofSeconds(30), Duration.ofSeconds(30), Duration.ofSeconds(40));
-
-    private final TemporaryFolder folder = TemporaryFolder.create("wire-faults");
-    private final PostgresServer postgres = PostgresServer.start(folder.resolve("postgres"));
-    private final RedisServer redis = RedisServer.start(folder.resolve("redis"));
-    private final RedisServer plain = RedisServer.start(folder.resolve("plain"), RedisOptions.cache(64L << 20));
-    private final List<PartitionOptions> partitions = Stream.of(
-                    PartitionOptions.of(
-                                    ModelSidecar.EU_1, Kind.POSTGRES, "127.0.0.1", postgres.port(), postgres.database())
-                            .withCredentials(Optional.of(postgres.user()), Optional.empty()),
-                    PartitionOptions.of(ModelSidecar.US_1, Kind.REDIS, "127.0.0.1", redis.port(), "0"))
-            .map(options -> options.withTimeouts(PATIENT).withIdleConnections(PartitionOptions.IdleConnections.ONE))
-            .toList();
+    private final RealPartitions stores = new RealPartitions();
+    private final List<PartitionOptions> partitions = stores.partitions;
     private final ModelSidecar undisturbed = WireLane.sidecar(partitions, "30s", PartitionStore::apply, store -> store);
     private final ExecutorService lanes = Executors.newCachedThreadPool();
 
@@ -58,10 +37,7 @@ class WireFaultsIT {
     void stop() {
         lanes.shutdownNow();
         undisturbed.close();
-        plain.close();
-        redis.close();
-        postgres.close();
-        folder.close();
+        stores.close();
     }
 
     /** The lanes run side by side, because each mostly waits for its pool to connect again. */
@@ -84,7 +60,7 @@ class WireFaultsIT {
     private Map<Fault, List<String>> wrongCases(PartitionOptions home, Situation situation) throws Exception {
         Map<Fault, List<String>> wrong = new EnumMap<>(Fault.class);
         try (WireLane lane = new WireLane(partitions, home, situation, undisturbed);
-                RawConnection reference = new RawConnection(plain.port())) {
+                RawConnection reference = new RawConnection(stores.plain.port())) {
             for (Fault fault : situation.faults()) {
                 List<String> stories = new ArrayList<>();
                 for (WireCase played : WireCase.ALL) {

@@ -19,6 +19,8 @@ import io.foreshard.partitions.PartitionOptions;
 import io.foreshard.partitions.PartitionStores;
 import io.foreshard.servers.BreakingRelay;
 import io.foreshard.servers.BreakingRelay.HeldRequest;
+import io.foreshard.sidecar.items.ItemCopy;
+import io.foreshard.sidecar.policy.FirstHomes;
 import io.foreshard.sidecar.routing.StoreWrites;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
@@ -114,6 +116,7 @@ final class WireLane implements AutoCloseable {
         this.writer = new RawConnection(disturbed.port());
         this.other = new RawConnection(undisturbed.port());
         other.call("READWRITE");
+        disturbed.homes.jointHomes().gatherBy(this::gather);
     }
 
     static ModelSidecar sidecar(
@@ -235,6 +238,18 @@ final class WireLane implements AutoCloseable {
         disturbed.exceptions.put(item, new Home(target, FENCE.epoch()));
         execute(target, item, new StoreCommand.Activate(FENCE));
         execute(home, item, new StoreCommand.Release(FENCE, target));
+    }
+
+    /** Brings the sibling after the key, as an executor does when a sidecar asks for it. */
+    private synchronized boolean gather(List<ItemCopy> keys, Home ofCustomer) {
+        for (ItemCopy key : keys) {
+            ItemId item = key.key().item();
+            if (key.home().partition().equals(home) && !disturbed.exceptions.containsKey(item)) {
+                FirstHomes.leaveTrace(Objects.requireNonNull(undisturbed.stores.get(home)), item, ofCustomer.epoch());
+                commit(item, execute(home, item, new StoreCommand.Freeze(FENCE)).finalCopy());
+            }
+        }
+        return true;
     }
 
     private CommandOutcome execute(PartitionId partition, ItemId item, StoreCommand command) {

@@ -171,7 +171,7 @@ public final class LocalShadows implements TopicHandler<MigrationEvent>, AutoClo
         }
         answered.increment();
         long asOfMillis = read.asOfMillis().getAsLong();
-        return Optional.of(ItemCopy.of(wanted.key(), read, wanted.home(), asOfMillis, Watermark.NONE));
+        return Optional.of(ItemCopy.of(wanted.key(), read, wanted.home(), asOfMillis, Watermark.NONE, 0));
     }
 
     @Override

@@ -1,8 +1,14 @@
 package io.foreshard.sidecar.access;
 
+import io.foreshard.configuration.BoundedKeys.Caching;
+import io.foreshard.core.store.Probe;
+import io.foreshard.core.store.ReadPurpose;
 import io.foreshard.sidecar.items.Key;
 import io.foreshard.sidecar.items.ReadResult;
 import io.foreshard.sidecar.items.RegionalCache.Found;
+import io.foreshard.sidecar.routing.HomeRouter;
+import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -35,6 +41,9 @@ public final class Lookup extends CompletableFuture<ReadResult> {
     /** Whether the type and size of the value are enough. */
     boolean isOutline;
 
+    /** What is needed of a collection, unless that is all of it. */
+    Optional<List<Probe>> probes = Optional.empty();
+
     /** Whether it counts as a use of the item in this region. A prefetch and a peek do not. */
     boolean isDemand;
 
@@ -50,5 +59,19 @@ public final class Lookup extends CompletableFuture<ReadResult> {
 
     boolean isPrefetch() {
         return keepUntilMillis > 0;
+    }
+
+    /** A copy that no read asks for would only spread sessions over the regions. */
+    boolean isForCache() {
+        return !isStrict || key.caching() == Caching.BY_DEFAULT;
+    }
+
+    HomeRouter.Question question() {
+        if (isForCache()) {
+            return new HomeRouter.Question(key, ReadPurpose.CACHE, probes);
+        }
+        return isOutline
+                ? new HomeRouter.Question(key, ReadPurpose.OUTLINE)
+                : new HomeRouter.Question(key, ReadPurpose.VALUE, probes);
     }
 }

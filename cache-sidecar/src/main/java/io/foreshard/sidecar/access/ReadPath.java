@@ -5,7 +5,8 @@ import io.foreshard.configuration.StaleBounds;
 import io.foreshard.core.Home;
 import io.foreshard.core.access.Routing;
 import io.foreshard.core.access.Staleness;
-import io.foreshard.core.store.ReadPurpose;
+import io.foreshard.core.store.ItemValue;
+import io.foreshard.core.store.Probe;
 import io.foreshard.partitions.redis.ReadCounts;
 import io.foreshard.runtime.Callbacks;
 import io.foreshard.schemas.codec.CopyHeader;
@@ -23,10 +24,12 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -129,10 +132,21 @@ public final class ReadPath {
 
     /** Reads strictly for a command that needs no values, so a copy may hold an outline. */
     public List<Lookup> outline(List<Key> keys, boolean isDemand) {
+        return askStrictly(keys, _ -> Optional.of(List.of()), isDemand, /* isOutline= */ true);
+    }
+
+    /** Reads strictly for commands that need only some elements, so a copy may hold an excerpt. */
+    List<Lookup> select(List<Key> keys, Function<Key, Optional<List<Probe>>> probes, boolean isDemand) {
+        return askStrictly(keys, probes, isDemand, /* isOutline= */ false);
+    }
+
+    private List<Lookup> askStrictly(
+            List<Key> keys, Function<Key, Optional<List<Probe>>> probes, boolean isDemand, boolean isOutline) {
         List<Lookup> lookups = lookupsOf(keys);
         for (Lookup lookup : lookups) {
             lookup.isDemand = isDemand;
-            lookup.isOutline = true;
+            lookup.isOutline = isOutline;
+            lookup.probes = probes.apply(lookup.key);
         }
         return ask(lookups, /* strict= */ true);
     }
@@ -378,7 +392,7 @@ public final class ReadPath {
 
     /** Reads from the homes, with one round trip to each. */
     private void askHomes(List<Lookup> lookups) {
-        var answers = homes.read(lookups, lookup -> lookup.key, ReadPath::purposeOf, regionalLookups::locate);
+        var answers = homes.read(lookups, Lookup::question, regionalLookups::locate);
         for (int i = 0; i < answers.size(); i++) {
             Lookup lookup = lookups.get(i);
             Callbacks.whenDone(guard.read(lookup.key, answers.get(i)), (copy, failure) -> {
@@ -436,18 +450,6 @@ public final class ReadPath {
         return distantStrictReads.sum();
     }
 
-    /** A copy that no read asks for would only spread sessions over the regions. */
-    private static boolean isForCache(Lookup lookup) {
-        return !lookup.isStrict || lookup.key.caching() == Caching.BY_DEFAULT;
-    }
-
-    private static ReadPurpose purposeOf(Lookup lookup) {
-        if (isForCache(lookup)) {
-            return ReadPurpose.CACHE;
-        }
-        return lookup.isOutline ? ReadPurpose.OUTLINE : ReadPurpose.VALUE;
-    }
-
     private ItemCopy keep(Lookup lookup, ItemCopy read) {
         long now = clock.millis();
         ItemCopy copy = read.keptUntil(Math.max(usage.retainedUntilMillis(now), lookup.keepUntilMillis));
@@ -457,11 +459,11 @@ public final class ReadPath {
         // A request can find the copy as soon as it is kept, and has to see that it was prefetched.
         boolean isAwaited = lookup.isPrefetch() && homes.tierOf(read.home().partition()) == Tier.REMOTE_HOME;
         ItemCopy held = isAwaited ? copy.with(lookup.keepUntilMillis, ItemCopy.Origin.AWAITED) : copy;
-        if (isForCache(lookup)) {
+        if (lookup.isForCache() && !(read.value() instanceof ItemValue.Excerpt)) {
             if (local.fill(held, lookup.token, now)) {
                 regionalLookups.fill(lookup, copy);
             }
-        } else if (lookup.key.caching() == Caching.ON_REQUEST) { // a read after READONLY must not go back in time
+        } else if (lookup.key.caching() != Caching.NEVER) { // a later bounded read must not go back in time
             local.wrote(lookup.key, copy.itemVersion(), lookup.token, now);
         }
         return copy;

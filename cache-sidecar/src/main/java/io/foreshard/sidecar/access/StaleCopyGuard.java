@@ -16,7 +16,6 @@ import io.foreshard.sidecar.routing.HomeRouter;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
 
 /**
  * Keeps stale reads from going back in time. A client learns a state of a key under {@code staleIfError} only after the region's Redis has dropped all older
@@ -77,19 +76,20 @@ final class StaleCopyGuard {
                 .orElseGet(() -> CompletableFuture.completedFuture(answer));
     }
 
-    /** Sends a write unless it is clear that it could not be acknowledged, and returns its result as soon as a client may have it. */
-    CompletableFuture<WriteResult> write(Key key, Supplier<CompletableFuture<WriteResult>> send) {
-        if (!covers(key)) {
-            return send.get();
-        }
-        if (!regional.isUp()
-                && homes.map().known(key.item()).filter(homes::isFar).isPresent()) {
-            return CompletableFuture.failedFuture(HomeException.withoutCache(key));
-        }
-        return send.get()
-                .exceptionallyCompose(
-                        failure -> regional.flush().thenCompose(any -> CompletableFuture.failedFuture(failure)))
-                .thenCompose(this::acknowledge);
+    /** Returns whether it is clear that a write of this key could not be acknowledged, so that it should not be sent. */
+    boolean refusesWrite(Key key) {
+        return covers(key)
+                && !regional.isUp()
+                && homes.map().known(key.item()).filter(homes::isFar).isPresent();
+    }
+
+    /** Returns the result of a write as soon as a client may have it. */
+    CompletableFuture<WriteResult> written(Key key, CompletableFuture<WriteResult> result) {
+        return covers(key)
+                ? result.exceptionallyCompose(
+                                failure -> regional.flush().thenCompose(any -> CompletableFuture.failedFuture(failure)))
+                        .thenCompose(this::acknowledge)
+                : result;
     }
 
     private CompletableFuture<WriteResult> acknowledge(WriteResult written) {

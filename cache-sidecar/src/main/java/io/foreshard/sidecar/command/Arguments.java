@@ -3,6 +3,7 @@ package io.foreshard.sidecar.command;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.foreshard.core.store.Bytes;
+import io.foreshard.core.types.Scores;
 import io.foreshard.sidecar.items.Key;
 import io.foreshard.sidecar.resp.Reply;
 import java.util.ArrayList;
@@ -15,6 +16,7 @@ import java.util.stream.IntStream;
 final class Arguments {
 
     static final String NOT_AN_INTEGER = "ERR value is not an integer or out of range";
+    static final String NOT_A_FLOAT = "ERR value is not a valid float";
     static final String SYNTAX = "ERR syntax error";
 
     private static final int MAX_DIGITS = 20;
@@ -23,8 +25,11 @@ final class Arguments {
     private final byte[][] all;
     private final ClientSession session;
     private final KeySpace keys;
+    private final boolean writes;
 
-    Arguments(byte[][] all, ClientSession session, KeySpace keys) {
+    /** @param writes whether the user needs the right to write its keys, and not only to read them */
+    Arguments(byte[][] all, ClientSession session, KeySpace keys, boolean writes) {
+        this.writes = writes;
         this.keys = keys;
         this.all = all;
         this.session = session;
@@ -49,12 +54,12 @@ final class Arguments {
 
     /** The same arguments for use on another thread, whatever the connection does meanwhile. */
     Arguments detached() {
-        return new Arguments(all, session.copy(), keys);
+        return new Arguments(all, session.copy(), keys, writes);
     }
 
     /** Another request of the same connection. */
-    Arguments with(byte[][] request) {
-        return new Arguments(request, session, keys);
+    Arguments with(byte[][] request, Command command) {
+        return new Arguments(request, session, keys, command.writes());
     }
 
     /** Of the connection that sent them. */
@@ -90,12 +95,24 @@ final class Arguments {
     }
 
     Key key(int index) throws CommandException {
-        return keys.key(session.database(), all[index]);
+        return key(index, session.database());
+    }
+
+    /** Every key of a command comes from here, so none escapes the check of the user's rights. */
+    Key key(int index, int database) throws CommandException {
+        if (!session.mayTouchEverything() && !session.user().orElseThrow().mayAccess(all[index], writes)) {
+            throw CommandException.noPermission();
+        }
+        return keys.key(database, all[index]);
     }
 
     List<Key> keysFrom(int index) throws CommandException {
-        List<Key> found = new ArrayList<>(all.length - index);
-        for (int i = index; i < all.length; i++) {
+        return keys(index, all.length - index);
+    }
+
+    List<Key> keys(int index, int count) throws CommandException {
+        List<Key> found = new ArrayList<>(count);
+        for (int i = index; i < index + count; i++) {
             found.add(key(i));
         }
         return found;
@@ -116,6 +133,41 @@ final class Arguments {
             return value;
         } catch (NumberFormatException e) {
             throw new CommandException(error);
+        }
+    }
+
+    /** Returns an integer, or fails with the same error for a smaller one as for none. */
+    long atLeast(long min, int index, String error) throws CommandException {
+        long value = integer(index, error);
+        if (value < min) {
+            throw new CommandException(error);
+        }
+        return value;
+    }
+
+    /** Returns the number of elements that a command is to take. */
+    int count(int index) throws CommandException {
+        return (int) Math.min(Integer.MAX_VALUE, atLeast(0, index, "ERR value is out of range, must be positive"));
+    }
+
+    double score(int index, String error) throws CommandException {
+        return Scores.parse(text(index)).orElseThrow(() -> new CommandException(error));
+    }
+
+    /** Returns true for the first word and false for the second. */
+    boolean either(int index, String first, String second) throws CommandException {
+        requireSyntax(word(index).equals(first) || word(index).equals(second));
+        return word(index).equals(first);
+    }
+
+    /** Returns whether this option stands here, with so many arguments after it. */
+    boolean hasOption(int index, String name, int following) {
+        return index + following < all.length && word(index).equals(name);
+    }
+
+    static void requireSyntax(boolean holds) throws CommandException {
+        if (!holds) {
+            throw new CommandException(SYNTAX);
         }
     }
 

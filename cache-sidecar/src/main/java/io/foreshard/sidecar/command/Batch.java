@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A transaction in which a cache library stores or deletes many values, see {@link BatchPattern}. The changes of each key are atomic together, so no
+ * A transaction in which a cache library stores or deletes values of many customers, see {@link BatchPattern}. The changes of each key are atomic together, so no
  * value is left without the expiry that follows it. Different keys are written independently, and each command gets the {@link WriteReply} of its own keys.
  */
 record Batch(List<Plan> plans) {
@@ -61,11 +61,13 @@ record Batch(List<Plan> plans) {
             return items.write(key, steps.get(0).mutation()).thenApply(written -> List.of(written.reply()));
         }
         List<Mutation.Reply> ofLatestRun = new ArrayList<>();
-        return items.update(key, draft -> {
-                    ofLatestRun.clear();
-                    steps.forEach(step -> ofLatestRun.add(draft.apply(step.mutation())));
-                    return Reply.OK;
-                })
+        return items.update(
+                        List.of(key),
+                        drafts -> drafts.step(List.of(key), () -> {
+                            ofLatestRun.clear();
+                            steps.forEach(step -> ofLatestRun.add(drafts.of(key).apply(step.mutation())));
+                            return Reply.OK;
+                        }))
                 .thenApply(done -> ofLatestRun);
     }
 

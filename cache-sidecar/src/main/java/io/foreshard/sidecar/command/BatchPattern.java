@@ -13,9 +13,8 @@ import java.util.Set;
  */
 final class BatchPattern {
 
-    static final String REFUSAL =
-            "a transaction over several keys cannot be atomic, because keys may live in different regions;"
-                    + " sidecar.multiAsBatch accepts only what cache libraries send: plain SETs with their expiries, or DELs, or EXISTS";
+    static final String REFUSAL = "the keys of a transaction " + DraftCommands.ONE_CUSTOMER
+            + "; beyond that, sidecar.multiAsBatch accepts only what cache libraries send: plain SETs with their expiries, or DELs, or EXISTS";
 
     /** What a command is for. */
     private enum Purpose {

@@ -26,21 +26,9 @@ record Command(
         String summary,
         Planner planner) {
 
-    private static final Set<String> COMPOSABLE = Set.of(
-            "exists",
-            "ttl",
-            "pttl",
-            "type",
-            "del",
-            "unlink",
-            "expire",
-            "pexpire",
-            "expireat",
-            "pexpireat",
-            "persist",
-            "ping",
-            "echo",
-            "time");
+    private static final Set<String> DATA_GROUPS = Set.of("string", "bitmap", "hash", "list", "set", "sorted-set");
+
+    private static final Set<String> KEYLESS = Set.of("ping", "echo", "time");
 
     /** Makes a plan of the arguments. */
     @FunctionalInterface
@@ -48,16 +36,19 @@ record Command(
         Plan plan(Arguments arguments) throws CommandException;
     }
 
+    boolean writes() {
+        return flags.contains("write");
+    }
+
     boolean accepts(int arguments) {
         return arity < 0 ? arguments >= -arity : arguments == arity;
     }
 
-    /** Whether this user may use it on all keys that the request names. */
+    /** Whether this user may use it on the keys that the request has at fixed places. {@link Arguments} checks the others. */
     boolean isAllowed(User user, byte[][] request) {
-        boolean writes = flags.contains("write");
         int last = lastKey < 0 ? request.length + lastKey : lastKey;
         for (int i = firstKey; i > 0 && i <= last; i += keyStep) {
-            if (!user.mayAccess(request[i], writes)) {
+            if (!user.mayAccess(request[i], writes())) {
                 return false;
             }
         }
@@ -66,7 +57,9 @@ record Command(
 
     /** Whether it can be part of a transaction or script: it works on its keys alone, or on nothing at all. */
     boolean isComposable() {
-        return group.equals("string") || group.equals("hash") || COMPOSABLE.contains(name);
+        return DATA_GROUPS.contains(group)
+                || KEYLESS.contains(name)
+                || (group.equals("generic") && firstKey > 0 && !name.startsWith("foreshard."));
     }
 
     /** Whether it may be used before a needed login. */

@@ -37,7 +37,7 @@ public final class CommandPlanner {
      * What commands need that are not about items.
      *
      * @param info returns the text of INFO for the requested sections
-     * @param multiAsBatch whether MULTI may write several keys
+     * @param multiAsBatch whether MULTI may have the keys of several customers
      * @param keptAfterEnd how long the stores keep the record of a key that has ended
      */
     public record Services(
@@ -87,7 +87,7 @@ public final class CommandPlanner {
                 return unlisted(request, session);
             }
             check(command, request, session);
-            Arguments arguments = new Arguments(request, session, keys);
+            Arguments arguments = new Arguments(request, session, keys, command.writes());
             return open == null || TransactionCommands.isNeverQueued(command)
                     ? command.planner().plan(arguments)
                     : open.queue(command, arguments);

@@ -1,5 +1,6 @@
 package io.foreshard.sidecar.command;
 
+import io.foreshard.sidecar.command.CommandGroup.Keys;
 import io.foreshard.sidecar.command.Expiries.Unit;
 import io.foreshard.sidecar.resp.Reply;
 import java.time.Duration;
@@ -24,8 +25,13 @@ final class CommandTable {
 
     CommandTable(CommandPlanner.Services services) {
         addStrings();
-        group = "hash";
-        addHashes();
+        StringRanges.addTo(new CommandGroup("string", commands));
+        BitCommands.addTo(new CommandGroup("bitmap", commands));
+        HashCommands.addTo(new CommandGroup("hash", commands));
+        ListCommands.addTo(new CommandGroup("list", commands));
+        SetCommands.addTo(new CommandGroup("set", commands));
+        SortedSetCommands.addTo(new CommandGroup("sorted-set", commands));
+        KeyCopies.addTo(new CommandGroup("generic", commands));
         group = "generic";
         addGeneric();
         Scans scans = new Scans(services.keys(), services.listings());
@@ -56,8 +62,9 @@ final class CommandTable {
         add("incrbyfloat", 3, WRITE, 1, "Adds to a number", Floats::incrbyfloat);
         add("getdel", 2, WRITE, 1, "Returns a string and deletes it", Writes::getdel);
         add("getex", -2, WRITE, 1, "Returns a string and sets its time to live", Writes::getex);
-        commands.put(
-                "mset", new Command("mset", -3, WRITE, 1, -1, 2, group, "Sets strings, each atomically", Writes::mset));
+        CommandGroup strings = new CommandGroup(group, commands);
+        strings.write("mset", -3, Keys.EVERY_OTHER, "Sets strings", Writes::mset);
+        strings.write("msetnx", -3, Keys.EVERY_OTHER, "Sets strings if none of the keys exists", Writes::msetnx);
         add("incr", 2, WRITE, 1, "Adds one to an integer", a -> Writes.add(a, 1));
         add("decr", 2, WRITE, 1, "Takes one from an integer", a -> Writes.add(a, -1));
         add("incrby", 3, WRITE, 1, "Adds to an integer", a -> Writes.add(a, a.integer(2)));
@@ -65,31 +72,13 @@ final class CommandTable {
         add("append", 3, WRITE, 1, "Appends to a string", Writes::append);
     }
 
-    private void addHashes() {
-        add("hget", 3, READ, 1, "Returns the value of a field", Hashes.reading(Hashes::hget));
-        add("hmget", -3, READ, 1, "Returns the values of fields", Hashes.reading(Hashes::hmget));
-        add("hgetall", 2, READ, 1, "Returns all fields and their values", Hashes.reading(Hashes::hgetall));
-        add("hkeys", 2, READ, 1, "Returns all fields", Hashes.reading(Hashes::hkeys));
-        add("hvals", 2, READ, 1, "Returns all values", Hashes.reading(Hashes::hvals));
-        add("hexists", 3, READ, 1, "Returns whether a field exists", Hashes.reading(Hashes::hexists));
-        add("hlen", 2, READ, 1, "Returns the number of fields", Hashes.reading(Hashes::hlen));
-        add("hstrlen", 3, READ, 1, "Returns the length of a field's value", Hashes.reading(Hashes::hstrlen));
-        add("hscan", -3, READ, 1, "Returns the matching fields and their values", Hashes::hscan);
-        add("hincrbyfloat", 4, WRITE, 1, "Adds to the number in a field", Floats::hincrbyfloat);
-        add("hset", -4, WRITE, 1, "Sets fields, all of them atomically", Hashes::hset);
-        add("hmset", -4, WRITE, 1, "Sets fields, all of them atomically", Hashes::hset);
-        add("hsetnx", 4, WRITE, 1, "Sets a field if it does not exist", Hashes::hsetnx);
-        add("hdel", -3, WRITE, 1, "Deletes fields, and with the last one the key", Hashes::hdel);
-        add("hincrby", 4, WRITE, 1, "Adds to the integer in a field", Hashes::hincrby);
-    }
-
     private void addGeneric() {
         add("exists", -2, READ, -1, "Counts the keys that exist", Reads::exists);
         add("ttl", 2, READ, 1, "Returns the time to live in seconds", Reads::ttl);
         add("pttl", 2, READ, 1, "Returns the time to live in milliseconds", Reads::pttl);
         add("type", 2, READ, 1, "Returns the type of a value", Reads::type);
-        add("del", -2, WRITE, -1, "Deletes keys, each atomically", Writes::delete);
-        add("unlink", -2, WRITE, -1, "Deletes keys, each atomically", Writes::delete);
+        add("del", -2, WRITE, -1, "Deletes keys", Writes::delete);
+        add("unlink", -2, WRITE, -1, "Deletes keys", Writes::delete);
         String seconds = "Sets the time to live in seconds";
         String millis = "Sets the time to live in milliseconds";
         add("expire", -3, WRITE, 1, seconds, a -> Writes.expire(a, Unit.EX));
@@ -97,7 +86,9 @@ final class CommandTable {
         add("expireat", -3, WRITE, 1, seconds, a -> Writes.expire(a, Unit.EXAT));
         add("pexpireat", -3, WRITE, 1, millis, a -> Writes.expire(a, Unit.PXAT));
         add("persist", 2, WRITE, 1, "Removes the time to live", Writes::persist);
-        add("rename", 3, WRITE, 2, "Copies a key and then deletes it", Rename::plan);
+        add("touch", -2, READ, -1, "Counts the keys that exist", Reads::exists);
+        add("expiretime", 2, READ, 1, "Returns the time of the expiry in seconds", a -> Reads.expiryTime(a, 1000));
+        add("pexpiretime", 2, READ, 1, "Returns the time of the expiry in milliseconds", a -> Reads.expiryTime(a, 1));
     }
 
     private void addHomes(HomeCommands homes) {
@@ -117,21 +108,23 @@ final class CommandTable {
 
     private void addTransactions(boolean asBatch, Duration keptAfterEnd) {
         answer("multi", 1, CONNECTION, "Starts a transaction", (a, s) -> TransactionCommands.multi(s, asBatch));
-        add("exec", 1, CONNECTION, 0, "Executes a transaction, atomically per key", TransactionCommands::exec);
+        add("exec", 1, CONNECTION, 0, "Executes a transaction", TransactionCommands::exec);
         answer("discard", 1, CONNECTION, "Discards a transaction", TransactionCommands::discard);
         add(
                 "watch",
                 -2,
                 READ,
                 -1,
-                "Makes the next transaction depend on one key being unchanged",
+                "Makes the next transaction depend on keys being unchanged",
                 a -> TransactionCommands.watch(a, keptAfterEnd));
         answer("unwatch", 1, CONNECTION, "Forgets the watched key", TransactionCommands::unwatch);
     }
 
     private void addScripts(ScriptCommands scripts) {
-        add("eval", -3, SCRIPT, 0, "Runs a Lua script on one key, atomically", scripts::eval);
-        add("evalsha", -3, SCRIPT, 0, "Runs a cached Lua script on one key, atomically", scripts::eval);
+        add("eval", -3, SCRIPT, 0, "Runs a Lua script on one customer's keys", scripts::eval);
+        add("evalsha", -3, SCRIPT, 0, "Runs a cached Lua script on one customer's keys", scripts::eval);
+        add("eval_ro", -3, SCRIPT, 0, "Runs a Lua script that only reads", scripts::eval);
+        add("evalsha_ro", -3, SCRIPT, 0, "Runs a cached Lua script that only reads", scripts::eval);
         add("script", -2, SCRIPT, 0, "Loads, looks up or forgets cached scripts", scripts::script);
     }
 

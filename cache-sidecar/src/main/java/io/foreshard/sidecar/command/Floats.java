@@ -2,20 +2,20 @@ package io.foreshard.sidecar.command;
 
 import io.foreshard.core.store.Bytes;
 import io.foreshard.core.store.ItemValue;
-import io.foreshard.core.store.Mutation;
-import io.foreshard.sidecar.access.Draft;
+import io.foreshard.sidecar.items.Key;
 import io.foreshard.sidecar.resp.Reply;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
-import java.util.Map;
+import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
 /** INCRBYFLOAT and HINCRBYFLOAT. They add in decimal and keep 17 places, as Redis prints them. Redis adds in binary, so its last places can differ. */
 final class Floats {
 
-    private static final String NOT_A_FLOAT = "ERR value is not a valid float";
     private static final int PLACES = 17;
+    private static final Bytes ZERO = Bytes.utf8("0");
 
     /** The bounds keep a sum below 2,000 digits. */
     private static final Pattern NUMBER =
@@ -23,54 +23,45 @@ final class Floats {
 
     private static final int MAX_LENGTH = 1_010;
 
+    private static final Pattern INFINITY = Pattern.compile("[+-]?inf(inity)?", Pattern.CASE_INSENSITIVE);
+
     private Floats() {}
 
     static Plan incrbyfloat(Arguments arguments) throws CommandException {
-        Optional<BigDecimal> delta = parse(arguments.bytes(2));
-        return new Plan.Update(arguments.key(1), draft -> {
-            Reply held = Reads.string(draft.copy(), draft.nowMillis());
-            if (held instanceof Reply.Failure) {
-                return held;
-            }
-            Optional<BigDecimal> before =
-                    held instanceof Reply.Bulk bulk ? parse(bulk.value()) : Optional.of(BigDecimal.ZERO);
-            if (before.isEmpty() || delta.isEmpty()) {
-                return new Reply.Failure(NOT_A_FLOAT);
-            }
-            Bytes sum = format(before.get().add(delta.get()));
-            return store(
-                    draft,
-                    new Mutation.Put(
-                            new ItemValue.StringValue(sum),
-                            new Mutation.Expiry.Keep(),
-                            Mutation.Condition.ALWAYS,
-                            false),
-                    sum);
+        Key key = arguments.key(1);
+        return DraftCommands.write(List.of(key), drafts -> {
+            Bytes sum = add(drafts.of(key).string().orElse(ZERO), arguments.bytes(2), Arguments.NOT_A_FLOAT);
+            return DraftCommands.replaceString(drafts.of(key), sum, new Reply.Bulk(sum));
         });
     }
 
     static Plan hincrbyfloat(Arguments arguments) throws CommandException {
-        BigDecimal delta = parse(arguments.bytes(3)).orElseThrow(() -> new CommandException(NOT_A_FLOAT));
-        Plan field = Hashes.reading(Hashes::hget).plan(arguments);
-        return new Plan.Update(arguments.key(1), draft -> {
-            Reply held = field.runOn(draft);
-            if (held instanceof Reply.Failure) {
-                return held;
-            }
-            Optional<BigDecimal> before =
-                    held instanceof Reply.Bulk bulk ? parse(bulk.value()) : Optional.of(BigDecimal.ZERO);
-            if (before.isEmpty()) {
-                return new Reply.Failure("ERR hash value is not a float");
-            }
-            Bytes sum = format(before.get().add(delta));
-            return store(draft, new Mutation.HashPut(Map.of(arguments.bytes(2), sum), false), sum);
+        Bytes delta = arguments.bytes(3);
+        if (parse(delta).isEmpty()) {
+            throw new CommandException(isInfinite(delta) ? "ERR value is NaN or Infinity" : Arguments.NOT_A_FLOAT);
+        }
+        return DraftCommands.write(arguments, ItemValue.Type.HASH, hash -> {
+            Bytes sum = add(
+                    Objects.requireNonNullElse(hash.get(arguments.bytes(2)), ZERO),
+                    delta,
+                    "ERR hash value is not a float");
+            hash.put(arguments.bytes(2), sum);
+            return new Reply.Bulk(sum);
         });
     }
 
-    private static Reply store(Draft draft, Mutation mutation, Bytes sum) {
-        return draft.apply(mutation) instanceof Mutation.Reply.Failed failed
-                ? Replies.failure(failed.failure())
-                : new Reply.Bulk(sum);
+    private static Bytes add(Bytes held, Bytes delta, String ifNoNumber) throws CommandException {
+        Optional<BigDecimal> before = parse(held);
+        Optional<BigDecimal> added = parse(delta);
+        if (before.isPresent() && added.isPresent()) {
+            return format(before.get().add(added.get()));
+        }
+        boolean areNumbers = (before.isPresent() || isInfinite(held)) && (added.isPresent() || isInfinite(delta));
+        throw new CommandException(areNumbers ? "ERR increment would produce NaN or Infinity" : ifNoNumber);
+    }
+
+    private static boolean isInfinite(Bytes text) {
+        return text.length() <= MAX_LENGTH && INFINITY.matcher(text.utf8()).matches();
     }
 
     private static Optional<BigDecimal> parse(Bytes text) {

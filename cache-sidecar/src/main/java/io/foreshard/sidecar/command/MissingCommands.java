@@ -16,8 +16,6 @@ final class MissingCommands {
     private static final Set<String> PROBED = Set.of(
             "cluster",
             "debug",
-            "eval_ro",
-            "evalsha_ro",
             "function",
             "latency",
             "memory",
@@ -26,7 +24,6 @@ final class MissingCommands {
             "object",
             "role",
             "sentinel",
-            "sort_ro",
             "wait");
 
     /** Redis lets scripts call these too, which administer a server. */
@@ -37,33 +34,20 @@ final class MissingCommands {
 
     static {
         add(
-                "lists are not supported; use a plain Redis for them and for queues",
-                "blmove blmpop blpop brpop brpoplpush lindex linsert llen lmove lmpop lpop lpos lpush lpushx lrange lrem lset ltrim rpop rpoplpush rpush rpushx sort");
-        add(
-                "sets are not supported; use a plain Redis for them and for queues",
-                "sadd scard sdiff sdiffstore sinter sintercard sinterstore sismember smembers smismember smove spop srandmember srem sscan sunion sunionstore");
-        add(
-                "sorted sets are not supported; use a plain Redis for them and for queues",
-                "bzmpop bzpopmax bzpopmin zadd zcard zcount zdiff zdiffstore zincrby zinter zintercard zinterstore zlexcount zmpop zmscore zpopmax zpopmin"
-                        + " zrandmember zrange zrangebylex zrangebyscore zrangestore zrank zrem zremrangebylex zremrangebyrank zremrangebyscore zrevrange"
-                        + " zrevrangebylex zrevrangebyscore zrevrank zscan zscore zunion zunionstore");
+                "commands that block are not supported; use their forms without the B, or a plain Redis for queues",
+                "blmove blmpop blpop brpop brpoplpush bzmpop bzpopmax bzpopmin");
         add(
                 "messages and streams have no region to follow; use a plain Redis for them",
                 "psubscribe publish pubsub punsubscribe spublish ssubscribe subscribe sunsubscribe unsubscribe"
                         + " xack xadd xautoclaim xclaim xdel xgroup xinfo xlen xpending xrange xread xreadgroup xrevrange xtrim");
         add(
-                "only strings and hashes are supported",
-                "bitcount bitfield bitfield_ro bitop bitpos getbit setbit pfadd pfcount pfmerge"
+                "HyperLogLog and geospatial indexes are not supported",
+                "pfadd pfcount pfmerge"
                         + " geoadd geodist geohash geopos georadius georadiusbymember geosearch geosearchstore georadius_ro georadiusbymember_ro");
         add(
                 "the data is spread over regions; list keys with SCAN and delete them with DEL",
                 "dbsize flushall flushdb randomkey swapdb");
-        add(
-                "several keys cannot be changed atomically, because they may live in different regions",
-                "copy move msetnx renamenx");
-        add(
-                "docs/reference/redis.md lists the commands of the sidecar",
-                "dump expiretime fcall fcall_ro getrange hrandfield lcs migrate pexpiretime restore setrange substr touch");
+        add("docs/reference/redis.md lists the commands of the sidecar", "dump fcall fcall_ro migrate restore");
     }
 
     private MissingCommands() {}

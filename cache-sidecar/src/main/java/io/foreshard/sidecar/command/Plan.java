@@ -1,14 +1,16 @@
 package io.foreshard.sidecar.command;
 
+import io.foreshard.core.store.ElementSelection;
+import io.foreshard.core.store.JointWrites;
 import io.foreshard.core.store.Mutation;
-import io.foreshard.sidecar.access.Draft;
+import io.foreshard.sidecar.access.Drafts;
 import io.foreshard.sidecar.access.WritePath;
 import io.foreshard.sidecar.items.ItemCopy;
 import io.foreshard.sidecar.items.Key;
 import io.foreshard.sidecar.items.WriteResult;
 import io.foreshard.sidecar.resp.Reply;
-import java.util.ArrayList;
-import java.util.Collections;
+import java.util.Collection;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -20,6 +22,17 @@ public sealed interface Plan {
     /** The keys that it reads or writes; a key may occur twice. */
     default List<Key> keys() {
         return List.of();
+    }
+
+    /** Returns whether these keys belong to one customer, and are few enough for one call of a store. */
+    static boolean canBeAtomic(Collection<Key> keys) {
+        return keys.size() <= 1
+                || (keys.stream().distinct().count() <= JointWrites.MAX_WRITES
+                        && keys.stream()
+                                        .map(key -> key.item().customerId())
+                                        .distinct()
+                                        .count()
+                                == 1);
     }
 
     /** Returns the memory that it holds beside its request. */
@@ -65,32 +78,35 @@ public sealed interface Plan {
         }
     }
 
-    /** One atomic change of each key, not of all together. */
-    record Write(List<WritePath.Change> changes, WriteAnswer answer) implements Plan {
+    /** Changes that the homes make by themselves. Those of one customer are atomic together. */
+    record Write(List<WritePath.Change> changes, WriteAnswer answer, long heldBytes) implements Plan {
+
+        public Write(List<WritePath.Change> changes, WriteAnswer answer) {
+            this(changes, answer, 0);
+        }
+
         public Write {
             changes = List.copyOf(changes);
         }
 
         @Override
         public List<Key> keys() {
-            return changes.stream().map(WritePath.Change::key).toList();
+            return changes.size() == 1
+                    ? List.of(changes.getFirst().key())
+                    : changes.stream().map(WritePath.Change::key).distinct().toList();
         }
     }
 
     /**
-     * Reads and changes one key atomically.
+     * Reads and changes keys of one customer atomically.
      *
      * @param work may run several times and on any thread
      * @param heldBytes the memory that it holds beside its request
      */
-    record Update(Key key, Function<Draft, Reply> work, long heldBytes) implements Plan {
-        public Update(Key key, Function<Draft, Reply> work) {
-            this(key, work, 0);
-        }
+    record Update(List<Key> keys, Function<Drafts, Reply> work, long heldBytes) implements Plan {
 
-        @Override
-        public List<Key> keys() {
-            return List.of(key);
+        public Update {
+            keys = List.copyOf(new LinkedHashSet<>(keys));
         }
     }
 
@@ -112,20 +128,23 @@ public sealed interface Plan {
 
         CompletableFuture<WriteResult> write(Key key, Mutation mutation);
 
-        CompletableFuture<Reply> update(Key key, Function<Draft, Reply> work);
+        CompletableFuture<Reply> update(List<Key> keys, Function<Drafts, Reply> work);
     }
 
-    /** Carries out a plan that has no other key than that of the draft. */
-    default Reply runOn(Draft draft) {
-        if (this instanceof Read read) {
-            return read.answer().of(Collections.nCopies(read.keys().size(), draft.copy()), draft.nowMillis());
-        }
-        if (this instanceof Write write) {
-            List<Mutation.Reply> replies = new ArrayList<>();
-            write.changes().forEach(change -> replies.add(draft.apply(change.mutation())));
-            return write.answer().of(replies);
-        }
-        return this instanceof Update update ? update.work().apply(draft) : ((Answer) this).reply();
+    /** Carries it out as a part of a transaction, a script or a round. */
+    default Reply runOn(Drafts drafts) {
+        return switch (this) {
+            case Read read -> read.answer().on(read.keys(), drafts);
+            case Write write ->
+                drafts.step(
+                        keys(),
+                        () -> write.answer()
+                                .of(ElementSelection.forEach(
+                                        write.changes(),
+                                        change -> drafts.of(change.key()).apply(change.mutation()))));
+            case Update update -> update.work().apply(drafts);
+            default -> ((Answer) this).reply();
+        };
     }
 
     /** Work without any key that is too slow for an event loop. */
@@ -138,6 +157,17 @@ public sealed interface Plan {
     @FunctionalInterface
     interface ReadAnswer {
         Reply of(List<ItemCopy> copies, long nowMillis);
+
+        default Reply on(List<Key> keys, Drafts drafts) {
+            return drafts.step(
+                    keys,
+                    () -> of(keys.stream().map(key -> drafts.of(key).copy()).toList(), drafts.nowMillis()));
+        }
+
+        /** Returns whether it may need only some elements of a collection, which {@link #on} then asks for. */
+        default boolean readsElements() {
+            return false;
+        }
     }
 
     /** Makes the reply of what the homes answered, in the order of the changes. */

@@ -73,6 +73,17 @@ final class Reads {
         return outline(arguments, (copy, now) -> new Reply.Amount(timeToLive(copy, now)));
     }
 
+    static Plan expiryTime(Arguments arguments, long unitMillis) throws CommandException {
+        return outline(arguments, (copy, now) -> {
+            long left = timeToLive(copy, now);
+            return new Reply.Amount(
+                    left < 0
+                            ? left
+                            : Math.round((double) (copy.expiresAtMillis() % unitMillis) / unitMillis)
+                                    + copy.expiresAtMillis() / unitMillis);
+        });
+    }
+
     /** Redis's numbers: -2 without an item, -1 without an expiry. */
     private static long timeToLive(ItemCopy copy, long nowMillis) {
         if (copy.valueAt(nowMillis) == null) {

@@ -6,28 +6,21 @@ import io.foreshard.sidecar.items.ItemCopy;
 import io.foreshard.sidecar.items.Key;
 import io.foreshard.sidecar.items.WriteResult;
 import io.foreshard.sidecar.resp.Reply;
-import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * RENAME, with which Spring Session changes the id of a session. The keys may have different homes, so it takes two steps: it writes the new key, and then
+ * RENAME between two customers, with which Spring Session changes the id of a session. The keys may have different homes, so it takes two steps: it writes the new key, and then
  * deletes the old one if that is unchanged. A write to the old key in between is copied too. A failure may leave both keys, but never loses a write.
  */
 record Rename(Key from, Key to, Plan.Items items) {
 
     private static final int MAX_COPIES = 5;
-    private static final Reply NO_SUCH_KEY = new Reply.Failure("ERR no such key");
+    static final Reply NO_SUCH_KEY = new Reply.Failure("ERR no such key");
     private static final Reply.Failure UNFINISHED = new Reply.Failure(
             "UNKNOWN whether RENAME was completed; the new key was written, and the old one may still exist");
 
-    static Plan plan(Arguments arguments) throws CommandException {
-        Key from = arguments.key(1);
-        Key to = arguments.key(2);
-        return new Plan.Steps(List.of(from, to), items -> new Rename(from, to, items).run(), 0);
-    }
-
-    private CompletableFuture<Reply> run() {
+    CompletableFuture<Reply> run() {
         return items.read(from).thenCompose(source -> {
             if (source.value() == null || from.equals(to)) {
                 return CompletableFuture.completedFuture(source.value() == null ? NO_SUCH_KEY : Reply.OK);

@@ -1,14 +1,17 @@
 package io.foreshard.sidecar.command;
 
 import io.foreshard.core.store.Bytes;
+import io.foreshard.core.store.Elements;
 import io.foreshard.core.store.Mutation;
-import io.foreshard.core.store.MutationRules;
+import io.foreshard.sidecar.access.Drafts;
+import io.foreshard.sidecar.resp.ElementReplies;
 import io.foreshard.sidecar.resp.Reply;
 import io.foreshard.sidecar.routing.HomeException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -40,6 +43,24 @@ public final class Replies {
         return new Reply.Array(elements.stream().map(reply).toList());
     }
 
+    static Reply flag(boolean isSet) {
+        return isSet ? Reply.ONE : Reply.ZERO;
+    }
+
+    static Reply list(Elements elements, ElementReplies.Part part) {
+        return new Reply.Array(new ElementReplies(elements, part));
+    }
+
+    /** Lists names, each with its value or score if that part is given. */
+    static Reply names(Elements elements, Optional<ElementReplies.Part> with) {
+        return with.<Reply>map(part -> new Reply.Tuples(new ElementReplies(elements, part)))
+                .orElseGet(() -> list(elements, ElementReplies.Part.NAME));
+    }
+
+    static Reply unlessFailed(Mutation.Reply outcome, Reply reply) {
+        return outcome instanceof Mutation.Reply.Failed failed ? failure(failed.failure()) : reply;
+    }
+
     static <T> Reply pairs(Map<? extends T, ? extends T> fields, Function<T, Reply> reply) {
         List<Reply> pairs = new ArrayList<>(2 * fields.size());
         fields.forEach((name, value) -> {
@@ -54,9 +75,8 @@ public final class Replies {
             case WRONG_TYPE -> WRONG_TYPE;
             case NOT_AN_INTEGER -> new Reply.Failure(Arguments.NOT_AN_INTEGER);
             case OVERFLOW -> new Reply.Failure("ERR increment or decrement would overflow");
-            case TOO_LARGE ->
-                new Reply.Failure("ERR value exceeds maximum allowed size of " + (MutationRules.MAX_VALUE_BYTES >> 20)
-                        + " MiB or " + MutationRules.MAX_FIELDS + " fields");
+            case TOO_LARGE -> Drafts.TOO_LARGE;
+            case NOT_UPGRADED -> failed(HomeException.notUpgraded());
         };
     }
 

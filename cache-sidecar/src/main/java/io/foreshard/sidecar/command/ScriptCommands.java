@@ -1,29 +1,34 @@
 package io.foreshard.sidecar.command;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.foreshard.core.store.Bytes;
-import io.foreshard.sidecar.access.Draft;
+import io.foreshard.sidecar.access.Drafts;
+import io.foreshard.sidecar.items.Key;
 import io.foreshard.sidecar.memory.HeapShare;
 import io.foreshard.sidecar.resp.Reply;
 import io.foreshard.sidecar.resp.ReplySize;
 import io.foreshard.sidecar.script.Script;
 import java.time.Instant;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * EVAL, EVALSHA and SCRIPT. A script declares at most one key and runs on a draft of it. Each sidecar has its own cache of scripts, and clients send a script
+ * EVAL, EVALSHA, their read-only forms and SCRIPT. A script runs on drafts of the keys of one customer, whom its declared keys name. Each sidecar has its own cache of scripts, and clients send a script
  * again when they get NOSCRIPT. Thread-safe.
  */
 final class ScriptCommands {
 
     private static final long MAX_CACHED_BYTES = Math.min(16 << 20, HeapShare.SCRIPT_SOURCES.bytes());
     private static final int OVERHEAD_BYTES = 300;
-    private static final String ONE_KEY =
-            "a script may use only one key, which it must declare, because keys may live in different regions";
+    private static final String ONE_CUSTOMER =
+            "a script must declare a key to use any, and its keys " + DraftCommands.ONE_CUSTOMER;
 
     private final Function<String, @Nullable Command> commands;
     private final Cache<String, Script> cache = Caffeine.newBuilder()
@@ -40,23 +45,32 @@ final class ScriptCommands {
     Plan eval(Arguments arguments) throws CommandException {
         User user = requireRight(arguments);
         int keyCount = keyCount(arguments);
-        if (keyCount > 1) {
-            throw CommandException.unsupported(ONE_KEY);
+        List<Key> keys = arguments.keys(3, keyCount);
+        if (!Plan.canBeAtomic(keys)) {
+            throw CommandException.unsupported(ONE_CUSTOMER);
         }
-        if (keyCount == 1 && !user.mayAccess(arguments.bytes(3).array(), true)) {
-            throw CommandException.noPermission();
+        for (int i = 0; i < keyCount && !isReadOnly(arguments); i++) {
+            if (!user.mayAccess(arguments.bytes(3 + i).array(), true)) {
+                throw CommandException.noPermission();
+            }
         }
-        Script script = arguments.command().equals("eval")
+        Script script = !arguments.command().startsWith("evalsha")
                 ? remember(arguments.bytes(1))
                 : cache.getIfPresent(arguments.word(1));
         if (script == null) {
             throw new CommandException("NOSCRIPT No matching script. Please use EVAL.");
         }
-        Arguments detached = arguments.detached();
+        Call call =
+                new Call(arguments.detached(), keys, ThreadLocalRandom.current().nextLong());
         if (keyCount == 0) {
-            return new Plan.Computation(() -> new Run(detached, Optional.empty()).of(script));
+            return new Plan.Computation(() -> new Run(call, Optional.empty()).of(script));
         }
-        return new Plan.Update(arguments.key(3), draft -> new Run(detached, Optional.of(draft)).of(script));
+        return new Plan.Update(
+                keys, drafts -> drafts.isUnread() ? Reply.NULL : new Run(call, Optional.of(drafts)).of(script), 0);
+    }
+
+    private static boolean isReadOnly(Arguments eval) {
+        return eval.command().endsWith("_ro");
     }
 
     private static int keyCount(Arguments arguments) throws CommandException {
@@ -120,23 +134,26 @@ final class ScriptCommands {
         return user;
     }
 
-    /** One run of a script. It changes the draft only if it completes and nothing that it calls is refused, even if it catches the refusal. */
+    /** @param seed gives every run the same random numbers, so that it asks for the same elements */
+    private record Call(Arguments eval, List<Key> keys, long seed) {}
+
+    /** One run of a script. It changes the drafts only if it completes and nothing that it calls is refused, even if it catches the refusal. */
     private final class Run implements Script.Host {
 
-        private final Arguments eval;
-        private final Optional<Draft> draft;
-        private final Optional<Draft.State> before;
+        private final Call call;
+        private final Optional<Drafts> drafts;
+        private final Optional<Drafts.Savepoint> before;
         private @Nullable Reply refusal;
 
-        Run(Arguments eval, Optional<Draft> draft) {
-            this.eval = eval;
-            this.draft = draft;
-            this.before = draft.map(Draft::state);
+        Run(Call call, Optional<Drafts> drafts) {
+            this.call = call;
+            this.drafts = drafts;
+            this.before = drafts.map(Drafts::savepoint);
         }
 
         Reply of(Script script) {
-            List<Bytes> rest = eval.allFrom(3);
-            int keyCount = draft.isPresent() ? 1 : 0;
+            List<Bytes> rest = call.eval().allFrom(3);
+            int keyCount = call.keys().size();
             Script.Outcome outcome = script.run(rest.subList(0, keyCount), rest.subList(keyCount, rest.size()), this);
             Reply reply = refusal == null ? outcome.reply() : refusal;
             if (!outcome.completed() || refusal != null) {
@@ -144,36 +161,58 @@ final class ScriptCommands {
             }
             long bytes = ReplySize.onHeap(reply);
             if (bytes > Script.SHARED_BYTES) {
-                draft.ifPresent(round -> round.addLargeReply(bytes));
+                drafts.ifPresent(round -> round.addLargeReply(bytes));
             }
             return reply;
         }
 
         @Override
         public void undo() {
-            draft.ifPresent(changed -> changed.restore(before.orElseThrow()));
+            drafts.ifPresent(changed -> changed.restore(before.orElseThrow()));
             refusal = null;
         }
 
         @Override
+        public long seed() {
+            return call.seed();
+        }
+
+        @Override
         public long maxLoneResultBytes() {
-            long waiting = draft.map(Draft::largeReplyBytes).orElse(0L);
+            long waiting = drafts.map(Drafts::largeReplyBytes).orElse(0L);
             return Math.max(Script.SHARED_BYTES, HeapShare.LONE_RESULTS.bytes() - waiting);
         }
 
         @Override
         public Optional<Boolean> isAllowed(byte[][] request) {
-            User user = eval.session().user().orElseThrow();
-            return Optional.ofNullable(commands.apply(eval.with(request).command()))
+            return Optional.ofNullable(commands.apply(nameOf(request)))
                     .filter(command -> command.accepts(request.length))
-                    .map(command -> command.isAllowed(user, request));
+                    .map(command ->
+                            command.isAllowed(call.eval().session().user().orElseThrow(), request)
+                                    && mayUseOtherKeys(command, request));
+        }
+
+        /** Only its planner knows where a command such as ZUNION has its keys. */
+        private boolean mayUseOtherKeys(Command command, byte[][] request) {
+            try {
+                var _ = command.isComposable()
+                        ? command.planner().plan(call.eval().with(request, command))
+                        : null;
+                return true;
+            } catch (CommandException e) {
+                return !e.reply().equals(CommandException.noPermission().reply());
+            }
+        }
+
+        private static String nameOf(byte[][] request) {
+            return new String(request[0], UTF_8).toLowerCase(Locale.ROOT);
         }
 
         @Override
         public Reply call(byte[][] request) {
             try {
-                Plan plan = plan(eval.with(request));
-                return draft.map(plan::runOn).orElseGet(() -> ((Plan.Answer) plan).reply());
+                Plan plan = plan(request);
+                return drafts.map(plan::runOn).orElseGet(() -> ((Plan.Answer) plan).reply());
             } catch (CommandException e) {
                 if (refusal == null && !e.isMistakeOfClient()) {
                     refusal = e.reply();
@@ -182,28 +221,34 @@ final class ScriptCommands {
             }
         }
 
-        private Plan plan(Arguments call) throws CommandException {
-            Command command = commands.apply(call.command());
+        private Plan plan(byte[][] request) throws CommandException {
+            Command command = commands.apply(nameOf(request));
             if (command == null) {
-                throw new CommandException(MissingCommands.refusalInScript(call.command())
+                throw new CommandException(MissingCommands.refusalInScript(nameOf(request))
                         .orElse("ERR Unknown Redis command called from script"));
-            }
-            if (!command.isComposable()) {
+            } else if (!command.isComposable()) {
                 throw CommandException.unsupported("'" + command.name() + "' cannot be called from a script");
-            }
-            if (!command.accepts(call.count())) {
+            } else if (!command.accepts(request.length)) {
                 throw new CommandException("ERR Wrong number of args calling Redis command from script");
+            } else if (command.writes() && isReadOnly(call.eval())) {
+                throw new CommandException("ERR Write commands are not allowed from read-only scripts.");
+            } else if (command.name().equals("time") && drafts.isPresent()) {
+                return new Plan.Answer(ConnectionCommands.time(
+                        Instant.ofEpochMilli(drafts.get().nowMillis())));
             }
-            if (command.name().equals("time") && draft.isPresent()) {
-                return new Plan.Answer(
-                        ConnectionCommands.time(Instant.ofEpochMilli(draft.get().nowMillis())));
-            }
-            Plan plan = command.planner().plan(call);
-            if (!plan.keys().stream()
-                    .allMatch(key -> draft.isPresent() && draft.get().key().equals(key))) {
-                throw CommandException.unsupported(ONE_KEY);
+            Plan plan = command.planner().plan(call.eval().with(request, command));
+            if (!plan.keys().isEmpty() && !mayUse(plan.keys())) {
+                throw CommandException.unsupported(ONE_CUSTOMER);
             }
             return plan;
+        }
+
+        private boolean mayUse(List<Key> keys) {
+            return drafts.filter(held -> held.hasPlaceFor(keys)).isPresent()
+                    && keys.stream()
+                            .allMatch(key -> key.item()
+                                    .customerId()
+                                    .equals(call.keys().getFirst().item().customerId()));
         }
     }
 }

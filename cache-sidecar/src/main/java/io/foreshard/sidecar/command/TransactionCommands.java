@@ -6,12 +6,13 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** MULTI, EXEC, DISCARD, WATCH and UNWATCH. */
 final class TransactionCommands {
 
-    static final String ONE_WATCHED_KEY =
-            "WATCH takes one key, and its transaction may use only that key, because keys may live in different regions";
+    static final String ONE_WATCHED_CUSTOMER =
+            "the watched keys and those of their transaction " + DraftCommands.ONE_CUSTOMER;
 
     private static final Set<String> NEVER_QUEUED = Set.of("multi", "exec", "discard", "watch", "quit", "reset");
 
@@ -21,7 +22,7 @@ final class TransactionCommands {
         return NEVER_QUEUED.contains(command.name());
     }
 
-    /** @param asBatch whether it may write several keys */
+    /** @param asBatch whether it may have the keys of several customers */
     static Reply multi(ClientSession session, boolean asBatch) {
         if (session.transaction() != null) {
             return new Reply.Failure("ERR MULTI calls can not be nested");
@@ -54,20 +55,20 @@ final class TransactionCommands {
             return new Plan.Answer(new Reply.Failure("ERR WATCH inside MULTI is not allowed"));
         }
         List<Key> keys = arguments.keysFrom(1);
-        boolean isFirst = session.watch().isEmpty();
-        Watch watch = session.watch().orElseGet(() -> new Watch(keys.get(0), keptAfterEnd));
+        Watch watch = session.watch().orElseGet(() -> new Watch(keptAfterEnd));
         session.watch(watch);
-        if (!keys.stream().allMatch(watch.key()::equals)) {
+        if (!Plan.canBeAtomic(
+                Stream.concat(watch.keys().stream(), keys.stream()).toList())) {
             watch.markBroken();
-            throw CommandException.unsupported(ONE_WATCHED_KEY);
+            throw CommandException.unsupported(ONE_WATCHED_CUSTOMER);
         }
-        if (!isFirst) {
-            return new Plan.Answer(Reply.OK);
-        }
-        return Plan.Read.ofOutlines(List.of(watch.key()), (copies, now) -> {
-            watch.saw(copies.get(0));
-            return Reply.OK;
-        });
+        List<Key> added = watch.add(keys);
+        return added.isEmpty()
+                ? new Plan.Answer(Reply.OK)
+                : Plan.Read.ofOutlines(added, (copies, now) -> {
+                    copies.forEach(watch::saw);
+                    return Reply.OK;
+                });
     }
 
     /** Within a transaction it has no effect, as in Redis. */

@@ -4,14 +4,17 @@ import io.foreshard.core.store.ItemValue;
 import io.foreshard.core.store.Mutation;
 import io.foreshard.core.store.Mutation.Condition;
 import io.foreshard.core.store.Mutation.Expiry;
+import io.foreshard.core.store.MutationRules;
+import io.foreshard.sidecar.access.Drafts;
 import io.foreshard.sidecar.access.WritePath;
 import io.foreshard.sidecar.items.Key;
 import io.foreshard.sidecar.resp.Reply;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Function;
 
-/** Commands that change items. Those with several keys change each of them atomically, not all of them together. */
+/** Commands that change items. Those with several keys change the keys of each customer atomically, not all of them together. */
 final class Writes {
 
     private Writes() {}
@@ -25,6 +28,16 @@ final class Writes {
 
     static Plan one(Arguments arguments, Mutation mutation, Reply done, Reply notPerformed) throws CommandException {
         return one(arguments, mutation, reply -> Replies.of(reply, done, notPerformed));
+    }
+
+    /** A change of some elements of the first key, which replies how many. */
+    static Plan patch(Arguments arguments, Mutation.Patch patch) throws CommandException {
+        return one(arguments, patch, Reply.OK, Reply.NULL);
+    }
+
+    /** Removes the elements that the arguments after the key name. */
+    static Plan remove(Arguments arguments, ItemValue.Type type) throws CommandException {
+        return patch(arguments, Mutation.Patch.remove(type, Set.copyOf(arguments.allFrom(2))));
     }
 
     private static Mutation.Put put(Arguments arguments, int value, Expiry expiry, Condition condition) {
@@ -54,9 +67,23 @@ final class Writes {
         return one(arguments, put, Reply.ONE, Reply.ZERO);
     }
 
-    static Plan mset(Arguments arguments) throws CommandException {
+    static Plan msetnx(Arguments arguments) throws CommandException {
+        Plan.Write all = mset(arguments);
+        return DraftCommands.write(all.keys(), drafts -> {
+            if (all.keys().stream().anyMatch(key -> drafts.of(key).type().isPresent())) {
+                return Reply.ZERO;
+            }
+            all.changes().forEach(change -> drafts.of(change.key()).apply(change.mutation()));
+            return Reply.ONE;
+        });
+    }
+
+    static Plan.Write mset(Arguments arguments) throws CommandException {
         if (arguments.count() % 2 == 0) {
-            throw CommandException.wrongArity("mset");
+            throw CommandException.wrongArity(arguments.command());
+        }
+        if (arguments.allFrom(1).stream().anyMatch(value -> value.length() > MutationRules.MAX_VALUE_BYTES)) {
+            throw new CommandException(Drafts.TOO_LARGE);
         }
         List<WritePath.Change> changes = new ArrayList<>();
         for (int i = 1; i < arguments.count(); i += 2) {

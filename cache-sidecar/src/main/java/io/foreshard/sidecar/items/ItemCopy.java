@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param asOfMillis clock time before the home was asked
  * @param watermark of the change log that has this item's changes
  * @param keptUntilMillis clock time at which caches drop it, however fresh it is known to be
+ * @param call the same for copies that one call of a store has returned to this process, and so show one moment
  */
 public record ItemCopy(
         Key key,
@@ -30,13 +31,14 @@ public record ItemCopy(
         long asOfMillis,
         Watermark watermark,
         long keptUntilMillis,
-        Origin origin) {
+        Origin origin,
+        long call) {
 
     /** Expiry of what does not expire. */
     public static final long NEVER = Long.MAX_VALUE;
 
     /** This record, its home, and its entry in a cache. */
-    private static final int OVERHEAD_BYTES = 200;
+    private static final int OVERHEAD_BYTES = 208;
 
     /** Why it was fetched. */
     public enum Origin {
@@ -60,16 +62,26 @@ public record ItemCopy(
             long expiresAtMillis,
             long asOfMillis,
             Watermark watermark) {
-        this(key, value, home, version, expiresAtMillis, asOfMillis, watermark, NEVER, Origin.REQUESTED);
+        this(key, value, home, version, expiresAtMillis, asOfMillis, watermark, NEVER, Origin.REQUESTED, 0);
     }
 
     /** What a store answered. */
-    public static ItemCopy of(Key key, ReadOutcome.Answered read, Home home, long asOfMillis, Watermark watermark) {
+    public static ItemCopy of(
+            Key key, ReadOutcome.Answered read, Home home, long asOfMillis, Watermark watermark, long call) {
         long expiry = read.expiresAtMillis().orElse(NEVER);
         Origin origin =
                 read.isTracked() || !ForgettingRules.hasRecord(read.version()) ? Origin.REQUESTED : Origin.UNTRACKED;
         return new ItemCopy(
-                key, read.value().orElse(null), home, read.version(), expiry, asOfMillis, watermark, NEVER, origin);
+                key,
+                read.value().orElse(null),
+                home,
+                read.version(),
+                expiry,
+                asOfMillis,
+                watermark,
+                NEVER,
+                origin,
+                call);
     }
 
     /** The same copy, to be dropped by caches at another time. */
@@ -93,7 +105,8 @@ public record ItemCopy(
                 asOfMillis,
                 watermark,
                 untilMillis,
-                isUntracked() ? origin : other);
+                isUntracked() ? origin : other,
+                call);
     }
 
     /** What the item holds at this time, null for nothing. */

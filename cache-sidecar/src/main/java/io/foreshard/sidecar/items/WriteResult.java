@@ -23,7 +23,7 @@ public record WriteResult(Key key, Mutation.Reply reply, Home home, long version
         return new WriteResult(key, accepted.reply(), home, accepted.version(), end, accepted.isTracked());
     }
 
-    /** Other writes can end an item too, such as the removal of a hash's last field. The next read shows that. */
+    /** Other writes can end an item too, such as the removal of a collection's last element. The next read shows that. */
     private static boolean deletes(Mutation mutation, Mutation.Reply reply) {
         if (mutation instanceof Mutation.IfVersion conditional) {
             return !(reply instanceof Mutation.Reply.Failed || reply instanceof Mutation.Reply.NotPerformed)

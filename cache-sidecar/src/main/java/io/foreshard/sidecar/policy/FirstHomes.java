@@ -13,6 +13,7 @@ import io.foreshard.core.policy.AllowedHomes;
 import io.foreshard.core.policy.OperatorPolicy;
 import io.foreshard.core.store.Bytes;
 import io.foreshard.core.store.ForgettingRules;
+import io.foreshard.core.store.ItemValue;
 import io.foreshard.core.store.Mutation;
 import io.foreshard.core.store.PartitionStore;
 import io.foreshard.core.store.StoreException;
@@ -160,10 +161,11 @@ public final class FirstHomes implements AutoCloseable {
      * Only an item that has existed can be migrated, so it is created and deleted in one step, which no client can see. If it has come into being meanwhile, it
      * keeps what it holds: the field is nobody else's.
      */
-    static boolean leaveTrace(PartitionStore store, ItemId item, long epoch) {
+    public static boolean leaveTrace(PartitionStore store, ItemId item, long epoch) {
         Bytes field = Bytes.utf8(UUID.randomUUID().toString());
         List<WriteOutcome> outcomes = store.apply(Stream.of(
-                        new Mutation.HashPut(Map.of(field, Bytes.EMPTY), false), new Mutation.HashRemove(Set.of(field)))
+                        Mutation.Patch.setFields(Map.of(field, Bytes.EMPTY), false),
+                        Mutation.Patch.remove(ItemValue.Type.HASH, Set.of(field)))
                 .map(mutation -> new PartitionStore.Write(item, epoch, mutation))
                 .toList());
         return outcomes.get(1) instanceof WriteOutcome.Accepted accepted

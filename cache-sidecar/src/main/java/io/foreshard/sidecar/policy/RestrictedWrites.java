@@ -12,6 +12,7 @@ import io.foreshard.core.store.PartitionStore;
 import io.foreshard.core.store.PartitionStore.Located;
 import io.foreshard.core.store.PartitionStore.Write;
 import io.foreshard.core.store.ReadOutcome;
+import io.foreshard.core.store.ReadPurpose;
 import io.foreshard.core.store.Refusal;
 import io.foreshard.core.store.WriteOutcome;
 import io.foreshard.sidecar.routing.StoreWrites;
@@ -49,7 +50,9 @@ record RestrictedWrites(RegionPolicies policies, AllowedHomes allowed, Consumer<
             return store.apply(batch, writes);
         }
         List<Write> sent = writes.stream()
-                .map(write -> refused.containsKey(write.item()) ? new Write(write.item(), 0, NO_CHANGE) : write)
+                .map(write -> refused.containsKey(write.item())
+                        ? new Write(write.item(), 0, NO_CHANGE, false, write.follows(), false, write.joins())
+                        : write)
                 .toList();
         boolean sendsAny = writes.stream().anyMatch(write -> !write.follows() && !refused.containsKey(write.item()));
         List<WriteOutcome> outcomes =
@@ -76,7 +79,8 @@ record RestrictedWrites(RegionPolicies policies, AllowedHomes allowed, Consumer<
         Map<ItemId, Located> doubtful = new LinkedHashMap<>();
         writes.stream()
                 .filter(write -> write.mutation().creates() && !isAllowed(write.item(), store.id()))
-                .forEach(write -> doubtful.putIfAbsent(write.item(), new Located(write.item(), write.epoch())));
+                .forEach(write -> doubtful.putIfAbsent(
+                        write.item(), new Located(write.item(), write.epoch(), ReadPurpose.OUTLINE)));
         if (doubtful.isEmpty()) {
             return Map.of();
         }

@@ -8,7 +8,8 @@ import io.foreshard.core.PartitionId;
 import io.foreshard.core.access.ItemVersion;
 import io.foreshard.core.access.Watermark;
 import io.foreshard.core.store.Bytes;
-import io.foreshard.core.store.HashFields;
+import io.foreshard.core.store.Element;
+import io.foreshard.core.store.Elements;
 import io.foreshard.core.store.ItemValue;
 import io.foreshard.sidecar.items.ItemCopy;
 import io.foreshard.sidecar.items.Key;
@@ -18,6 +19,7 @@ import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import java.nio.ByteBuffer;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiFunction;
@@ -27,8 +29,8 @@ import org.jspecify.annotations.Nullable;
  * The values in the region's Redis. A head of {@value #HEAD} characters that the scripts understand: format {@code 1}, kind
  * ({@code C} a copy, {@code L} a marker of fills under way), token (16), epoch (16), version (16) and the time it was read at (16), numbers in
  * hexadecimal. Behind the head of a copy, big endian: time until which it is kept (8), expiry (8), type (1: 0 absent, 1
- * string, 2 hash), length of the home's name (2) and the name, then the string to the end, or the number of fields (4) and each
- * field's name and value, with their lengths (4) before them. Another format gets another first character and is
+ * string, 2 hash, 3 list, 4 set, 5 sorted set), length of the home's name (2) and the name, then the string to the end, or the number of elements (4) and each
+ * element's name and value, with their lengths (4) before them. Another format gets another first character and is
  * overwritten. Immutable; thread-safe.
  */
 final class CacheEntryCodec {
@@ -36,6 +38,8 @@ final class CacheEntryCodec {
     static final int HEAD = 66;
     static final int TOKEN = 16;
 
+    private static final List<ItemValue.Type> TYPES = List.of(
+            ItemValue.Type.STRING, ItemValue.Type.HASH, ItemValue.Type.LIST, ItemValue.Type.SET, ItemValue.Type.ZSET);
     private static final int TOKEN_AT = 2;
     private static final int EPOCH_AT = 18;
     private static final int FIXED = 8 + 8 + 1 + 2;
@@ -66,24 +70,24 @@ final class CacheEntryCodec {
         out.put((byte) '1').put((byte) 'C').put(token.array(), 0, TOKEN).put(itemVersion(copy.itemVersion()));
         out.put(HEX.toHexDigits(copy.asOfMillis()).getBytes(US_ASCII));
         out.putLong(copy.keptUntilMillis()).putLong(copy.expiresAtMillis());
-        out.put((byte) (value == null ? 0 : value.type() == ItemValue.Type.STRING ? 1 : 2));
+        out.put((byte) (value == null ? 0 : 1 + TYPES.indexOf(value.type())));
         out.putShort((short) home.length).put(home);
         if (value instanceof ItemValue.StringValue string) {
             out.put(string.bytes().array());
-        } else if (value instanceof ItemValue.HashValue hash) {
-            out.putInt(hash.fields().size());
-            hash.fields().forEach((name, content) -> {
-                out.putInt(name.length()).put(name.array());
-                out.putInt(content.length()).put(content.array());
-            });
+        } else if (value instanceof ItemValue.CollectionValue collection) {
+            out.putInt(collection.elements().size());
+            for (Element element : collection.elements()) {
+                out.putInt(element.name().length()).put(element.name().array());
+                out.putInt(element.value().length()).put(element.value().array());
+            }
         }
         return out.array();
     }
 
     private static int valueBytes(@Nullable ItemValue value) {
         long bytes = value == null ? 0 : value.size();
-        int framing = value instanceof ItemValue.HashValue hash
-                ? 4 + 8 * hash.fields().size()
+        int framing = value instanceof ItemValue.CollectionValue collection
+                ? 4 + 8 * collection.elements().size()
                 : 0;
         return Math.toIntExact(bytes + framing);
     }
@@ -126,7 +130,8 @@ final class CacheEntryCodec {
                 number(in, from + EPOCH_AT + 32),
                 watermarks.apply(partition, key),
                 in.getLong(fixed),
-                ItemCopy.Origin.REQUESTED);
+                ItemCopy.Origin.REQUESTED,
+                0);
     }
 
     /** Checks each name once. */
@@ -160,19 +165,19 @@ final class CacheEntryCodec {
         return switch (type) {
             case 0 -> null;
             case 1 -> new ItemValue.StringValue(Bytes.wrap(ByteBufUtil.getBytes(in, from, length)));
-            case 2 -> hash(in.slice(from, length));
+            case 2, 3, 4, 5 -> new ItemValue.CollectionValue(TYPES.get(type - 1), elements(in.slice(from, length)));
             default -> throw new IllegalArgumentException("type " + type);
         };
     }
 
-    private static ItemValue hash(ByteBuf in) {
+    private static Elements elements(ByteBuf in) {
         int count = in.readInt();
-        HashFields.Builder fields = new HashFields.Builder();
+        Elements.Builder fields = new Elements.Builder();
         for (int i = 0; i < count; i++) {
             byte[] name = readWithLength(in);
             fields.add(name, readWithLength(in));
         }
-        return new ItemValue.HashValue(fields.build());
+        return fields.build();
     }
 
     private static byte[] readWithLength(ByteBuf in) {

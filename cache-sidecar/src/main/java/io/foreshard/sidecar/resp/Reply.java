@@ -3,6 +3,7 @@ package io.foreshard.sidecar.resp;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.foreshard.core.store.Bytes;
+import io.foreshard.core.types.Scores;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import java.util.List;
@@ -164,9 +165,60 @@ public sealed interface Reply {
         }
     }
 
-    record Array(List<Reply> elements) implements Reply {
+    /** A reply that is a flat array of its elements before RESP3. */
+    sealed interface Aggregate extends Reply {
+        List<Reply> elements();
+    }
+
+    /** A number that is a string before RESP3. */
+    record Score(double value) implements Reply {
+
+        @Override
+        public void write(ByteBuf out, int protocol) {
+            if (protocol < 3) {
+                bulk(out, Scores.format(value).getBytes(UTF_8));
+            } else {
+                line(out, ',', Scores.format(value));
+            }
+        }
+    }
+
+    /** The members of a set. */
+    record Members(List<Reply> elements) implements Aggregate {
+
+        public Members {
+            elements = ElementReplies.immutable(elements);
+        }
+
+        @Override
+        public void write(ByteBuf out, int protocol) {
+            header(out, protocol < 3 ? '*' : '~', elements.size());
+            elements.forEach(element -> element.write(out, protocol));
+        }
+    }
+
+    /** Members and their scores or values in turn, which RESP3 nests in arrays of two. */
+    record Tuples(List<Reply> elements) implements Aggregate {
+
+        public Tuples {
+            elements = ElementReplies.immutable(elements);
+        }
+
+        @Override
+        public void write(ByteBuf out, int protocol) {
+            header(out, '*', protocol < 3 ? elements.size() : elements.size() / 2);
+            for (int i = 0; i < elements.size(); i++) {
+                if (protocol >= 3 && i % 2 == 0) {
+                    header(out, '*', 2);
+                }
+                elements.get(i).write(out, protocol);
+            }
+        }
+    }
+
+    record Array(List<Reply> elements) implements Aggregate {
         public Array {
-            elements = FieldReplies.immutable(elements);
+            elements = ElementReplies.immutable(elements);
         }
 
         @Override
@@ -185,16 +237,16 @@ public sealed interface Reply {
         }
     }
 
-    /** Keys and values in turn: a flat array before RESP3. */
-    record Pairs(List<Reply> keysAndValues) implements Reply {
+    /** Keys and values in turn. */
+    record Pairs(List<Reply> elements) implements Aggregate {
         public Pairs {
-            keysAndValues = FieldReplies.immutable(keysAndValues);
+            elements = ElementReplies.immutable(elements);
         }
 
         @Override
         public void write(ByteBuf out, int protocol) {
-            header(out, protocol < 3 ? '*' : '%', protocol < 3 ? keysAndValues.size() : keysAndValues.size() / 2);
-            keysAndValues.forEach(element -> element.write(out, protocol));
+            header(out, protocol < 3 ? '*' : '%', protocol < 3 ? elements.size() : elements.size() / 2);
+            elements.forEach(element -> element.write(out, protocol));
         }
     }
 

@@ -1,6 +1,6 @@
 package io.foreshard.sidecar.resp;
 
-import io.foreshard.core.store.HashFields;
+import io.foreshard.core.store.Elements;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -19,11 +19,8 @@ public final class ReplySize {
         }
         List<Reply> elements = elementsOf(reply);
         long bytes = (long) Reply.BULK_FRAME + lengthOfText(reply);
-        if (elements instanceof FieldReplies listed) {
-            // Names or values alone count as both. Six bytes frame a short string, and a longer one needs a digit for
-            // each power of ten.
-            int content = listed.fields().contentBytes();
-            return bytes + 6L * listed.size() + content + Math.min(content / 10, 7L * listed.size());
+        if (elements instanceof ElementReplies listed) {
+            return bytes + listed.wireBytes();
         }
         for (Reply element : elements) {
             bytes += onWire(element);
@@ -38,8 +35,8 @@ public final class ReplySize {
         }
         List<Reply> elements = elementsOf(reply);
         long bytes = ELEMENT_BYTES + lengthOfText(reply);
-        if (elements instanceof FieldReplies listed) {
-            return bytes + listed.fields().weight();
+        if (elements instanceof ElementReplies listed) {
+            return bytes + listed.elements().weight();
         }
         for (Reply element : elements) {
             bytes += onHeap(element);
@@ -53,19 +50,16 @@ public final class ReplySize {
         if (first instanceof Reply.Bulk one && second instanceof Reply.Bulk other) {
             return one.value() == other.value();
         }
-        HashFields fields = hashOf(first);
-        return fields != null && fields == hashOf(second);
+        Elements elements = sourceOf(first);
+        return elements != null && elements == sourceOf(second);
     }
 
-    private static @Nullable HashFields hashOf(Reply reply) {
-        return elementsOf(reply) instanceof FieldReplies listed ? listed.fields() : null;
+    private static @Nullable Elements sourceOf(Reply reply) {
+        return elementsOf(reply) instanceof ElementReplies listed ? listed.elements() : null;
     }
 
     private static List<Reply> elementsOf(Reply reply) {
-        if (reply instanceof Reply.Array array) {
-            return array.elements();
-        }
-        return reply instanceof Reply.Pairs pairs ? pairs.keysAndValues() : List.of();
+        return reply instanceof Reply.Aggregate aggregate ? aggregate.elements() : List.of();
     }
 
     private static int lengthOfText(Reply reply) {

@@ -35,13 +35,13 @@ final class HomeAnswers {
     }
 
     /** @param asOfMillis clock time before the home was asked */
-    void onRead(HomeRequest.Read read, ReadOutcome outcome, long asOfMillis) {
+    void onRead(HomeRequest.Read read, ReadOutcome outcome, long asOfMillis, long call) {
         if (homes.isWithdrawn(read, Routing.Reason.MOVING)) {
             return;
         }
         if (outcome instanceof ReadOutcome.Answered answered) {
             Watermark watermark = watermarks.of(read.home().partition(), read.key());
-            read.result().complete(ItemCopy.of(read.key(), answered, read.home(), asOfMillis, watermark));
+            read.result().complete(ItemCopy.of(read.key(), answered, read.home(), asOfMillis, watermark, call));
         } else if (outcome instanceof ReadOutcome.Refused refused) {
             onRefusal(read, refused.refusal());
         }
@@ -52,27 +52,49 @@ final class HomeAnswers {
         if (homes.isWithdrawn(write, Routing.Reason.UNKNOWN)) {
             return;
         }
-        for (WriteOutcome outcome : outcomes) {
+        for (int i = 0; i < outcomes.size(); i++) {
+            WriteOutcome outcome = outcomes.get(i);
             if (outcome instanceof WriteOutcome.Accepted accepted) {
                 write.accepted(accepted);
             } else if (!write.remaining().get(0).key().equals(write.key())) {
                 break;
-            } else if (outcome instanceof WriteOutcome.Refused refused) {
-                if (refused.refusal() instanceof Refusal.UnknownCustomer) {
-                    place(write);
-                } else {
-                    onRefusal(write, refused.refusal());
-                }
-                return;
-            } else if (outcome instanceof WriteOutcome.Failed failed) {
-                onFailure(write, failed.failure());
+            } else if (!write.jointKeys().isEmpty()) {
+                onJoint(
+                        write,
+                        outcomes.subList(i, i + 1 + write.remaining().getFirst().joins()));
                 return;
             } else {
-                onFailure(write, new StoreException(StoreException.Code.OVERLOADED, "its store has restarted", null));
+                onNotAccepted(write, outcome);
                 return;
             }
         }
         write.finish();
+    }
+
+    private void onNotAccepted(HomeRequest.Write write, WriteOutcome outcome) {
+        switch (outcome) {
+            case WriteOutcome.Refused(Refusal.UnknownCustomer _) -> place(write);
+            case WriteOutcome.Refused(Refusal refusal) -> onRefusal(write, refusal);
+            case WriteOutcome.Failed(StoreException failure) -> onFailure(write, failure);
+            default ->
+                onFailure(write, new StoreException(StoreException.Code.OVERLOADED, "its store has restarted", null));
+        }
+    }
+
+    /** One of the joint writes has the cause, and the others were merely not tried. A refusal says nothing about the homes of those. */
+    private void onJoint(HomeRequest.Write write, List<WriteOutcome> outcomes) {
+        WriteOutcome cause = outcomes.stream()
+                .filter(outcome -> !(outcome instanceof WriteOutcome.Failed(StoreException failure)
+                        && failure.code() == StoreException.Code.OVERLOADED
+                        && failure.getCause() == null))
+                .findFirst()
+                .orElse(outcomes.getFirst());
+        if (cause instanceof WriteOutcome.Refused(Refusal refusal)
+                && !(refusal instanceof Refusal.UnknownCustomer || refusal instanceof Refusal.Reserved)) {
+            homes.jointHomes().find(write);
+        } else {
+            onNotAccepted(write, cause);
+        }
     }
 
     /**

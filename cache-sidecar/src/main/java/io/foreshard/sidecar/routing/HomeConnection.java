@@ -17,6 +17,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
@@ -30,6 +31,7 @@ import org.slf4j.LoggerFactory;
 final class HomeConnection implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(HomeConnection.class);
+    private static final AtomicLong CALLS = new AtomicLong();
     private static final int GROUPS_PER_BATCH = 256;
     private static final String SEE_LOG = "see the sidecar's log";
 
@@ -155,7 +157,7 @@ final class HomeConnection implements AutoCloseable {
         try {
             List<PartitionStore.Located> located = batch.stream()
                     .map(read -> new PartitionStore.Located(
-                            read.key().item(), read.home().epoch(), read.purpose))
+                            read.key().item(), read.home().epoch(), read.question.purpose(), read.question.probes()))
                     .toList();
             List<ReadOutcome> outcomes =
                     reachability.request(() -> store.readUpTo(located, HeapShare.ONE_READ.bytes()));
@@ -163,9 +165,10 @@ final class HomeConnection implements AutoCloseable {
                 throw new IllegalStateException("it has answered none of " + batch.size() + " reads");
             }
             long asOfMillis = store.clock().notAhead(askedAtMillis, askedAtNanos);
+            long call = CALLS.incrementAndGet();
             AnswerBatch.run(() -> {
                 for (int i = 0; i < outcomes.size(); i++) {
-                    charged.add(answer(batch.get(i), outcomes.get(i), asOfMillis));
+                    charged.add(answer(batch.get(i), outcomes.get(i), asOfMillis, call));
                 }
             });
             // The latest go first, so that another client's small read does not wait for all of a pipeline's large
@@ -180,7 +183,7 @@ final class HomeConnection implements AutoCloseable {
         return charged.sum();
     }
 
-    private long answer(HomeRequest.Read read, ReadOutcome outcome, long asOfMillis) {
+    private long answer(HomeRequest.Read read, ReadOutcome outcome, long asOfMillis, long call) {
         long bytes = outcome instanceof ReadOutcome.Answered answered
                 ? ByteBudget.counted(answered.value().map(ItemValue::weight).orElse(0L))
                 : 0;
@@ -188,7 +191,7 @@ final class HomeConnection implements AutoCloseable {
             read.result().completeExceptionally(HomeException.noRoom());
             return 0;
         }
-        homes.answers().onRead(read, outcome, asOfMillis);
+        homes.answers().onRead(read, outcome, asOfMillis, call);
         if (bytes > 0 && read.othersEnded != null) {
             Callbacks.whenDone(
                     read.othersEnded, (ended, failure) -> homes.loaded().giveBack(bytes));

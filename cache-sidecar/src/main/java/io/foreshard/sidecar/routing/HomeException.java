@@ -111,6 +111,20 @@ public final class HomeException extends RuntimeException {
         return detail == Detail.CHANGING_HOME;
     }
 
+    /** For a command on several keys that could not have all of them at once. */
+    public static HomeException apart(Key key, String why) {
+        return new HomeException(
+                Routing.Reason.MOVING,
+                "TRYAGAIN '" + key + "' and the command's other keys are not in one place: " + why);
+    }
+
+    /** For a write of a type that release 0.6 would misread. */
+    public static HomeException notUpgraded() {
+        return new HomeException(
+                Routing.Reason.BROKEN,
+                "UNSUPPORTED lists, sets and sorted sets need the last step of the upgrade; run foreshard init");
+    }
+
     /** For a read whose value this process had no memory for. */
     public static HomeException noRoom() {
         return new HomeException(Routing.Reason.OVERLOADED, "OVERLOADED " + ByteBudget.ADVICE, Detail.NO_ROOM);

@@ -3,7 +3,6 @@ package io.foreshard.sidecar.routing;
 import io.foreshard.core.Home;
 import io.foreshard.core.access.Routing;
 import io.foreshard.core.store.BatchId;
-import io.foreshard.core.store.ReadPurpose;
 import io.foreshard.core.store.RememberedReplies;
 import io.foreshard.core.store.StoreException;
 import io.foreshard.core.store.WriteOutcome;
@@ -53,11 +52,11 @@ abstract class HomeRequest<R> {
         @Nullable
         CompletableFuture<Void> othersEnded;
 
-        final ReadPurpose purpose;
+        final HomeRouter.Question question;
 
-        Read(Key key, ReadPurpose purpose) {
-            super(key);
-            this.purpose = purpose;
+        Read(HomeRouter.Question question) {
+            super(question.key());
+            this.question = question;
         }
 
         @Override
@@ -67,7 +66,7 @@ abstract class HomeRequest<R> {
 
         @Override
         Optional<HomeRequest<ItemCopy>> repetition() {
-            return Optional.of(new Read(key(), purpose));
+            return Optional.of(new Read(question));
         }
     }
 
@@ -79,6 +78,7 @@ abstract class HomeRequest<R> {
 
         private final List<WriteStep> steps;
         private final boolean interactive;
+        private final boolean hasSeveralKeys;
         private volatile Map<Key, Home> located;
         private volatile int done;
 
@@ -96,6 +96,8 @@ abstract class HomeRequest<R> {
             super(steps.get(0).key());
             this.steps = List.copyOf(steps);
             this.located = located;
+            this.hasSeveralKeys = steps.size() > 1
+                    && steps.stream().anyMatch(step -> !step.key().equals(key()));
             this.interactive = interactive;
             Callbacks.whenDone(result(), (all, failure) -> {
                 if (failure instanceof HomeException cause) {
@@ -119,9 +121,9 @@ abstract class HomeRequest<R> {
         /** Only the store that has got a write knows whether it has done it, so such a write goes nowhere else. */
         @Override
         Optional<HomeRequest<List<WriteStep>>> repetition() {
-            List<WriteStep> own = remaining().stream()
+            List<WriteStep> own = WriteStep.withoutPartOfJoint(remaining().stream()
                     .takeWhile(step -> step.key().equals(key()))
-                    .toList();
+                    .toList());
             return own.isEmpty() || isInDoubt() || next().delivery().isJudged()
                     ? Optional.empty()
                     : Optional.of(new Write(own, Map.of(), interactive));
@@ -144,7 +146,7 @@ abstract class HomeRequest<R> {
 
         @Override
         boolean allKeysMatch(Predicate<Key> test) {
-            return located.isEmpty() ? test.test(key()) : steps.stream().allMatch(step -> test.test(step.key()));
+            return !hasSeveralKeys ? test.test(key()) : steps.stream().allMatch(step -> test.test(step.key()));
         }
 
         private WriteStep next() {
@@ -152,7 +154,7 @@ abstract class HomeRequest<R> {
         }
 
         boolean hasSeveralKeys() {
-            return !located.isEmpty();
+            return hasSeveralKeys;
         }
 
         boolean isInteractive() {
@@ -184,13 +186,33 @@ abstract class HomeRequest<R> {
 
         /** Returns those of the remaining writes that can go to the present home's partition. */
         List<WriteStep> sendable() {
-            return located.isEmpty()
+            return !hasSeveralKeys
                     ? remaining()
-                    : remaining().stream()
+                    : WriteStep.withoutPartOfJoint(remaining().stream()
                             .takeWhile(step -> step.key().equals(key())
                                     || (located.containsKey(step.key())
                                             && homeOf(step).partition().equals(home().partition())))
-                            .toList();
+                            .toList());
+        }
+
+        /** Returns the keys of the joint writes that come next, or none unless those have several. */
+        List<Key> jointKeys() {
+            List<WriteStep> left = remaining();
+            if (!hasSeveralKeys || left.isEmpty() || left.getFirst().joins() == 0) {
+                return List.of();
+            }
+            List<Key> keys = left.subList(0, 1 + left.getFirst().joins()).stream()
+                    .map(WriteStep::key)
+                    .distinct()
+                    .toList();
+            return keys.size() > 1 ? keys : List.of();
+        }
+
+        /** Takes the homes at which these keys were just read. */
+        void relocate(List<ItemCopy> found) {
+            Map<Key, Home> all = new HashMap<>(located);
+            found.forEach(copy -> all.put(copy.key(), copy.home()));
+            located = all;
         }
 
         Home homeOf(WriteStep step) {
@@ -205,7 +227,10 @@ abstract class HomeRequest<R> {
                     && sendable.get(begun).delivery().begin(homeOf(sendable.get(begun)), batch)) {
                 begun++;
             }
-            return sendable.subList(0, begun);
+            List<WriteStep> whole = WriteStep.withoutPartOfJoint(sendable.subList(0, begun));
+            sendable.subList(whole.size(), begun)
+                    .forEach(step -> step.delivery().end(step.mutation(), WriteOutcome.notTried()));
+            return whole;
         }
 
         /** Ends the attempts that {@link #begin} has begun. */

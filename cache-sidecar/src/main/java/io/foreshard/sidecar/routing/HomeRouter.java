@@ -8,6 +8,7 @@ import io.foreshard.core.access.Routing;
 import io.foreshard.core.access.WriteAttempts;
 import io.foreshard.core.store.Mutation;
 import io.foreshard.core.store.PartitionStore;
+import io.foreshard.core.store.Probe;
 import io.foreshard.core.store.ReadPurpose;
 import io.foreshard.core.store.Refusal;
 import io.foreshard.core.store.StoreClock;
@@ -51,6 +52,7 @@ public final class HomeRouter implements AutoCloseable {
     private final HomeMap map;
     private final MissedMoves missedMoves;
     private final HomeAnswers answers;
+    private final JointHomes jointHomes;
     private volatile BiConsumer<Key, Home> redirects = (key, home) -> {};
     private volatile Predicate<Key> mayUse = key -> true;
     private final ByteBudget loaded = new ByteBudget(HeapShare.LOADED.bytes());
@@ -60,6 +62,14 @@ public final class HomeRouter implements AutoCloseable {
     private final ChangeLogWatermarks watermarks;
     private final ScheduledExecutorService timer;
     private final InstantSource clock;
+
+    /** What a home is asked about a key: see {@link PartitionStore.Located}. */
+    public record Question(Key key, ReadPurpose purpose, Optional<List<Probe>> probes) {
+
+        public Question(Key key, ReadPurpose purpose) {
+            this(key, purpose, Optional.empty());
+        }
+    }
 
     /** @param stores every partition there is; they stay the caller's to close */
     public HomeRouter(
@@ -73,6 +83,7 @@ public final class HomeRouter implements AutoCloseable {
         this.map = map;
         this.missedMoves = new MissedMoves(map, this::dispatch);
         this.answers = new HomeAnswers(this, settings, watermarks, missedMoves);
+        this.jointHomes = new JointHomes(this, settings.routing());
         this.settings = settings;
         this.routing = settings.routing();
         this.watermarks = watermarks;
@@ -92,26 +103,23 @@ public final class HomeRouter implements AutoCloseable {
 
     /** Reads from the homes in parallel, with one round trip to each. The results are in the order of the keys. */
     public List<CompletableFuture<ItemCopy>> read(List<Key> keys) {
-        return read(keys, key -> key, _ -> ReadPurpose.VALUE, key -> locate(key.item()));
+        return read(keys, key -> new Question(key, ReadPurpose.VALUE), key -> locate(key.item()));
     }
 
     /** Reads a copy that a cache is to keep. */
     public CompletableFuture<ItemCopy> readForCache(Key key) {
-        return read(List.of(key), same -> same, _ -> ReadPurpose.CACHE, _ -> locate(key.item()))
+        return read(List.of(key), same -> new Question(same, ReadPurpose.CACHE), _ -> locate(key.item()))
                 .getFirst();
     }
 
     /** Reads as {@link #read(List)} does, for a caller that has work to do between finding a home and asking it. */
     public <T> List<CompletableFuture<ItemCopy>> read(
-            List<T> wanted,
-            Function<T, Key> keyOf,
-            Function<T, ReadPurpose> purposeOf,
-            Function<T, CompletableFuture<Home>> locate) {
+            List<T> wanted, Function<T, Question> questionOf, Function<T, CompletableFuture<Home>> locate) {
         List<CompletableFuture<ItemCopy>> results = new ArrayList<>(wanted.size());
         Map<PartitionId, List<HomeRequest.Read>> groups = new HashMap<>();
         CompletableFuture<Void> allEnded = wanted.size() > 1 ? new CompletableFuture<>() : null;
         for (T one : wanted) {
-            HomeRequest.Read read = new HomeRequest.Read(keyOf.apply(one), purposeOf.apply(one));
+            HomeRequest.Read read = new HomeRequest.Read(questionOf.apply(one));
             read.othersEnded = allEnded;
             results.add(read.result());
             CompletableFuture<Home> located = locate.apply(one);
@@ -135,7 +143,7 @@ public final class HomeRouter implements AutoCloseable {
 
     /** Writes at the home. If the result succeeds, the write was applied exactly once. If the outcome is unknown, the failure says so. */
     public CompletableFuture<WriteResult> write(Key key, Mutation mutation) {
-        WriteStep step = WriteStep.of(mutation, Delivery.of(key, List.of()));
+        WriteStep step = WriteStep.of(mutation, Delivery.of(key, List.of()), 0);
         write(new HomeRequest.Write(List.of(step), Map.of(), /* interactive= */ true));
         return step.written();
     }
@@ -262,7 +270,11 @@ public final class HomeRouter implements AutoCloseable {
                 redirects.accept(read.key(), home);
             }
         } else if (request instanceof HomeRequest.Write write) {
-            to.get().write(write);
+            if (!write.jointKeys().isEmpty() && write.sendable().isEmpty()) {
+                jointHomes.find(write);
+            } else {
+                to.get().write(write);
+            }
         }
     }
 
@@ -350,6 +362,10 @@ public final class HomeRouter implements AutoCloseable {
     /** Returns the budget for values that have been read, until their batch ends. */
     public ByteBudget loaded() {
         return loaded;
+    }
+
+    public JointHomes jointHomes() {
+        return jointHomes;
     }
 
     HomeAnswers answers() {

@@ -170,6 +170,7 @@ final class HomeWriter {
         List<PartitionStore.Write> writes = new ArrayList<>(parts.size());
         for (Part part : parts) {
             boolean follows = false;
+            int joined = 0;
             for (WriteStep step : part.steps()) {
                 writes.add(new PartitionStore.Write(
                         step.key().item(),
@@ -177,8 +178,10 @@ final class HomeWriter {
                         step.mutation(),
                         perhapsNew.contains(step.key().item().customerId()),
                         follows,
-                        step.key().caching() == Caching.BY_DEFAULT));
-                follows = part.request().hasSeveralKeys();
+                        step.key().caching() == Caching.BY_DEFAULT,
+                        step.joins()));
+                joined = Math.max(joined - 1, step.joins());
+                follows = joined > 0 || part.request().hasSeveralKeys();
             }
         }
         return writes;

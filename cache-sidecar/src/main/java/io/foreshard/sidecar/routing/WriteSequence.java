@@ -49,18 +49,29 @@ public final class WriteSequence {
         this.homes = homes;
     }
 
-    /** @param deadlines of the commands for which it is written */
-    public CompletableFuture<WriteResult> write(Key key, Mutation mutation, List<Deadline> deadlines) {
-        WriteStep step = WriteStep.of(mutation, Delivery.of(key, deadlines));
+    /**
+     * Adds writes of one customer that take effect together or not at all.
+     *
+     * @param deadlines of the commands for which they are written
+     */
+    public List<CompletableFuture<WriteResult>> writeJointly(
+            List<Map.Entry<Key, Mutation>> writes, List<Deadline> deadlines) {
+        List<WriteStep> steps = new ArrayList<>(writes.size());
+        List<CompletableFuture<WriteResult>> results = new ArrayList<>(writes.size());
+        for (Map.Entry<Key, Mutation> write : writes) {
+            int joins = steps.isEmpty() ? writes.size() - 1 : 0;
+            steps.add(WriteStep.of(write.getValue(), Delivery.of(write.getKey(), deadlines), joins));
+            results.add(steps.getLast().written());
+        }
         Lane lane;
         Failure failure;
         synchronized (this) {
-            lane = lanes.computeIfAbsent(step.key().item().customerId(), customer -> new Lane());
+            lane = lanes.computeIfAbsent(steps.getFirst().key().item().customerId(), customer -> new Lane());
             failure = lane.failure;
             if (failure == null) {
-                lane.waiting.add(step);
+                lane.waiting.addAll(steps);
                 if (!isStarted || lane.isBusy) {
-                    return step.written();
+                    return results;
                 }
                 lane.isBusy = true;
             }
@@ -68,9 +79,9 @@ public final class WriteSequence {
         if (failure == null) {
             sendNext(lane);
         } else {
-            step.failBehind(failure.key(), failure.cause());
+            steps.forEach(step -> step.failBehind(failure.key(), failure.cause()));
         }
-        return step.written();
+        return results;
     }
 
     /**
@@ -107,6 +118,7 @@ public final class WriteSequence {
         List<WriteStep> steps = new ArrayList<>();
         long size = 0;
         int fitting = 0;
+        int joined = 0;
         for (WriteStep step : lane.waiting) {
             size += step.size();
             if (size > MAX_BATCH_BYTES + MAX_REST_BYTES && fitting > 0) {
@@ -114,7 +126,10 @@ public final class WriteSequence {
                 break;
             }
             steps.add(step);
-            fitting += size <= MAX_BATCH_BYTES || fitting == 0 ? 1 : 0;
+            joined = Math.max(joined - 1, step.joins());
+            if (joined == 0 && (size <= MAX_BATCH_BYTES || fitting == 0)) {
+                fitting = steps.size();
+            }
         }
         lane.isBusy = !steps.isEmpty();
         return steps;
@@ -140,18 +155,22 @@ public final class WriteSequence {
 
     /**
      * Returns the writes that go to the partition of the first one, up to the first that does not. The keys of one command have no order, so all of those are
-     * taken. A home that is not known yet counts as the same.
+     * taken. A home that is not known yet counts as the same. Joint writes stay together, wherever they live.
      */
     private List<WriteStep> choose(List<WriteStep> candidates, Map<Key, CompletableFuture<Home>> located) {
         CompletableFuture<Home> first = locate(candidates.get(0), located);
         List<WriteStep> chosen = new ArrayList<>();
         WriteStep skipped = null;
-        for (WriteStep step : candidates) {
+        for (int at = 0; at < candidates.size(); at += 1 + candidates.get(at).joins()) {
+            WriteStep step = candidates.get(at);
+            List<WriteStep> joint = candidates.subList(at, at + 1 + step.joins());
             if (skipped != null && !skipped.delivery().isOfSameCommand(step.delivery())) {
                 break;
             }
-            if (chosen.isEmpty() || !differ(first, locate(step, located))) {
-                chosen.add(step);
+            List<CompletableFuture<Home>> ofJoint =
+                    joint.stream().map(one -> locate(one, located)).toList();
+            if (chosen.isEmpty() || ofJoint.stream().noneMatch(home -> differ(first, home))) {
+                chosen.addAll(joint);
             } else {
                 skipped = step;
             }
@@ -176,7 +195,7 @@ public final class WriteSequence {
         for (WriteStep step : steps) {
             lane.waiting.removeFirstOccurrence(step);
         }
-        boolean interactive = isAlone && steps.size() == 1 && lane.waiting.isEmpty();
+        boolean interactive = isAlone && steps.size() == 1 + steps.getFirst().joins() && lane.waiting.isEmpty();
         HomeRequest.Write batch = new HomeRequest.Write(steps, located, interactive);
         Callbacks.whenDone(batch.result(), (done, failure) -> {
             if (failure instanceof HomeException cause) {

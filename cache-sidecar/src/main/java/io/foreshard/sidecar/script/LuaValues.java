@@ -1,6 +1,7 @@
 package io.foreshard.sidecar.script;
 
 import io.foreshard.core.store.Bytes;
+import io.foreshard.core.types.Scores;
 import io.foreshard.sidecar.resp.Reply;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;
@@ -11,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import party.iroiro.luajava.Lua;
 
 /** Converts between replies and Lua's values, as Redis does for a script that speaks RESP2. Only raw accesses are used, so no code of the script runs. */
@@ -68,6 +70,15 @@ final class LuaValues {
         }
     }
 
+    static void push(Lua lua, byte[] bytes) {
+        if (IntStream.range(0, bytes.length).allMatch(i -> bytes[i] > 0)) {
+            lua.push(new String(bytes, StandardCharsets.US_ASCII));
+        } else {
+            pushFunctionOf(lua, new Reply.Bulk(Bytes.wrap(bytes)));
+            lua.pCall(0, 1);
+        }
+    }
+
     private static ByteBuf append(String text, ByteBuf source) {
         source.writeCharSequence(text, StandardCharsets.US_ASCII);
         return source;
@@ -85,8 +96,8 @@ final class LuaValues {
                 write(Bytes.utf8(failure.text()), append("{err=", source));
                 source.writeByte('}');
             }
-            case Reply.Array array -> write(array.elements(), source);
-            case Reply.Pairs pairs -> write(pairs.keysAndValues(), source);
+            case Reply.Score score -> write(Bytes.utf8(Scores.format(score.value())), source);
+            case Reply.Aggregate aggregate -> write(aggregate.elements(), source);
             default -> append("false", source);
         }
     }

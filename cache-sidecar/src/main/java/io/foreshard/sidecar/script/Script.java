@@ -80,6 +80,9 @@ public final class Script {
         /** Answers {@code redis.acl_check_cmd}. It is empty for a request that the sidecar could not execute for anybody. */
         Optional<Boolean> isAllowed(byte[][] request);
 
+        /** Returns the seed of {@code math.random}. */
+        long seed();
+
         /** Takes back all calls so far, before the script is run again. */
         void undo();
 
@@ -207,12 +210,15 @@ public final class Script {
         push(lua, caller -> caller.push(sha1(LuaValues.bytes(caller, 1))));
         push(lua, caller -> caller.push(System.nanoTime() - deadlineNanos > 0));
         push(lua, caller -> caller.push(isQuickSearch(caller)));
+        ScriptRandom random = new ScriptRandom(host.seed());
+        JFunction library = caller -> LibraryCall.run(caller, random);
+        lua.push(library);
         lua.push(MAX_INSTRUCTIONS);
         lua.push(conditions.isAlone() ? LONE_BYTES : SHARED_BYTES);
         lua.push(conditions.isAlone() ? LONE_PEAK_BYTES : SHARED_PEAK_BYTES);
         lua.push(operands);
         lua.push(conditions.hidesExtras());
-        lua.pCall(13, 3);
+        lua.pCall(14, 3);
         try {
             return outcome(lua, conditions.isAlone() ? Math.min(LONE_BYTES, host.maxLoneResultBytes()) : SHARED_BYTES);
         } catch (LuaValues.RefusedException e) {

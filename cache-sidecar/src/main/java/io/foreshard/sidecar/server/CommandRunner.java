@@ -4,9 +4,11 @@ import io.foreshard.core.access.Routing;
 import io.foreshard.core.store.Mutation;
 import io.foreshard.runtime.Callbacks;
 import io.foreshard.schemas.codec.CopyHeader;
-import io.foreshard.sidecar.access.Draft;
+import io.foreshard.sidecar.access.Drafts;
+import io.foreshard.sidecar.access.LargeCollections;
 import io.foreshard.sidecar.access.Lookup;
 import io.foreshard.sidecar.access.ReadPath;
+import io.foreshard.sidecar.access.SnapshotReads;
 import io.foreshard.sidecar.access.Updates;
 import io.foreshard.sidecar.access.WritePath;
 import io.foreshard.sidecar.command.GetAmongWrites;
@@ -20,6 +22,7 @@ import io.foreshard.sidecar.items.ReadResult;
 import io.foreshard.sidecar.items.Tier;
 import io.foreshard.sidecar.items.WriteResult;
 import io.foreshard.sidecar.resp.Reply;
+import io.foreshard.sidecar.resp.ReplySize;
 import io.foreshard.sidecar.routing.Delivery;
 import io.foreshard.sidecar.routing.HomeException;
 import io.foreshard.sidecar.routing.WriteSequence;
@@ -38,9 +41,13 @@ public final class CommandRunner {
     /** A larger copy is logged immediately, so that it does not stay in memory until its reply is written. */
     private static final int MAX_HIT_BYTES = 4 << 10;
 
+    private static final long MAX_RUN_BYTES = 1 << 20;
+
     private final ReadPath reads;
     private final WritePath writes;
     private final Updates updates;
+    private final SnapshotReads snapshots;
+    private final LargeCollections large;
     private final RequestLog log;
     private final InstantSource clock;
     private final long maxReplyBytes;
@@ -48,6 +55,8 @@ public final class CommandRunner {
 
     public CommandRunner(ReadPath reads, WritePath writes, Updates updates, RequestLog log, long maxReplyBytes) {
         this.updates = updates;
+        this.snapshots = new SnapshotReads(reads, writes);
+        this.large = new LargeCollections(reads);
         this.reads = reads;
         this.writes = writes;
         this.log = log;
@@ -124,7 +133,7 @@ public final class CommandRunner {
         } else if (pending.plan instanceof Plan.Write write) {
             write(write, sequence, pending, receiver);
         } else if (pending.plan instanceof Plan.Update update) {
-            answer(new LoggedItems(sequence, pending).update(update.key(), update.work()), pending, receiver);
+            answer(new LoggedItems(sequence, pending).update(update.keys(), update.work()), pending, receiver);
         } else if (pending.plan instanceof Plan.Steps steps) {
             answer(
                     steps.run().apply(new LoggedItems(sequence, pending)).thenApply(PipelineRetryRule::ofBatch),
@@ -156,13 +165,61 @@ public final class CommandRunner {
     }
 
     private CompletableFuture<List<Reply>> readOnce(List<PendingCommand> run) {
-        List<Lookup> found =
-                lookUp(run.get(0), run.stream().anyMatch(pending -> ((Plan.Read) pending.plan).needsValues()));
-        run.get(0).lookups = found;
+        PendingCommand first = run.get(0);
+        boolean hasQueries = run.stream()
+                .anyMatch(pending -> ((Plan.Read) pending.plan).answer().readsElements());
+        if (hasQueries && isReadInPart(first)) {
+            return query(run);
+        }
+        List<Lookup> found = lookUp(first, run.stream().anyMatch(pending -> ((Plan.Read) pending.plan).needsValues()));
+        first.lookups = found;
         return found.get(0)
-                .thenApply(served -> run.stream()
-                        .map(pending -> replyOf((Plan.Read) pending.plan, found, pending))
-                        .toList());
+                .thenApply(served ->
+                        repliesOf(run, pending -> replyOf((Plan.Read) pending.plan, List.of(served), pending)));
+    }
+
+    /** Returns none if the replies would take too much memory together, which is counted only when each is complete. */
+    private static List<Reply> repliesOf(List<PendingCommand> run, Function<PendingCommand, Reply> answer) {
+        List<Reply> replies = new ArrayList<>(run.size());
+        long bytes = 0;
+        for (PendingCommand pending : run) {
+            if (bytes > MAX_RUN_BYTES) {
+                replies.clear();
+                break;
+            }
+            Reply reply = answer.apply(pending);
+            boolean isOwn = reply instanceof Reply.Aggregate
+                    || ((Plan.Read) pending.plan).answer().readsElements();
+            bytes += isOwn && !replies.isEmpty() && !ReplySize.shareTheirValue(replies.getLast(), reply)
+                    ? ReplySize.onHeap(reply)
+                    : 0;
+            replies.add(reply);
+        }
+        return replies;
+    }
+
+    private boolean isReadInPart(PendingCommand pending) {
+        return pending.strict || pending.keys.stream().anyMatch(key -> large.isReadInPart(key, clock.millis()));
+    }
+
+    /** Answers reads of the same keys at their home, from the elements that they need. */
+    private CompletableFuture<List<Reply>> query(List<PendingCommand> run) {
+        PendingCommand first = run.get(0);
+        return snapshots
+                .query(
+                        first.keys,
+                        drafts -> repliesOf(run, pending -> pending.plan.runOn(drafts)),
+                        first.isDemand,
+                        first.deadline)
+                .thenApply(done -> {
+                    for (ReadResult read : done.reads()) {
+                        run.subList(0, done.result().size()).forEach(pending -> logRead(read, pending));
+                        if (!first.strict) {
+                            large.note(read.copy());
+                        }
+                    }
+                    return done.result();
+                });
     }
 
     private CompletableFuture<List<Reply>> updateOnce(List<PendingCommand> run) {
@@ -174,7 +231,7 @@ public final class CommandRunner {
         boolean hasPlainWrites = run.stream().anyMatch(pending -> pending.plan instanceof Plan.Write);
         return (hasPlainWrites
                         ? updates.tryOnce(key, works, hasScripts)
-                        : CompletableFuture.completedFuture(updates.updateAll(key, works)))
+                        : CompletableFuture.completedFuture(updates.updateAll(List.of(key), works)))
                 .thenCompose(results -> {
                     List<CompletableFuture<Reply>> replies = IntStream.range(0, results.size())
                             .mapToObj(i -> results.get(i)
@@ -227,13 +284,28 @@ public final class CommandRunner {
         }
 
         @Override
-        public CompletableFuture<Reply> update(Key key, Function<Draft, Reply> work) {
-            return updates.update(key, new Updates.Work(work, pending.deadline))
+        public CompletableFuture<Reply> update(List<Key> keys, Function<Drafts, Reply> work) {
+            return updates.update(keys, new Updates.Work(work, pending.deadline))
                     .thenApply(done -> logged(done, pending));
         }
     }
 
     private void read(Plan.Read plan, PendingCommand pending, Receiver receiver) {
+        if (plan.answer().readsElements() && isReadInPart(pending)) {
+            answer(query(List.of(pending)).thenApply(List::getFirst), pending, receiver);
+        } else if (pending.strict && pending.keys.size() > 1 && Plan.canBeAtomic(pending.keys)) {
+            answer(
+                    snapshots
+                            .read(() -> lookUp(pending, plan.needsValues()), pending.deadline::isOver)
+                            .thenApply(found -> replyOf(plan, found, pending)),
+                    pending,
+                    receiver);
+        } else {
+            readEach(plan, pending, receiver);
+        }
+    }
+
+    private void readEach(Plan.Read plan, PendingCommand pending, Receiver receiver) {
         List<Lookup> results = lookUp(pending, plan.needsValues());
         pending.lookups = results;
         Callbacks.whenDone(all(results), (done, failure) -> {
@@ -248,7 +320,7 @@ public final class CommandRunner {
                     && first.copy().valueWeight() <= MAX_HIT_BYTES) {
                 receiver.reply(plan.answer().of(List.of(first.copy()), clock.millis()), first);
             } else {
-                receiver.reply(replyOf(plan, results, pending), null);
+                receiver.reply(replyOf(plan, results.stream().map(Lookup::join).toList(), pending), null);
             }
         });
     }
@@ -257,12 +329,13 @@ public final class CommandRunner {
         return !(reply instanceof Reply.Amount || reply instanceof Reply.Simple || reply instanceof Reply.Failure);
     }
 
-    private Reply replyOf(
-            Plan.Read plan, List<? extends CompletableFuture<ReadResult>> results, PendingCommand pending) {
+    private Reply replyOf(Plan.Read plan, List<ReadResult> results, PendingCommand pending) {
         List<ItemCopy> copies = new ArrayList<>(results.size());
         long bytes = 0;
-        for (CompletableFuture<ReadResult> result : results) {
-            ReadResult served = result.join();
+        for (ReadResult served : results) {
+            if (plan.answer().readsElements()) {
+                large.note(served.copy());
+            }
             logRead(served, pending);
             copies.add(served.copy());
             bytes += served.copy().size();
@@ -299,13 +372,16 @@ public final class CommandRunner {
     }
 
     private Reply logged(Updates.Done done, PendingCommand pending) {
-        ReadResult read = done.read();
-        // A round serves several connections, so its own read counts for none of them.
-        if (pending.isDemand) {
-            reads.demanded(read.copy().key());
+        for (Updates.Access access : done.accesses()) {
+            ReadResult read = access.read();
+            // A round serves several connections, so its own read counts for none of them.
+            if (pending.isDemand) {
+                reads.demanded(read.copy().key());
+            }
+            access.written()
+                    .ifPresentOrElse(
+                            written -> log(read.copy().size(), written, pending), () -> logRead(read, pending));
         }
-        done.written()
-                .ifPresentOrElse(written -> log(read.copy().size(), written, pending), () -> logRead(read, pending));
         return done.reply();
     }
 

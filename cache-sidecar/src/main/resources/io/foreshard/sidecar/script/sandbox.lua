@@ -1,6 +1,7 @@
 -- Runs one script of a client. The script sees only the globals that are listed here, so it reaches neither Java nor files nor the network.
 -- Returns true and the script's result, or false, an error and the line at which it was raised. A refusal has the name of a Script.Obstacle instead of a line.
-local script, keys, arguments, command, is_allowed, sha1, is_overdue, is_quick, max_instructions, max_bytes, max_peak_bytes, max_operands, hides_extras = ...
+local script, keys, arguments, command, is_allowed, sha1, is_overdue, is_quick, library,
+    max_instructions, max_bytes, max_peak_bytes, max_operands, hides_extras = ...
 -- The script can replace the functions of string, table and math, so the checks use only these copies.
 local max, abs = math.max, math.abs
 local sethook, getinfo, gcinfo, select, type, error, pcall = debug.sethook, debug.getinfo, gcinfo, select, type, error, pcall
@@ -173,6 +174,40 @@ function table.foreachi(list, visit)
     end
 end
 
+-- Returns a function that LibraryCall.java runs.
+local null = newproxy()
+local function results_of(name, status, ...)
+    if status == 'MEMORY' then stop('memory in ' .. name, 'MEMORY') end
+    if status == 'ERROR' then error((...), 0) end
+    return ...
+end
+
+local function in_java(name)
+    return function(...)
+        if is_overdue() then stop('time') end
+        if gcinfo() * 2048 > max_bytes then collectgarbage() end
+        return results_of(name, library(name, max_bytes - gcinfo() * 1024, null, ...))
+    end
+end
+
+math.random, math.randomseed = in_java('math.random'), in_java('math.randomseed')
+
+-- A library is put together when a script first names it.
+local libraries = {
+    bit = 'tobit tohex bnot bswap band bor bxor lshift rshift arshift rol ror',
+    cjson = 'encode decode',
+    cmsgpack = 'pack unpack unpack_one unpack_limit',
+}
+local JSON_SETTINGS = 'new encode_sparse_array encode_max_depth decode_max_depth encode_number_precision encode_keep_buffer encode_invalid_numbers decode_invalid_numbers'
+
+local function open_library(name)
+    local opened = name == 'cjson' and {null = null} or {}
+    for entry in gmatch(libraries[name], '%S+') do opened[entry] = in_java(name .. '.' .. entry) end
+    for entry in gmatch(name == 'cjson' and JSON_SETTINGS or '', '%S+') do opened[entry] = lacking('cjson.' .. entry) end
+    -- Fields such as _VERSION would describe Redis's own library.
+    return setmetatable(opened, {__index = function(_, entry) if tostring(entry):byte() == 95 then lacking(name .. '.' .. entry)() end end})
+end
+
 -- Passes a request to a function of the sidecar.
 local function send(receiver, ...)
     local request, bytes = {...}, 0
@@ -251,13 +286,14 @@ local globals = {
         end)(pcall(body))
     end,
 }
-local missing_libraries = {bit = true, cjson = true, cmsgpack = true, struct = true}
+local missing_libraries = {struct = true}
 local missing_globals = {
     _G = true, getfenv = true, setfenv = true, load = true, loadstring = true, collectgarbage = true, gcinfo = true, newproxy = true,
     coroutine = true, __redis__err__handler = true,
 }
 setfenv(script, setmetatable(globals, {
     __index = function(_, name)
+        if libraries[name] then return rawset(globals, name, open_library(name))[name] end
         if missing_libraries[name] then refuse("scripts cannot use the library '" .. name .. "'") end
         if missing_globals[name] then refuse("the script accessed the nonexistent global variable '" .. name .. "', which only Redis has") end
         error("Script attempted to access nonexistent global variable '" .. tostring(name) .. "'", 2)

@@ -341,7 +341,9 @@ class ReadPathTest {
         try (HomeRouter silent = new HomeRouter(Map.of(HOME, store), map, unanswered, watermarks, timer, clock)) {
             WritePath writes = new WritePath(new ReadPath.Caches(local, regional), silent, clock);
             var change = new WritePath.Change(KEY, new Mutation.Append(Bytes.utf8("x")));
-            assertThrows(CompletionException.class, writes.write(change, List.of())::join);
+            assertThrows(
+                    CompletionException.class,
+                    writes.write(List.of(change), List.of()).thenApply(List::getFirst)::join);
         }
         assertNull(local.get(KEY));
         assertEquals(List.of(), List.copyOf(regional.filled));
@@ -354,8 +356,9 @@ class ReadPathTest {
         WritePath writes = new WritePath(new ReadPath.Caches(local, regional, bounds), homes, clock);
         var covered = new WritePath.Change(KEY, new Mutation.Add(1));
         var other = new WritePath.Change(Key.of(new ItemId("german", "y")), new Mutation.Add(1));
-        List<CompletableFuture<WriteResult>> replies =
-                List.of(writes.write(covered, List.of()), writes.write(other, List.of()));
+        List<CompletableFuture<WriteResult>> replies = List.of(
+                writes.write(List.of(covered), List.of()).thenApply(List::getFirst),
+                writes.write(List.of(other), List.of()).thenApply(List::getFirst));
 
         assertEquals(1, replies.get(1).get(60, TimeUnit.SECONDS).version());
         CompletableFuture.anyOf(regional.flushBegun, replies.get(0)).get(60, TimeUnit.SECONDS);
@@ -373,7 +376,9 @@ class ReadPathTest {
     private void set(HomeRouter at, String value, Mutation.Condition condition) {
         WritePath writes = new WritePath(new ReadPath.Caches(local, regional), at, clock);
         var put = new Mutation.Put(new ItemValue.StringValue(Bytes.utf8(value)), new Expiry.Never(), condition, false);
-        writes.write(new WritePath.Change(KEY, put), List.of()).join();
+        writes.write(List.of(new WritePath.Change(KEY, put)), List.of())
+                .thenApply(List::getFirst)
+                .join();
     }
 
     @Test
@@ -435,7 +440,7 @@ class ReadPathTest {
         var guard = new StaleCopyGuard(new ReadPath.Caches(local, regional, bounds), homes);
         regional.flushEnded.complete(false);
 
-        assertEquals(Routing.Reason.UNKNOWN, reasonOf(guard.write(KEY, () -> homes.write(KEY, new Mutation.Add(1)))));
+        assertEquals(Routing.Reason.UNKNOWN, reasonOf(guard.written(KEY, homes.write(KEY, new Mutation.Add(1)))));
         assertEquals(
                 Routing.Reason.UNREACHABLE,
                 reasonOf(guard.read(KEY, homes.read(List.of(KEY)).get(0))));

@@ -100,7 +100,8 @@ class UpdatesTest {
                 },
                 in(TIMEOUT));
 
-        var results = updates.updateAll(Key.of(new ItemId("c", "k")), List.of(fine, isLate ? late : large, fine, fine));
+        var results = updates.updateAll(
+                List.of(Key.of(new ItemId("c", "k"))), List.of(fine, isLate ? late : large, fine, fine));
 
         assertEquals(Reply.OK, results.get(0).get().reply());
         results.subList(1, 4).forEach(UpdatesTest::assertRefused);

@@ -38,8 +38,9 @@ class ItemCopyTest {
         long weight = 0;
         for (int i = 0; i < count; i++) {
             Key key = Key.of(new ItemId("c" + i, "n".repeat(nameLength)));
-            ItemValue value =
-                    fields == 0 ? new ItemValue.StringValue(Bytes.utf8("v" + i)) : new ItemValue.HashValue(content);
+            ItemValue value = fields == 0
+                    ? new ItemValue.StringValue(Bytes.utf8("v" + i))
+                    : ItemValue.CollectionValue.hash(content);
             ItemCopy copy = new ItemCopy(key, value, new Home(PARTITION, 1), 1, ItemCopy.NEVER, 0, Watermark.NONE);
             cache.put(key, copy);
             weight += copy.weight();

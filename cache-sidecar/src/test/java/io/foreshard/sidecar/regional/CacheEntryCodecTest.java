@@ -31,7 +31,7 @@ class CacheEntryCodecTest {
     private static final List<ItemValue> VALUES = List.of(
             new ItemValue.StringValue(Bytes.utf8("some text")),
             new ItemValue.StringValue(Bytes.EMPTY),
-            new ItemValue.HashValue(Map.of(Bytes.utf8("name"), Bytes.utf8("Ada"), Bytes.EMPTY, Bytes.EMPTY)));
+            ItemValue.CollectionValue.hash(Map.of(Bytes.utf8("name"), Bytes.utf8("Ada"), Bytes.EMPTY, Bytes.EMPTY)));
 
     private final CacheEntryCodec entries = new CacheEntryCodec((partition, key) -> Watermark.NONE);
 

@@ -181,7 +181,7 @@ class RedisRegionalCacheIT {
 
     @Test
     void hashes_and_the_knowledge_that_there_is_nothing_are_kept_too() {
-        ItemValue hash = new ItemValue.HashValue(
+        ItemValue hash = ItemValue.CollectionValue.hash(
                 Map.of(Bytes.utf8("name"), Bytes.utf8("Ann"), Bytes.wrap(new byte[] {-1, 0}), Bytes.EMPTY));
         fill(one, copy(key("c:hash"), hash, 1, 1), read(one, key("c:hash")).token());
         fill(one, copy(key("c:none"), null, 1, 2), read(one, key("c:none")).token());

@@ -47,7 +47,7 @@ class ClosedHomeTest {
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
     private final Delivery delivery = Delivery.of(Key.of(new ItemId("anna", "cart")), List.of());
     private final HomeRequest.Write write =
-            new HomeRequest.Write(List.of(WriteStep.of(new Mutation.Add(1), delivery)), Map.of(), true);
+            new HomeRequest.Write(List.of(WriteStep.of(new Mutation.Add(1), delivery, 0)), Map.of(), true);
     private final HomeRouter homes = new HomeRouter(
             Map.of(),
             new OneHomeMap(),

@@ -93,8 +93,9 @@ class FrozenKeyTest {
     void writes_that_have_waited_behind_a_refused_one_do_not_wait_in_full_again() {
         try (HomeRouter homes = homes()) {
             WriteSequence sequence = new WriteSequence(homes);
-            List<CompletableFuture<WriteResult>> writes = Stream.generate(
-                            () -> sequence.write(Key.of(ITEM), new Mutation.Delete(false), List.of()))
+            List<CompletableFuture<WriteResult>> writes = Stream.generate(() -> sequence.writeJointly(
+                                    List.of(Map.entry(Key.of(ITEM), new Mutation.Delete(false))), List.of())
+                            .getFirst())
                     .limit(400)
                     .toList();
             sequence.start(/* alone= */ false);

@@ -368,10 +368,13 @@ class HomeRouterTest {
         WriteSequence sequence = new WriteSequence(homes);
         sequence.start(/* alone= */ true);
         List<CompletableFuture<WriteResult>> writes = new ArrayList<>();
-        writes.add(sequence.write(KEY, new Mutation.Add(1), List.of()));
+        writes.add(sequence.writeJointly(List.of(Map.entry(KEY, new Mutation.Add(1))), List.of())
+                .getFirst());
         assertTrue(inWork.await(60, TimeUnit.SECONDS));
-        writes.add(sequence.write(KEY, new Mutation.Add(1), List.of()));
-        writes.add(sequence.write(KEY, new Mutation.Delete(false), List.of()));
+        writes.add(sequence.writeJointly(List.of(Map.entry(KEY, new Mutation.Add(1))), List.of())
+                .getFirst());
+        writes.add(sequence.writeJointly(List.of(Map.entry(KEY, new Mutation.Delete(false))), List.of())
+                .getFirst());
         goOn.countDown();
         List<Routing.Reason> reasons = new ArrayList<>();
         for (CompletableFuture<WriteResult> write : writes) {

@@ -23,7 +23,7 @@ class MissedMovesTest {
     private static final Home ABROAD = new Home(new PartitionId("us-1"), 1);
     private static final Home HERE = new Home(new PartitionId("eu-1"), 2);
 
-    private final WriteStep delete = WriteStep.of(new Mutation.Delete(false), Delivery.of(KEY, List.of()));
+    private final WriteStep delete = WriteStep.of(new Mutation.Delete(false), Delivery.of(KEY, List.of()), 0);
 
     private final HomeRequest.Write original = new HomeRequest.Write(List.of(delete), Map.of(), true);
     private final BatchId batch = new BatchId(UUID.randomUUID(), 1, "", 0, 0);

@@ -232,6 +232,8 @@ enum Bug {
     HANDOVER_DURING_MIGRATION,
     /** Keys lose their entries although their store still owns them at the old epoch. */
     ENTRIES_REMOVED_UNGATHERED,
+    /** A store applies joint writes one by one, without checking all of them first. */
+    JOINT_WRITES_NOT_CHECKED,
     /** The commit compares the map and not the record. */
     COMMIT_WITHOUT_CLAIM;
 

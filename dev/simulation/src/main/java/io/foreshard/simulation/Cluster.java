@@ -167,6 +167,9 @@ final class Cluster {
         if (world.transacts) {
             new Transactions(new Sidecar(this, skewedNode("paused-sidecar"))).start();
         }
+        if (world.transfers) {
+            new Transfers(new Sidecar(this, skewedNode("transferring-sidecar"))).start();
+        }
         if (world.retires) {
             retirers.add(new Retirer(this));
             retirers.forEach(Retirer::start);

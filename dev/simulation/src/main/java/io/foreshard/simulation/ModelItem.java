@@ -5,6 +5,8 @@ import io.foreshard.core.store.CommandRules;
 import io.foreshard.core.store.ItemContent;
 import io.foreshard.core.store.ItemSnapshot;
 import io.foreshard.core.store.ItemValue.RowsValue;
+import io.foreshard.core.store.JointWrites;
+import io.foreshard.core.store.KeyReservation;
 import io.foreshard.core.store.Mutation;
 import io.foreshard.core.store.MutationResult;
 import io.foreshard.core.store.MutationRules;
@@ -34,6 +36,8 @@ final class ModelItem {
     private int tracked;
     private long shadowAsOfMillis;
     private long shadowReads;
+    private long tiedUntilMillis;
+    KeyReservation reservation = KeyReservation.NONE;
     private OptionalLong endedAtMillis = OptionalLong.empty();
     /** In place of a content, if it is the item of a table group. */
     private Optional<ModelRows> rows = Optional.empty();
@@ -112,6 +116,14 @@ final class ModelItem {
     boolean track() {
         tracked = version > 0 ? Tracking.afterRead(tracked) : tracked;
         return version > 0;
+    }
+
+    boolean isTied(long nowMillis) {
+        return tiedUntilMillis > nowMillis;
+    }
+
+    void tie(long nowMillis) {
+        tiedUntilMillis = version > 0 ? JointWrites.tiedUntil(tiedUntilMillis, nowMillis) : 0;
     }
 
     long shadowReads() {

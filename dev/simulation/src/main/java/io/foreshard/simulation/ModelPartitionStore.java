@@ -13,7 +13,6 @@ import io.foreshard.core.store.CommandRules;
 import io.foreshard.core.store.ForgettingRules;
 import io.foreshard.core.store.Horizon;
 import io.foreshard.core.store.ItemSnapshot;
-import io.foreshard.core.store.ItemValue;
 import io.foreshard.core.store.OwnerRecord;
 import io.foreshard.core.store.OwnerRules;
 import io.foreshard.core.store.PartitionStore;
@@ -31,12 +30,10 @@ import io.foreshard.core.store.Tracking;
 import io.foreshard.core.store.WriteOutcome;
 import java.time.Duration;
 import java.time.InstantSource;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.UUID;
@@ -114,7 +111,10 @@ public final class ModelPartitionStore implements PartitionStore {
     @Override
     public synchronized List<WriteOutcome> apply(BatchId batch, List<Write> writes) {
         PartitionStore.requireBatch(writes);
-        return asBatch(batch, writes, () -> judgeInOrder(writes));
+        return asBatch(
+                batch,
+                writes,
+                () -> new ModelBatch(this, rules, clock.millis(), (_, apply) -> apply.get()).judge(writes));
     }
 
     /** Does the work of a batch if that may still be applied, and keeps its receipt. */
@@ -145,31 +145,6 @@ public final class ModelPartitionStore implements PartitionStore {
                         accepted.expiresAtMillis(),
                         false)
                 : WriteOutcome.notTried();
-    }
-
-    private List<WriteOutcome> judgeInOrder(List<Write> writes) {
-        long nowMillis = clock.millis();
-        Map<ItemId, WriteOutcome> stopped = new HashMap<>();
-        List<WriteOutcome> outcomes = new ArrayList<>(writes.size());
-        for (Write write : writes) {
-            WriteOutcome outcome =
-                    write.follows() && !outcomes.isEmpty() && !(outcomes.getLast() instanceof WriteOutcome.Accepted)
-                            ? WriteOutcome.notTried()
-                            : Objects.requireNonNullElseGet(stopped.get(write.item()), () -> judge(write, nowMillis));
-            if (!(outcome instanceof WriteOutcome.Accepted)) {
-                stopped.putIfAbsent(write.item(), outcome);
-            }
-            outcomes.add(outcome);
-        }
-        return outcomes;
-    }
-
-    private WriteOutcome judge(Write write, long nowMillis) {
-        return isOfUnknownCustomer(write)
-                ? new WriteOutcome.Refused(new Refusal.UnknownCustomer())
-                : admit(write.item(), write.epoch())
-                        .<WriteOutcome>map(WriteOutcome.Refused::new)
-                        .orElseGet(() -> applyAdmitted(write, nowMillis));
     }
 
     @Override
@@ -213,7 +188,7 @@ public final class ModelPartitionStore implements PartitionStore {
         return applyAdmitted(write, clock.millis());
     }
 
-    private WriteOutcome.Accepted applyAdmitted(Write write, long nowMillis) {
+    WriteOutcome.Accepted applyAdmitted(Write write, long nowMillis) {
         ModelItem held = item(write.item());
         long before = held.version();
         boolean isLogged = Tracking.isLogged(held.tracked(), before == 0, write);
@@ -294,7 +269,7 @@ public final class ModelPartitionStore implements PartitionStore {
     @Override
     public synchronized Held inspect(ItemId item) {
         ModelItem held = item(item);
-        return new Held(held.own(), held.effective(), held.snapshot(), held.shadowReads());
+        return new Held(held.own(), held.effective(), held.snapshot(), held.shadowReads(), held.isTied(clock.millis()));
     }
 
     @Override
@@ -463,7 +438,7 @@ public final class ModelPartitionStore implements PartitionStore {
         ModelItem held = item(located.item());
         return rules.refusalOfRead(id, held.effective(), located.epoch())
                 .<ReadOutcome>map(ReadOutcome.Refused::new)
-                .orElseGet(() -> asRequested(
+                .orElseGet(() -> ModelReads.asRequested(
                         located,
                         held.read(
                                 clock.millis(),
@@ -472,14 +447,6 @@ public final class ModelPartitionStore implements PartitionStore {
                                 located.tracks()
                                         && (!migrations.isMigrating(held) || rules.has(Bug.TRACKED_DURING_COPY))
                                         && held.track())));
-    }
-
-    private static ReadOutcome asRequested(Located located, ReadOutcome outcome) {
-        if (located.loadsValue() || !(outcome instanceof ReadOutcome.Answered whole)) {
-            return outcome;
-        }
-        Optional<ItemValue> outline = whole.value().map(value -> new ItemValue.Outline(value.type(), value.size()));
-        return new ReadOutcome.Answered(outline, whole.version(), whole.expiresAtMillis(), whole.asOfMillis());
     }
 
     private OwnerRecord effective(ItemId item, OwnerRecord own) {

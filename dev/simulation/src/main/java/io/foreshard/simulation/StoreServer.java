@@ -21,6 +21,7 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * A partition as its clients see it: a process over a durable store. A write is admitted and, perhaps a while later,
@@ -100,9 +101,31 @@ final class StoreServer extends Actor {
         }
     }
 
+    /** Answers whether the writes have taken effect. They wait for the customer's writes in flight, as they would for their locks. */
+    void writeJointly(WriteId id, List<PartitionStore.Write> writes, Consumer<Boolean> answer) {
+        gate(writes.getFirst().item()).pass(true, () -> {
+            invariants.storeChanged();
+            new ModelBatch(store, world.rules, nowMillis(), (write, apply) -> watched(id, write, apply)).judge(writes);
+            long done = writes.stream()
+                    .filter(write -> cluster.truth(write.item()).madeBy(id).isPresent())
+                    .count();
+            if (done != 0 && done != writes.size()) {
+                throw new Violation(
+                        "joint writes take effect together or not at all",
+                        id() + " made only " + done + " of " + writes);
+            }
+            answer.accept(done > 0);
+        });
+    }
+
     private WriteOutcome applyAdmitted(WriteId id, PartitionStore.Write write) {
+        return watched(id, write, () -> store.applyAdmitted(write));
+    }
+
+    private WriteOutcome.Accepted watched(
+            WriteId id, PartitionStore.Write write, Supplier<WriteOutcome.Accepted> apply) {
         long versionBefore = store.versionOf(write.item());
-        WriteOutcome.Accepted accepted = store.applyAdmitted(write);
+        WriteOutcome.Accepted accepted = apply.get();
         invariants.wrote(this, id, write, versionBefore, accepted);
         return accepted;
     }

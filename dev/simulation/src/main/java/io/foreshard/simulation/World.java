@@ -51,6 +51,9 @@ final class World {
     /** Wherever keys are forgotten, {@link Transactions} are paused for whole lives of them. */
     final boolean transacts;
 
+    /** In every fourth seed, {@link Transfers} write two keys jointly. */
+    final boolean transfers;
+
     /** In every seventh seed, an executor that was taken over still reads a customer's keys, and is a pass ahead of its successor. */
     final boolean readsAhead;
 
@@ -85,6 +88,7 @@ final class World {
         this.migratesCustomers = bug.map(CustomerCalls.BUGS::contains).orElse(seed % 13 < 5);
         this.retires = bug.map(Retirer.BUGS::contains).orElse(seed % 11 < 3);
         this.transacts = bug.map(Transactions.BUGS::contains).orElse(seed % 11 < 4);
+        this.transfers = bug.map(Bug.JOINT_WRITES_NOT_CHECKED::equals).orElse(seed % 4 == 1);
         this.forgets =
                 retires || transacts || bug.filter(Sweeper.BUGS::contains).isPresent();
         this.dice = new Dice(seed);

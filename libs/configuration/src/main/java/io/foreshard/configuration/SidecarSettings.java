@@ -52,7 +52,7 @@ public record SidecarSettings(
         @Setting(
                 value = "false",
                 text =
-                        "Accepts the MULTI in which cache libraries set, delete or look up several keys, which is atomic per key only")
+                        "Accepts the MULTI in which cache libraries set, delete or look up the keys of several customers, which is not atomic")
         boolean multiAsBatch,
 
         @Setting(

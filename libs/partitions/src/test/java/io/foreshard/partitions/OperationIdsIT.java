@@ -13,7 +13,9 @@ import io.foreshard.core.DefaultRule;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.store.Bytes;
 import io.foreshard.core.store.ChangeLogPage;
+import io.foreshard.core.store.Elements;
 import io.foreshard.core.store.Fence;
+import io.foreshard.core.store.ItemValue;
 import io.foreshard.core.store.Mutation;
 import io.foreshard.core.store.StoreCommand;
 import io.foreshard.core.store.StoreException;
@@ -23,6 +25,7 @@ import io.foreshard.servers.RedisOptions;
 import io.foreshard.servers.RedisServer;
 import io.foreshard.servers.TemporaryFolder;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongConsumer;
@@ -88,6 +91,15 @@ class OperationIdsIT {
         try (AsyncPartitionStore store = open(options)) {
             Mutation append = new Mutation.Append(Bytes.utf8("a"));
             List.of(put("1"), put("2"), append).forEach(mutation -> write(store, ITEM, 1, mutation));
+            // A sidecar of release 0.6 would take a set for a string.
+            Mutation member = Mutation.Patch.put(
+                    ItemValue.Type.SET,
+                    Elements.of(Map.of(Bytes.utf8("a"), Bytes.EMPTY)),
+                    Mutation.Overwrite.IF_DIFFERENT);
+            ItemId set = new ItemId("ada", "tags");
+            assertEquals(
+                    new Mutation.Reply.Failed(Mutation.Failure.NOT_UPGRADED),
+                    write(store, set, 1, member).reply());
             long now = System.currentTimeMillis();
             leaveId.accept(now - 120_000);
             StoreCommand freeze = new StoreCommand.Freeze(new Fence(2, 1));
@@ -116,6 +128,8 @@ class OperationIdsIT {
                             .filter(entry -> entry.kind() == ChangeLogPage.Kind.WRITE)
                             .map(ChangeLogPage.Entry::version)
                             .toList());
+            assertEquals(
+                    new Mutation.Reply.Amount(1), write(store, set, 1, member).reply());
         }
     }
 }

@@ -21,6 +21,9 @@ public record Routing(Duration freezeWait, Duration deadline, Duration firstPaus
     /** Between nearby stores, most moves take this long from the freeze to the commit. */
     private static final long MIN_LOOK_MILLIS = 10;
 
+    /** A write has to ask again within the pause between two reservations of its key. */
+    private static final long MAX_RESERVED_PAUSE_MILLIS = 20;
+
     /** A store that names the next home is followed immediately this often; a longer chain is treated as confusion. */
     static final int MAX_HOPS = 8;
 
@@ -72,6 +75,9 @@ public record Routing(Duration freezeWait, Duration deadline, Duration firstPaus
         }
         if (elapsedMillis >= Math.min(freezeWait.toMillis(), deadline.toMillis())) {
             return new Step.GiveUp(Reason.MOVING);
+        }
+        if (refusal instanceof Refusal.Reserved) {
+            return new Step.Repeat(Math.min(bounded(elapsedMillis / 4), MAX_RESERVED_PAUSE_MILLIS));
         }
         if (refusal instanceof Refusal.NotReady) {
             // The last copy is on its way there, and was sent before the map could name that home.

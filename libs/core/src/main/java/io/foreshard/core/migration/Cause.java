@@ -18,6 +18,8 @@ public enum Cause {
     ABORT_REQUESTED,
     /** The source holds no copy: an item that was never written is not moved. */
     NOTHING_TO_MOVE,
+    /** The key is written together with others of its customer, so its own demand does not move it. */
+    WRITTEN_TOGETHER,
     /** The source does not own the item, or only at an earlier epoch than the map has. */
     SOURCE_NOT_OWNER,
     /** A store did not obey a command. */

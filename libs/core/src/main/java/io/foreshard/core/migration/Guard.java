@@ -67,6 +67,10 @@ enum Guard {
     SOURCE_DEAD(at -> at.migration.record().origin().followsDemand()
             && at.migration.record().group().isEmpty()
             && at.isSourceDead()),
+    /** The item is written together with other keys, and was to follow its own demand. */
+    SOURCE_TIED(at -> at.migration.record().origin().followsDemand()
+            && at.migration.record().group().isEmpty()
+            && at.read().source().isTied()),
     SOURCE_NOT_OWNER(at -> at.read().source().effective().role() != Role.OWNER),
     /**
      * The source owns the item at an earlier epoch than the map has. If it has gone back in time, its copy must not replace the newer one that the target may

@@ -9,6 +9,7 @@ import static io.foreshard.core.migration.Guard.NONE_LISTED;
 import static io.foreshard.core.migration.Guard.OF_CUSTOMER;
 import static io.foreshard.core.migration.Guard.REFUSED_FOR_NOW;
 import static io.foreshard.core.migration.Guard.SOURCE_RELEASED;
+import static io.foreshard.core.migration.Guard.SOURCE_TIED;
 import static io.foreshard.core.migration.Guard.TARGET_FOLLOWS_PAGE;
 import static io.foreshard.core.migration.Guard.WRITTEN_FOR_CUSTOMER;
 import static io.foreshard.core.migration.Phase.*;
@@ -132,6 +133,7 @@ public final class MigrationTable {
         enter(READING, READ, SOURCE_BEHIND, DECIDING_ABORT, Cause.SOURCE_NOT_OWNER);
         enter(READING, READ, SOURCE_AHEAD, DECIDING_ABORT, Cause.STORE_REFUSED);
         enter(READING, READ, SOURCE_DEAD, DECIDING_ABORT, Cause.NOTHING_TO_MOVE);
+        enter(READING, READ, SOURCE_TIED, DECIDING_ABORT, Cause.WRITTEN_TOGETHER);
         enter(READING, READ, ALWAYS, COPYING, Cause.PROCEEDED);
 
         enter(COMPARING, READ, SOURCE_EMPTY, DECIDING_ABORT, Cause.NOTHING_TO_MOVE);

@@ -6,7 +6,7 @@ import java.util.Locale;
 /**
  * What has led to a migration, and what such a migration may override.
  *
- * <p>A request has its permissions from its field {@code trigger}. Evacuations, balancings and sign-ups have no symbol there. They are requested under the one
+ * <p>A request has its permissions from its field {@code trigger}. Evacuations, balancings, sign-ups and gatherings have no symbol there. They are requested under the one
  * with the same permissions, and the field {@code purpose} names them.
  */
 public enum Trigger {
@@ -21,7 +21,9 @@ public enum Trigger {
     POLICY,
     EVACUATION,
     CAPACITY,
-    SIGN_UP;
+    SIGN_UP,
+    /** A command has to write keys together that live in different partitions. */
+    GATHER;
 
     /** Returns the trigger that a record or an event names, which is {@link #UNKNOWN} for that of a later release. */
     public static Trigger named(String name) {
@@ -42,7 +44,7 @@ public enum Trigger {
     public Trigger requestedAs() {
         return switch (this) {
             case EVACUATION, SIGN_UP -> POLICY;
-            case CAPACITY -> OPERATOR;
+            case CAPACITY, GATHER -> OPERATOR;
             case UNKNOWN, SCORE, RUN, FORECAST, ANOMALY, OPERATOR, DRAIN, POLICY -> this;
         };
     }
@@ -53,7 +55,7 @@ public enum Trigger {
             case CAPACITY -> CompatibleTexts.CAPACITY_PREFIX;
             case EVACUATION -> CompatibleTexts.EVACUATION_PREFIX;
             case SIGN_UP -> CompatibleTexts.SIGN_UP_PREFIX;
-            case UNKNOWN, SCORE, RUN, FORECAST, ANOMALY, OPERATOR, DRAIN, POLICY ->
+            case UNKNOWN, SCORE, RUN, FORECAST, ANOMALY, OPERATOR, DRAIN, POLICY, GATHER ->
                 name().toLowerCase(Locale.ROOT) + "-";
         };
     }

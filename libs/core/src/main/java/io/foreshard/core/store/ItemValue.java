@@ -8,7 +8,7 @@ public sealed interface ItemValue {
 
     Type type();
 
-    /** Bytes of content, field names included. */
+    /** Bytes of content, the names of elements included. */
     long size();
 
     /** Returns the bytes that it takes on the heap. */
@@ -18,7 +18,15 @@ public sealed interface ItemValue {
     enum Type {
         STRING,
         HASH,
-        ROWS
+        LIST,
+        SET,
+        ZSET,
+        ROWS;
+
+        /** Returns the bytes by which the elements of a collection are ordered. The values of a sorted set all have the same length. */
+        public Bytes placeOf(Element element) {
+            return this == ZSET ? element.value().concat(element.name()) : element.name();
+        }
     }
 
     /**
@@ -95,34 +103,49 @@ public sealed interface ItemValue {
     }
 
     /**
-     * A Redis hash. A hash without fields does not exist: removing the last field deletes the item.
+     * A hash, a list, a set or a sorted set; the package {@code core.types} says what the elements of each are. Removing the last element deletes the item.
      *
-     * @param fields at least one
+     * @param elements at least one; they are sorted by name here
      */
-    record HashValue(HashFields fields) implements ItemValue {
-        public HashValue(Map<Bytes, Bytes> fields) {
-            this(HashFields.copyOf(fields));
-        }
+    record CollectionValue(Type type, Elements elements) implements ItemValue {
 
-        public HashValue {
-            if (fields.isEmpty()) {
-                throw new IllegalArgumentException("a hash holds at least one field");
+        public CollectionValue {
+            if (elements.isEmpty() || type == Type.STRING || type == Type.ROWS) {
+                throw new IllegalArgumentException(
+                        elements.size() + " elements of a " + type + ": expected a collection of at least one");
             }
+            elements = elements.sortedByName();
         }
 
-        @Override
-        public Type type() {
-            return Type.HASH;
+        public static CollectionValue hash(Map<Bytes, Bytes> fields) {
+            return new CollectionValue(Type.HASH, Elements.of(fields));
         }
 
         @Override
         public long size() {
-            return fields.contentBytes();
+            return elements.contentBytes();
         }
 
         @Override
         public long weight() {
-            return 16 + fields.weight();
+            return 24 + elements.weight() + (type == Type.ZSET ? (long) Integer.BYTES * elements.size() : 0);
+        }
+    }
+
+    /** What a store answers to probes of a large collection. It is never stored or cached. */
+    record Excerpt(Type type, int count, long size, Map<Probe, Probe.Found> found) implements ItemValue {
+
+        private static final int BYTES_PER_PROBE = 160;
+
+        public Excerpt {
+            found = Map.copyOf(found);
+        }
+
+        @Override
+        public long weight() {
+            return found.values().stream()
+                    .mapToLong(answer -> BYTES_PER_PROBE + answer.elements().weight())
+                    .sum();
         }
     }
 }

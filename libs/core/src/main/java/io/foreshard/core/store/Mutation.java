@@ -20,9 +20,12 @@ public sealed interface Mutation {
     default boolean creates() {
         return switch (kind()) {
             case PUT -> ((Put) this).condition() != Condition.IF_PRESENT;
-            case ADD, APPEND, HASH_PUT, HASH_ADD -> true;
-            case DELETE, EXPIRE, HASH_REMOVE -> false;
-            case IF_VERSION -> ((IfVersion) this).change().creates();
+            case ADD, APPEND, HASH_ADD -> true;
+            case PATCH -> !((Patch) this).put().isEmpty();
+            case DELETE, EXPIRE -> false;
+            case IF_VERSION ->
+                ((IfVersion) this).presence() != Condition.IF_PRESENT
+                        && ((IfVersion) this).change().creates();
         };
     }
 
@@ -32,17 +35,20 @@ public sealed interface Mutation {
         ADD,
         APPEND,
         EXPIRE,
-        HASH_PUT,
-        HASH_REMOVE,
+        PATCH,
         HASH_ADD,
         IF_VERSION
     }
 
-    /** When a {@link Put} takes effect. */
+    /** When a {@link Put} or a conditional write takes effect. */
     enum Condition {
         ALWAYS,
         IF_ABSENT,
-        IF_PRESENT
+        IF_PRESENT;
+
+        boolean isMet(ItemContent current) {
+            return this == ALWAYS || (this == IF_PRESENT) == current.value().isPresent();
+        }
     }
 
     /** What becomes of the expiry. */
@@ -163,34 +169,59 @@ public sealed interface Mutation {
         }
     }
 
-    /** Sets fields of a hash; replies how many are new. With {@code onlyIfAbsent} it must be one field (HSETNX). */
-    record HashPut(Map<Bytes, Bytes> fields, boolean onlyIfAbsent) implements Mutation {
-        public HashPut {
-            fields = Map.copyOf(fields);
-            if (fields.isEmpty() || (onlyIfAbsent && fields.size() > 1)) {
-                throw new IllegalArgumentException(
-                        fields.size() + " fields to set: expected at least one, and exactly one if only when absent");
-            }
-        }
-
-        @Override
-        public Kind kind() {
-            return Kind.HASH_PUT;
-        }
+    /** What a {@link Patch} does about elements that exist. */
+    enum Overwrite {
+        /** It makes a new version even if all values stay the same. */
+        ALWAYS,
+        IF_DIFFERENT,
+        /** It puts its only element if that is new. */
+        NEVER
     }
 
-    /** Removes fields of a hash; replies how many were there. */
-    record HashRemove(Set<Bytes> fields) implements Mutation {
-        public HashRemove {
-            fields = Set.copyOf(fields);
-            if (fields.isEmpty()) {
-                throw new IllegalArgumentException("no field to remove: expected at least one");
+    /**
+     * Puts and removes elements of a collection, and replies how many were new or were removed. It knows no rule of any type. One without elements fits a
+     * value of every type, and with {@link Overwrite#ALWAYS} gives it a new version and the expiry.
+     *
+     * @param put they are sorted by name here
+     * @param removed none of which is put
+     * @param expiry counts only if the patch has an effect
+     */
+    record Patch(ItemValue.Type type, Elements put, Set<Bytes> removed, Overwrite overwrite, Expiry expiry)
+            implements Mutation {
+
+        public static final Patch NOTHING = remove(ItemValue.Type.HASH, Set.of());
+
+        public Patch {
+            put = put.sortedByName();
+            removed = Set.copyOf(removed);
+            if (overwrite == Overwrite.NEVER && (put.size() != 1 || !removed.isEmpty())) {
+                throw new IllegalArgumentException(put.size() + " elements to put if they are new: expected one");
             }
+        }
+
+        public static Patch put(ItemValue.Type type, Elements elements, Overwrite overwrite) {
+            return new Patch(type, elements, Set.of(), overwrite, new Expiry.Keep());
+        }
+
+        public static Patch remove(ItemValue.Type type, Set<Bytes> names) {
+            return new Patch(type, Elements.NONE, names, Overwrite.IF_DIFFERENT, new Expiry.Keep());
+        }
+
+        public static Patch setFields(Map<Bytes, Bytes> fields, boolean onlyIfAbsent) {
+            return put(ItemValue.Type.HASH, Elements.of(fields), onlyIfAbsent ? Overwrite.NEVER : Overwrite.ALWAYS);
+        }
+
+        public static Patch setExpiry(Expiry expiry) {
+            return new Patch(ItemValue.Type.HASH, Elements.NONE, Set.of(), Overwrite.ALWAYS, expiry);
+        }
+
+        public boolean hasElements() {
+            return !put.isEmpty() || !removed.isEmpty();
         }
 
         @Override
         public Kind kind() {
-            return Kind.HASH_REMOVE;
+            return Kind.PATCH;
         }
     }
 
@@ -204,19 +235,28 @@ public sealed interface Mutation {
 
     /**
      * The conditional write: changes the item only if it is still as it was read, and replies NOT_PERFORMED otherwise. Scripts and transactions are built on it.
-     * An item expires without getting a new version, so a caller that has seen a value must also make its change depend on {@link Condition#IF_PRESENT}.
      *
      * @param read the epoch and the version of the caller's read
-     * @param change a {@link Put} or a {@link Delete}
+     * @param presence whether the item had a value, which expires without a new version
+     * @param change a {@link Put}, a {@link Delete} or a {@link Patch}
      */
-    record IfVersion(ItemVersion read, Mutation change) implements Mutation {
+    record IfVersion(ItemVersion read, Condition presence, KeyReservation.Request reservation, Mutation change)
+            implements Mutation {
 
         private static final long NO_ITEMS_VERSION = Long.MAX_VALUE;
 
         public IfVersion {
-            if (!(change instanceof Put || change instanceof Delete)) {
-                throw new IllegalArgumentException(change.kind() + " under a condition: expected PUT or DELETE");
+            if (!(change instanceof Put || change instanceof Delete || change instanceof Patch)) {
+                throw new IllegalArgumentException(change.kind() + " under a condition: expected PUT, DELETE or PATCH");
             }
+        }
+
+        public IfVersion(ItemVersion read, Mutation change) {
+            this(read, Condition.ALWAYS, KeyReservation.Request.NONE, change);
+        }
+
+        IfVersion with(Mutation other) {
+            return new IfVersion(read, presence, reservation, other);
         }
 
         /** Returns the version that a store compares. */
@@ -229,7 +269,9 @@ public sealed interface Mutation {
          * key, so the write asks for a version that no item has.
          */
         IfVersion under(long epoch) {
-            return epoch == read.epoch() ? this : new IfVersion(new ItemVersion(epoch, NO_ITEMS_VERSION), change);
+            return epoch == read.epoch()
+                    ? this
+                    : new IfVersion(new ItemVersion(epoch, NO_ITEMS_VERSION), presence, reservation, change);
         }
 
         @Override
@@ -260,6 +302,8 @@ public sealed interface Mutation {
         WRONG_TYPE,
         NOT_AN_INTEGER,
         OVERFLOW,
-        TOO_LARGE
+        TOO_LARGE,
+        /** The store still serves release 0.6, which would take a list, a set or a sorted set for a string. */
+        NOT_UPGRADED
     }
 }

@@ -3,7 +3,6 @@ package io.foreshard.core.store;
 import static io.foreshard.core.store.MutationResult.failed;
 import static io.foreshard.core.store.MutationResult.unchanged;
 
-import io.foreshard.core.store.ItemValue.HashValue;
 import io.foreshard.core.store.ItemValue.StringValue;
 import io.foreshard.core.store.Mutation.Add;
 import io.foreshard.core.store.Mutation.Append;
@@ -12,11 +11,8 @@ import io.foreshard.core.store.Mutation.Expire;
 import io.foreshard.core.store.Mutation.Expiry;
 import io.foreshard.core.store.Mutation.Failure;
 import io.foreshard.core.store.Mutation.HashAdd;
-import io.foreshard.core.store.Mutation.HashPut;
-import io.foreshard.core.store.Mutation.HashRemove;
 import io.foreshard.core.store.Mutation.Put;
 import io.foreshard.core.store.Mutation.Reply;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Function;
@@ -24,14 +20,14 @@ import java.util.function.Function;
 /** What each mutation does to what is there, as Redis 7 does it. Pure. */
 public final class MutationRules {
 
-    /** The largest value, field names of a hash included: 16 MiB. */
+    /** The largest value, the names of elements included: 16 MiB. */
     public static final long MAX_VALUE_BYTES = 16L << 20;
 
     /**
-     * No hash grows beyond this many fields, because it is read and moved as a whole, and each field takes time and memory however short it is. The stores'
-     * scripts have the same number.
+     * No collection grows beyond this many elements, because it is cached and moved as a whole, and each element takes time and memory however short it is. The
+     * stores' scripts have the same number.
      */
-    public static final int MAX_FIELDS = 250_000;
+    public static final int MAX_ELEMENTS = 250_000;
 
     private static final Reply DONE = new Reply.Done();
     private static final Reply NOT_PERFORMED = new Reply.NotPerformed();
@@ -39,20 +35,25 @@ public final class MutationRules {
     private MutationRules() {}
 
     /** The effect of this mutation at this time on this version of an item, whose content may be past its expiry. */
-    public static MutationResult apply(Mutation mutation, ItemContent held, long version, long nowMillis) {
-        ItemContent current = held.at(nowMillis);
+    public static MutationResult apply(Mutation mutation, ItemContent stored, long version, long nowMillis) {
+        ItemContent current = stored.at(nowMillis);
         MutationResult result = switch (mutation.kind()) {
             case PUT -> put((Put) mutation, current, nowMillis);
             case DELETE -> delete((Delete) mutation, current);
             case ADD -> add((Add) mutation, current);
             case APPEND -> append((Append) mutation, current);
             case EXPIRE -> expire((Expire) mutation, current, nowMillis);
-            case HASH_PUT -> hashPut((HashPut) mutation, current);
-            case HASH_REMOVE -> hashRemove((HashRemove) mutation, current);
-            case HASH_ADD -> hashAdd((HashAdd) mutation, current);
+            case PATCH -> patch((Mutation.Patch) mutation, current, nowMillis);
+            case HASH_ADD ->
+                changeElements(
+                        ItemValue.Type.HASH,
+                        held -> ElementRules.add((HashAdd) mutation, held),
+                        new Expiry.Keep(),
+                        current,
+                        nowMillis);
             case IF_VERSION -> {
                 Mutation.IfVersion conditional = (Mutation.IfVersion) mutation;
-                yield conditional.version() == version
+                yield conditional.version() == version && conditional.presence().isMet(current)
                         ? apply(conditional.change(), current, version, nowMillis)
                         : unchanged(NOT_PERFORMED);
             }
@@ -60,27 +61,24 @@ public final class MutationRules {
         return isTooLarge(result, current) ? failed(Failure.TOO_LARGE) : result;
     }
 
-    /** A hash that already has too many fields can still be changed and made smaller. */
+    /** A collection that already has too many elements can still be changed and made smaller. */
     private static boolean isTooLarge(MutationResult result, ItemContent current) {
         Optional<ItemValue> next = result.change().flatMap(ItemContent::value);
         return next.map(ItemValue::size).orElse(0L) > MAX_VALUE_BYTES
-                || fieldCount(next) > Math.max(MAX_FIELDS, fieldCount(current.value()));
+                || elementCount(next) > Math.max(MAX_ELEMENTS, elementCount(current.value()));
     }
 
-    private static int fieldCount(Optional<ItemValue> value) {
-        return value.orElse(null) instanceof HashValue hash ? hash.fields().size() : 0;
+    private static int elementCount(Optional<ItemValue> value) {
+        return value.orElse(null) instanceof ItemValue.CollectionValue held
+                ? held.elements().size()
+                : 0;
     }
 
     private static MutationResult put(Put put, ItemContent current, long nowMillis) {
-        if (put.returnPrevious() && isHash(current)) {
+        if (put.returnPrevious() && isCollection(current)) {
             return failed(Failure.WRONG_TYPE);
         }
-        boolean conditionMet = switch (put.condition()) {
-            case ALWAYS -> true;
-            case IF_ABSENT -> current.value().isEmpty();
-            case IF_PRESENT -> current.value().isPresent();
-        };
-        if (!conditionMet) {
+        if (!put.condition().isMet(current)) {
             return unchanged(put.returnPrevious() ? text(current) : NOT_PERFORMED);
         }
         Reply reply = put.returnPrevious() ? text(current) : DONE;
@@ -88,7 +86,7 @@ public final class MutationRules {
     }
 
     private static MutationResult delete(Delete delete, ItemContent current) {
-        if (delete.returnPrevious() && isHash(current)) {
+        if (delete.returnPrevious() && isCollection(current)) {
             return failed(Failure.WRONG_TYPE);
         }
         if (current.value().isEmpty()) {
@@ -98,27 +96,17 @@ public final class MutationRules {
     }
 
     private static MutationResult add(Add add, ItemContent current) {
-        if (isHash(current)) {
+        if (isCollection(current)) {
             return failed(Failure.WRONG_TYPE);
         }
-        return sum(string(current), add.delta(), sum -> keepingExpiry(new StringValue(sum), current));
-    }
-
-    /** @param holding makes the new content from the sum */
-    private static MutationResult sum(Optional<Bytes> number, long delta, Function<Bytes, ItemContent> holding) {
-        OptionalLong before = number.map(DecimalInteger::parse).orElse(OptionalLong.of(0));
-        if (before.isEmpty()) {
-            return failed(Failure.NOT_AN_INTEGER);
-        }
-        OptionalLong sum = DecimalInteger.sum(before.getAsLong(), delta);
-        if (sum.isEmpty()) {
-            return failed(Failure.OVERFLOW);
-        }
-        return changed(new Reply.Amount(sum.getAsLong()), holding.apply(DecimalInteger.format(sum.getAsLong())));
+        Reply sum = ElementRules.sum(string(current), add.delta());
+        return sum instanceof Reply.Amount total
+                ? changed(sum, keepingExpiry(new StringValue(DecimalInteger.format(total.value())), current))
+                : unchanged(sum);
     }
 
     private static MutationResult append(Append append, ItemContent current) {
-        if (isHash(current)) {
+        if (isCollection(current)) {
             return failed(Failure.WRONG_TYPE);
         }
         Bytes before = string(current).orElse(Bytes.EMPTY);
@@ -131,7 +119,7 @@ public final class MutationRules {
     }
 
     private static MutationResult expire(Expire expire, ItemContent current, long nowMillis) {
-        if (expire.returnValue() && isHash(current)) {
+        if (expire.returnValue() && isCollection(current)) {
             return failed(Failure.WRONG_TYPE);
         }
         boolean nothingToChange = current.value().isEmpty()
@@ -146,42 +134,37 @@ public final class MutationRules {
         return expiring(reply, current.value().orElseThrow(), expire.expiry(), current, nowMillis);
     }
 
-    private static MutationResult hashPut(HashPut put, ItemContent current) {
-        if (isString(current)) {
-            return failed(Failure.WRONG_TYPE);
+    private static MutationResult patch(Mutation.Patch patch, ItemContent current, long nowMillis) {
+        if (patch.hasElements()) {
+            return changeElements(
+                    patch.type(), held -> ElementRules.patch(patch, held), patch.expiry(), current, nowMillis);
         }
-        HashFields fields = fields(current);
-        long added = put.fields().keySet().stream()
-                .filter(name -> !fields.containsKey(name))
-                .count();
-        if (put.onlyIfAbsent() && added == 0) {
-            return unchanged(new Reply.Amount(0));
-        }
-        return changed(new Reply.Amount(added), keepingExpiry(new HashValue(fields.with(put.fields())), current));
+        Reply none = new Reply.Amount(0);
+        return current.value()
+                .filter(same -> patch.overwrite() == Mutation.Overwrite.ALWAYS)
+                .map(value -> expiring(none, value, patch.expiry(), current, nowMillis))
+                .orElse(unchanged(none));
     }
 
-    private static MutationResult hashRemove(HashRemove remove, ItemContent current) {
-        if (isString(current)) {
+    private static MutationResult changeElements(
+            ItemValue.Type type,
+            Function<ElementDraft, Reply> change,
+            Expiry expiry,
+            ItemContent current,
+            long nowMillis) {
+        if (current.value().filter(value -> value.type() != type).isPresent()) {
             return failed(Failure.WRONG_TYPE);
         }
-        int before = fields(current).size();
-        HashFields fields = fields(current).without(remove.fields());
-        Reply removed = new Reply.Amount(before - fields.size());
-        if (before == fields.size()) {
-            return unchanged(removed);
+        ElementDraft held = current.value()
+                .map(value -> ElementDraft.of((ItemValue.CollectionValue) value))
+                .orElseGet(() -> ElementDraft.empty(type));
+        Reply reply = change.apply(held);
+        if (held.edits() == 0) {
+            return unchanged(reply);
         }
-        return changed(removed, fields.isEmpty() ? ItemContent.ABSENT : keepingExpiry(new HashValue(fields), current));
-    }
-
-    private static MutationResult hashAdd(HashAdd add, ItemContent current) {
-        if (isString(current)) {
-            return failed(Failure.WRONG_TYPE);
-        }
-        HashFields fields = fields(current);
-        return sum(
-                Optional.ofNullable(fields.get(add.field())),
-                add.delta(),
-                sum -> keepingExpiry(new HashValue(fields.with(Map.of(add.field(), sum))), current));
+        return held.count() == 0
+                ? changed(reply, ItemContent.ABSENT)
+                : expiring(reply, new ItemValue.CollectionValue(type, held.all()), expiry, current, nowMillis);
     }
 
     /** A value with this expiry; one that has passed deletes what is there, and has no effect if nothing is. */
@@ -216,12 +199,8 @@ public final class MutationRules {
         return new ItemContent(Optional.of(value), current.expiresAtMillis());
     }
 
-    private static boolean isHash(ItemContent content) {
-        return content.value().filter(HashValue.class::isInstance).isPresent();
-    }
-
-    private static boolean isString(ItemContent content) {
-        return content.value().filter(StringValue.class::isInstance).isPresent();
+    private static boolean isCollection(ItemContent content) {
+        return content.value().filter(value -> !(value instanceof StringValue)).isPresent();
     }
 
     private static Optional<Bytes> string(ItemContent content) {
@@ -230,9 +209,5 @@ public final class MutationRules {
 
     private static Reply text(ItemContent content) {
         return new Reply.Text(string(content));
-    }
-
-    private static HashFields fields(ItemContent content) {
-        return content.value().map(value -> ((HashValue) value).fields()).orElse(HashFields.NONE);
     }
 }

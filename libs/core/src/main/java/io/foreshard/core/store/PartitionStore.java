@@ -108,7 +108,7 @@ public interface PartitionStore extends AutoCloseable {
         return read(List.of(new Located(item, epoch))).get(0);
     }
 
-    /** Strict reads in one round trip, each judged and answered for itself, in the order asked. At most {@link #MAX_READS}. */
+    /** Strict reads of one moment in one round trip, each judged and answered for itself, in the order asked. At most {@link #MAX_READS}. */
     List<ReadOutcome> read(List<Located> items);
 
     /** Reads like {@link #read}, but may stop after the item with which the values exceed this many bytes. The first item is always answered. */
@@ -290,9 +290,16 @@ public interface PartitionStore extends AutoCloseable {
      *     customer in one batch
      * @param follows asks the store to do it only if it has accepted the write before it in the batch. Both must be of one customer
      * @param isCacheable whether caches answer reads of the key by default, see {@link Tracking#isLogged}
+     * @param joins how many of the next writes take effect only together with this one, see {@link JointWrites}. Those must follow, and join none
      */
     record Write(
-            ItemId item, long epoch, Mutation mutation, boolean onlyIfKnown, boolean follows, boolean isCacheable) {
+            ItemId item,
+            long epoch,
+            Mutation mutation,
+            boolean onlyIfKnown,
+            boolean follows,
+            boolean isCacheable,
+            int joins) {
         public Write {
             mutation = mutation instanceof Mutation.IfVersion conditional ? conditional.under(epoch) : mutation;
         }
@@ -300,10 +307,24 @@ public interface PartitionStore extends AutoCloseable {
         public Write(ItemId item, long epoch, Mutation mutation) {
             this(item, epoch, mutation, false, false, false);
         }
+
+        public Write(
+                ItemId item, long epoch, Mutation mutation, boolean onlyIfKnown, boolean follows, boolean isCacheable) {
+            this(item, epoch, mutation, onlyIfKnown, follows, isCacheable, 0);
+        }
     }
 
-    /** An item and the epoch at which the caller believes this store to own it. */
-    record Located(ItemId item, long epoch, ReadPurpose purpose) {
+    /**
+     * An item and the epoch at which the caller believes this store to own it.
+     *
+     * @param probes if present, the store may answer a collection with an {@link ItemValue.Excerpt}
+     */
+    record Located(ItemId item, long epoch, ReadPurpose purpose, Optional<List<Probe>> probes) {
+
+        public Located(ItemId item, long epoch, ReadPurpose purpose) {
+            this(item, epoch, purpose, Optional.empty());
+        }
+
         public Located(ItemId item, long epoch) {
             this(item, epoch, ReadPurpose.VALUE);
         }
@@ -323,8 +344,14 @@ public interface PartitionStore extends AutoCloseable {
      *     role
      * @param snapshot the copy held, a tombstone included; absent if there is none
      * @param shadowReads how often {@link #readShadow} was answered for the attempt of the fence
+     * @param isTied whether it is written together with other keys, see {@link JointWrites}
      */
-    record Held(OwnerRecord own, OwnerRecord effective, Optional<ItemSnapshot> snapshot, long shadowReads) {
+    record Held(
+            OwnerRecord own, OwnerRecord effective, Optional<ItemSnapshot> snapshot, long shadowReads, boolean isTied) {
+
+        public Held(OwnerRecord own, OwnerRecord effective, Optional<ItemSnapshot> snapshot, long shadowReads) {
+            this(own, effective, snapshot, shadowReads, false);
+        }
 
         /** Leaves the copy out unless a pin has found its record. The store may have forgotten it between the two calls. */
         public Held ifPinned(boolean isKnown) {

@@ -11,6 +11,9 @@ public sealed interface Refusal {
     /** The item is frozen: a move is being decided. Wait a moment, then ask the map. */
     record Frozen() implements Refusal {}
 
+    /** Another writer has its turn at the item, see {@link KeyReservation}. Retry. */
+    record Reserved() implements Refusal {}
+
     /** This store does not own the item and does not know the owner. */
     record AskMap() implements Refusal {}
 

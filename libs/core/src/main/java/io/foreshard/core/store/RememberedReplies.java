@@ -27,7 +27,7 @@ public final class RememberedReplies {
             case DELETE -> ((Mutation.Delete) mutation).returnPrevious() ? MAX_TEXT_BYTES : 0;
             case EXPIRE -> ((Mutation.Expire) mutation).returnValue() ? MAX_READABLE_TEXT_BYTES : 0;
             case IF_VERSION -> maxTextBytes(((Mutation.IfVersion) mutation).change());
-            case ADD, APPEND, HASH_PUT, HASH_REMOVE, HASH_ADD -> 0;
+            case ADD, APPEND, PATCH, HASH_ADD -> 0;
         };
     }
 

@@ -13,6 +13,7 @@ import io.foreshard.core.customers.KeyPage;
 import io.foreshard.core.customers.KeyPosition;
 import io.foreshard.core.migration.Signal.Kind;
 import io.foreshard.core.store.CommandOutcome;
+import io.foreshard.core.store.PartitionStore;
 import io.foreshard.core.store.Role;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -235,17 +236,22 @@ class MigrationTableTest {
         long behind = random.nextInt(3) == 0 ? 1 : 0;
         return new Signal.Read(
                 at.ticket(),
-                MigrationSamples.held(
+                perhapsTied(MigrationSamples.held(
                         foreign ? Role.RELEASED : Role.OWNER,
                         epochAtSource(at),
                         empty
                                 ? Optional.empty()
                                 : Optional.of(
                                         deleted ? MigrationSamples.tombstone(version) : MigrationSamples.copy(version)),
-                        0),
+                        0)),
                 Optional.of(MigrationSamples.held(
                         Role.SHADOW, Optional.of(MigrationSamples.copy(version - behind)), random.nextInt(3))),
                 at.phaseSince().toEpochMilli());
+    }
+
+    private PartitionStore.Held perhapsTied(PartitionStore.Held held) {
+        return new PartitionStore.Held(
+                held.own(), held.effective(), held.snapshot(), held.shadowReads(), random.nextInt(20) == 0);
     }
 
     private StoredRecord written(Migration at) {

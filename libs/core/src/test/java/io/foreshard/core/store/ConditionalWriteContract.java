@@ -41,7 +41,7 @@ interface ConditionalWriteContract extends StoreFixture {
     @Test
     default void aConditionalWriteNeedsTheVersionThatTheItemHas() {
         ItemId item = itemAt(HERE);
-        ItemValue hash = new ItemValue.HashValue(Map.of(Bytes.utf8("f"), Bytes.utf8("v")));
+        ItemValue hash = ItemValue.CollectionValue.hash(Map.of(Bytes.utf8("f"), Bytes.utf8("v")));
 
         assertEquals(
                 CONFLICT,

@@ -109,14 +109,14 @@ interface CustomerMigrationContract extends StoreFixture {
         ItemId expiring = new ItemId(customerId, "\0 späť");
         ItemId deleted = written(customerId, "deleted", 1, "one");
         ItemId empty = written(customerId, "*", 1, "");
-        HashFields.Builder fields = new HashFields.Builder();
+        Elements.Builder fields = new Elements.Builder();
         fields.add(new byte[] {0, -1}, new byte[0]);
         write(
                 here(),
                 hash,
                 1,
                 new Mutation.Put(
-                        new ItemValue.HashValue(fields.build()),
+                        new ItemValue.CollectionValue(ItemValue.Type.HASH, fields.build()),
                         new Mutation.Expiry.Never(),
                         Mutation.Condition.ALWAYS,
                         false));

@@ -11,7 +11,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.foreshard.core.ItemId;
 import io.foreshard.core.store.Mutation.Expiry;
-import io.foreshard.core.store.Mutation.HashPut;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -35,7 +34,7 @@ interface ExpiryContract extends StoreFixture {
         ItemId hash = itemAt(HERE);
         ItemId alive = itemAt(HERE);
         writeExpired(text, text("secret"));
-        writeExpired(hash, new ItemValue.HashValue(Map.of(Bytes.utf8("old"), Bytes.utf8("secret"))));
+        writeExpired(hash, ItemValue.CollectionValue.hash(Map.of(Bytes.utf8("old"), Bytes.utf8("secret"))));
         write(here(), alive, 1, put("stays", new Expiry.After(3_600_000)));
         ItemSnapshot before = snapshot(here(), alive);
 
@@ -48,8 +47,10 @@ interface ExpiryContract extends StoreFixture {
             assertEquals(2, snapshot(here(), item).version());
             assertEquals(List.of(item), here().listKnown(item.customerId()));
         }
-        write(here(), hash, 1, new HashPut(Map.of(Bytes.utf8("new"), Bytes.EMPTY), false));
-        assertEquals(answer(new ItemValue.HashValue(Map.of(Bytes.utf8("new"), Bytes.EMPTY)), 3), here().read(hash, 1));
+        write(here(), hash, 1, Mutation.Patch.setFields(Map.of(Bytes.utf8("new"), Bytes.EMPTY), false));
+        assertEquals(
+                answer(ItemValue.CollectionValue.hash(Map.of(Bytes.utf8("new"), Bytes.EMPTY)), 3),
+                here().read(hash, 1));
     }
 
     @Test

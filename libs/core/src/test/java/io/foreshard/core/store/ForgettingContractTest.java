@@ -39,7 +39,7 @@ public abstract class ForgettingContractTest implements StoreFixture {
         ItemId hash = itemAt(HERE);
         ItemId alive = itemAt(HERE);
         writeExpired(expired, text("session"));
-        writeExpired(hash, new ItemValue.HashValue(Map.of(Bytes.utf8("user"), Bytes.utf8("ann"))));
+        writeExpired(hash, ItemValue.CollectionValue.hash(Map.of(Bytes.utf8("user"), Bytes.utf8("ann"))));
         write(here(), alive, 1, put("stays", new Expiry.After(3_600_000)));
         ReadOutcome before = here().read(alive, 1);
 

@@ -7,7 +7,6 @@ import static io.foreshard.core.store.StoreFixture.write;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.foreshard.core.ItemId;
-import io.foreshard.core.store.ItemValue.HashValue;
 import io.foreshard.core.store.ItemValue.StringValue;
 import io.foreshard.core.store.Mutation.Add;
 import io.foreshard.core.store.Mutation.Append;
@@ -17,8 +16,6 @@ import io.foreshard.core.store.Mutation.Expire;
 import io.foreshard.core.store.Mutation.Expiry;
 import io.foreshard.core.store.Mutation.ExpiryCondition;
 import io.foreshard.core.store.Mutation.HashAdd;
-import io.foreshard.core.store.Mutation.HashPut;
-import io.foreshard.core.store.Mutation.HashRemove;
 import io.foreshard.core.store.Mutation.Put;
 import java.util.ArrayList;
 import java.util.List;
@@ -100,8 +97,8 @@ interface MutationContract extends StoreFixture {
             contents.add(Optional.of(text(text)));
         }
         contents.add(Optional.of(new StringValue(Bytes.wrap(new byte[] {(byte) 0xff, 0, '5', '\\', '\''}))));
-        contents.add(Optional.of(new HashValue(Map.of(Bytes.utf8("n"), Bytes.utf8("5")))));
-        contents.add(Optional.of(new HashValue(Map.of(
+        contents.add(Optional.of(ItemValue.CollectionValue.hash(Map.of(Bytes.utf8("n"), Bytes.utf8("5")))));
+        contents.add(Optional.of(ItemValue.CollectionValue.hash(Map.of(
                 Bytes.utf8("n"),
                 Bytes.utf8("9223372036854775807"),
                 Bytes.utf8("t"),
@@ -123,7 +120,10 @@ interface MutationContract extends StoreFixture {
         mutations.add(new Put(text("new"), new Expiry.At(1), Condition.ALWAYS, false));
         mutations.add(new Put(text("new"), new Expiry.At(1), Condition.IF_ABSENT, true));
         mutations.add(new Put(
-                new HashValue(Map.of(Bytes.utf8("f"), Bytes.utf8("v"))), new Expiry.Keep(), Condition.ALWAYS, false));
+                ItemValue.CollectionValue.hash(Map.of(Bytes.utf8("f"), Bytes.utf8("v"))),
+                new Expiry.Keep(),
+                Condition.ALWAYS,
+                false));
         mutations.add(new Delete(false));
         mutations.add(new Delete(true));
         for (long delta : new long[] {0, 1, -1, 5, Long.MAX_VALUE, Long.MIN_VALUE}) {
@@ -146,12 +146,14 @@ interface MutationContract extends StoreFixture {
                 mutations.add(new Expire(new Expiry.At(time), condition == ExpiryCondition.IF_LATER, condition));
             }
         }
-        mutations.add(new HashPut(Map.of(Bytes.utf8("n"), Bytes.utf8("1"), Bytes.utf8("z"), Bytes.EMPTY), false));
-        mutations.add(new HashPut(Map.of(Bytes.utf8("n"), Bytes.utf8("1")), true));
-        mutations.add(new HashPut(Map.of(Bytes.utf8("z"), Bytes.wrap(new byte[] {0, -1})), true));
-        mutations.add(new HashRemove(Set.of(Bytes.utf8("n"))));
-        mutations.add(new HashRemove(Set.of(Bytes.utf8("n"), Bytes.utf8("t"), BINARY, Bytes.utf8("none"))));
-        mutations.add(new HashRemove(Set.of(Bytes.utf8("none"))));
+        mutations.add(Mutation.Patch.setFields(
+                Map.of(Bytes.utf8("n"), Bytes.utf8("1"), Bytes.utf8("z"), Bytes.EMPTY), false));
+        mutations.add(Mutation.Patch.setFields(Map.of(Bytes.utf8("n"), Bytes.utf8("1")), true));
+        mutations.add(Mutation.Patch.setFields(Map.of(Bytes.utf8("z"), Bytes.wrap(new byte[] {0, -1})), true));
+        mutations.add(Mutation.Patch.remove(ItemValue.Type.HASH, Set.of(Bytes.utf8("n"))));
+        mutations.add(Mutation.Patch.remove(
+                ItemValue.Type.HASH, Set.of(Bytes.utf8("n"), Bytes.utf8("t"), BINARY, Bytes.utf8("none"))));
+        mutations.add(Mutation.Patch.remove(ItemValue.Type.HASH, Set.of(Bytes.utf8("none"))));
         return mutations;
     }
 }

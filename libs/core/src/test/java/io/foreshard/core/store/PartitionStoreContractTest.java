@@ -7,6 +7,8 @@ import org.junit.jupiter.api.TestInstance;
 public abstract class PartitionStoreContractTest
         implements WriteContract,
                 WriteBatchContract,
+                JointWriteContract,
+                CollectionContract,
                 ReceiptContract,
                 ConditionalWriteContract,
                 CustomerContract,

@@ -13,7 +13,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.store.ChangeLogPage.Entry;
-import io.foreshard.core.store.ItemValue.HashValue;
 import io.foreshard.core.store.Mutation.Add;
 import io.foreshard.core.store.Mutation.Append;
 import io.foreshard.core.store.Mutation.Delete;
@@ -21,8 +20,6 @@ import io.foreshard.core.store.Mutation.Expire;
 import io.foreshard.core.store.Mutation.Expiry;
 import io.foreshard.core.store.Mutation.Failure;
 import io.foreshard.core.store.Mutation.HashAdd;
-import io.foreshard.core.store.Mutation.HashPut;
-import io.foreshard.core.store.Mutation.HashRemove;
 import io.foreshard.core.store.Mutation.Reply;
 import io.foreshard.core.store.PartitionStore.Write;
 import java.util.ArrayList;
@@ -61,11 +58,11 @@ interface WriteBatchContract extends StoreFixture {
         Bytes two = Bytes.utf8("two");
         List<WriteOutcome> outcomes = here().apply(List.of(
                 write(text, append("a")),
-                write(hash, new HashPut(Map.of(one, Bytes.utf8("1"), two, Bytes.utf8("2")), false)),
+                write(hash, Mutation.Patch.setFields(Map.of(one, Bytes.utf8("1"), two, Bytes.utf8("2")), false)),
                 write(text, append("bc")),
                 write(hash, new HashAdd(one, 4)),
                 write(text, new Add(1)),
-                write(hash, new HashRemove(Set.of(two, Bytes.utf8("three")))),
+                write(hash, Mutation.Patch.remove(ItemValue.Type.HASH, Set.of(two, Bytes.utf8("three")))),
                 write(text, append("d"))));
         assertEquals(
                 List.of(
@@ -82,7 +79,7 @@ interface WriteBatchContract extends StoreFixture {
                 outcomes.stream().map(outcome -> accepted(outcome).version()).toList());
         assertEquals(Optional.of(text("abcd")), answered(here().read(text, 1)).value());
         assertEquals(
-                Optional.of(new HashValue(Map.of(one, Bytes.utf8("5")))),
+                Optional.of(ItemValue.CollectionValue.hash(Map.of(one, Bytes.utf8("5")))),
                 answered(here().read(hash, 1)).value());
         assertEquals(List.of(), here().apply(List.of()));
     }
@@ -91,11 +88,14 @@ interface WriteBatchContract extends StoreFixture {
     default void aFieldMayHaveAnEmptyName() {
         ItemId item = itemAt(HERE);
         List<WriteOutcome> outcomes = here().apply(List.of(
-                write(item, new HashPut(Map.of(Bytes.EMPTY, Bytes.utf8("1"), Bytes.utf8("other"), Bytes.EMPTY), false)),
-                write(item, new HashRemove(Set.of(Bytes.EMPTY)))));
+                write(
+                        item,
+                        Mutation.Patch.setFields(
+                                Map.of(Bytes.EMPTY, Bytes.utf8("1"), Bytes.utf8("other"), Bytes.EMPTY), false)),
+                write(item, Mutation.Patch.remove(ItemValue.Type.HASH, Set.of(Bytes.EMPTY)))));
         assertEquals(List.of(new Reply.Amount(2), new Reply.Amount(1)), replies(outcomes));
         assertEquals(
-                Optional.of(new HashValue(Map.of(Bytes.utf8("other"), Bytes.EMPTY))),
+                Optional.of(ItemValue.CollectionValue.hash(Map.of(Bytes.utf8("other"), Bytes.EMPTY))),
                 answered(here().read(item, 1)).value());
     }
 

@@ -15,7 +15,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
-import io.foreshard.core.store.ItemValue.HashValue;
 import io.foreshard.core.store.ItemValue.StringValue;
 import io.foreshard.core.store.Mutation.Add;
 import io.foreshard.core.store.Mutation.Condition;
@@ -129,7 +128,7 @@ interface WriteContract extends StoreFixture {
         ItemId string = itemAt(HERE);
         ItemId hash = itemAt(HERE);
         write(here(), string, 1, put("seven b"));
-        write(here(), hash, 1, new Mutation.HashPut(Map.of(Bytes.utf8("name"), Bytes.utf8("ada")), false));
+        write(here(), hash, 1, Mutation.Patch.setFields(Map.of(Bytes.utf8("name"), Bytes.utf8("ada")), false));
         long epoch = attempt();
         move(here(), there(), string, new Fence(epoch, 1));
         move(here(), there(), hash, new Fence(epoch, 1));
@@ -234,9 +233,9 @@ interface WriteContract extends StoreFixture {
         Bytes largest = Bytes.wrap(new byte[(int) MutationRules.MAX_VALUE_BYTES]);
         for (Map<Bytes, Bytes> fields : List.of(Map.of(largest, Bytes.EMPTY), Map.of(Bytes.EMPTY, largest))) {
             ItemId item = itemAt(HERE);
-            write(here(), item, 1, new Mutation.HashPut(fields, false));
+            write(here(), item, 1, Mutation.Patch.setFields(fields, false));
 
-            assertIsMovedAndRead(item, new HashValue(fields));
+            assertIsMovedAndRead(item, ItemValue.CollectionValue.hash(fields));
         }
     }
 
@@ -248,7 +247,7 @@ interface WriteContract extends StoreFixture {
         for (int i = 0; i < 250_000; i++) {
             fields.put(Bytes.utf8(Integer.toString(i, Character.MAX_RADIX)), one);
         }
-        HashValue full = new HashValue(fields);
+        ItemValue.CollectionValue full = ItemValue.CollectionValue.hash(fields);
         write(here(), item, 1, new Put(full, new Expiry.Never(), Condition.ALWAYS, false));
 
         assertEquals(
@@ -257,13 +256,13 @@ interface WriteContract extends StoreFixture {
                         .reply());
         assertEquals(
                 new Reply.Amount(0),
-                write(here(), item, 1, new Mutation.HashPut(Map.of(one, one), false))
+                write(here(), item, 1, Mutation.Patch.setFields(Map.of(one, one), false))
                         .reply());
         assertIsMovedAndRead(item, full);
     }
 
     /** A failure must not print the value. */
-    private void assertIsMovedAndRead(ItemId item, HashValue hash) {
+    private void assertIsMovedAndRead(ItemId item, ItemValue.CollectionValue hash) {
         Fence fence = new Fence(attempt(), 1);
         move(here(), there(), item, fence);
         assertTrue(Optional.of(hash)
@@ -273,7 +272,7 @@ interface WriteContract extends StoreFixture {
     @Test
     default void hashesAreValuesToo() {
         ItemId item = itemAt(HERE);
-        HashValue hash = new HashValue(Map.of(
+        ItemValue.CollectionValue hash = ItemValue.CollectionValue.hash(Map.of(
                 Bytes.EMPTY,
                 Bytes.EMPTY,
                 Bytes.utf8("näme \"x\"\\"),

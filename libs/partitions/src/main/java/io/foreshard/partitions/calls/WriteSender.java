@@ -160,6 +160,7 @@ public final class WriteSender {
         String[] words = line.split(" ", 2);
         return switch (words[0]) {
             case "REFUSED" -> refused(AnswerLines.Refused.parse(line), known, write);
+            case "RESERVED" -> new WriteOutcome.Refused(new Refusal.Reserved());
             case "FAILED" -> new WriteOutcome.Failed(calls.failure(words[1]));
             case "SKIPPED" -> WriteOutcome.notTried();
             case "RULE" -> notJudged();

@@ -24,9 +24,10 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  * +REPLY version tracked expiry amount digest   accepted; the amount of +TEXT is its length, and only a string that no receipt keeps has a digest
  * REFUSED role epoch fence claim closed inherited successor home epoch   the item's owner record, and its customer's entry
+ * RESERVED  another writer has its turn at the item
  * FAILED message
  * RULE      the sender goes by another default rule
- * SKIPPED   it follows a write that was not accepted, or an earlier write of its item was not
+ * SKIPPED   it follows a write that was not accepted, or an earlier write of its item was not, or one that it is joined with
  * </pre>
  *
  * For one thread.

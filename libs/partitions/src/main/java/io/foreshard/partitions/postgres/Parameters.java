@@ -33,7 +33,7 @@ final class Parameters {
         bytes(rows, row -> ItemKeys.bytes(item.apply(row).itemId()));
     }
 
-    /** Three arrays: types, strings and hashes. */
+    /** Three arrays: types, strings and elements. */
     <R> void values(List<R> rows, Function<R, Optional<ItemValue>> value) throws SQLException {
         texts(rows, row -> value.apply(row).map(given -> given.type().name()).orElse(null));
         bytes(rows, row -> PostgresRows.bytes(value.apply(row).orElse(null)));

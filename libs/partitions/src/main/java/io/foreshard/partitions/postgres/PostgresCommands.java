@@ -40,6 +40,7 @@ final class PostgresCommands implements AutoCloseable {
     private final PostgresReads reads;
     private final BatchQueue<StoreCall, Answer> shared;
     private final BatchQueue<StoreCall, Answer> single;
+    private volatile boolean hasElements;
 
     /**
      * @param outcome nothing if there was no command, or if the store goes by another rule
@@ -142,7 +143,7 @@ final class PostgresCommands implements AutoCloseable {
                 .toList();
         List<StoreCall> looks = calls.stream().filter(StoreCall::wantsHeld).toList();
         IdentityHashMap<StoreCall, Answer> answers = new IdentityHashMap<>();
-        try (PreparedStatement statement = connection.prepareStatement(sql(commands, looks))) {
+        try (PreparedStatement statement = connection.prepareStatement(sql(connection, commands, looks))) {
             Parameters set = new Parameters(statement);
             if (!commands.isEmpty()) {
                 StoreCall.setCommands(set, commands, options.id().name());
@@ -176,9 +177,14 @@ final class PostgresCommands implements AutoCloseable {
         return calls.stream().map(call -> answers.getOrDefault(call, NOTHING)).toList();
     }
 
-    private static String sql(List<StoreCall> commands, List<StoreCall> looks) {
+    private String sql(Connection connection, List<StoreCall> commands, List<StoreCall> looks) throws SQLException {
         if (commands.isEmpty()) {
-            return PostgresStatements.INSPECT;
+            hasElements = hasElements
+                    || Statements.one(
+                            connection,
+                            "SELECT to_regclass('foreshard.element') IS NOT NULL",
+                            row -> row.getBoolean(1));
+            return hasElements ? PostgresStatements.INSPECT : PostgresStatements.INSPECT_BEFORE_STEP_4;
         }
         return looks.isEmpty() ? PostgresStatements.EXECUTE : PostgresStatements.EXECUTE_AND_INSPECT;
     }
@@ -196,7 +202,11 @@ final class PostgresCommands implements AutoCloseable {
         if ("LARGE".equals(row.getString("kind"))) {
             return Optional.empty();
         }
-        return Optional.of(
-                new Held(holding.own(), holding.effective(), PostgresRows.snapshot(row), row.getLong("shadow_reads")));
+        return Optional.of(new Held(
+                holding.own(),
+                holding.effective(),
+                PostgresRows.snapshot(row),
+                row.getLong("shadow_reads"),
+                row.getLong("tied_until") > row.getLong("now")));
     }
 }

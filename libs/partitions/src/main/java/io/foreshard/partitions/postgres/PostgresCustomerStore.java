@@ -34,12 +34,13 @@ record PostgresCustomerStore(PostgresPool pool, RecordRemoval removal) implement
             SELECT foreshard.swap_customer(?, ?, ?, ?, ?::text, ?::bigint, ?::bytea, ?, ?, ?::text, ?::bigint, ?::bytea, ?, ?, ?, ?, ?::bytea[], ?::bigint[],
                 ?::bigint[], ?::text[], ?::bytea[], ?::text[], ?::bigint[], ?::bigint[], ?::boolean[]);""" + RECORD;
 
-    /** A hash counts fourfold, since it travels as hexadecimal JSON. The entries of the log are for pass 0, see {@link #read}. */
-    private static final String PAGE = """
+    /** A collection counts fourfold, as in a read. The entries of the log are for pass 0, see {@link #read}. */
+    private static final String PAGE =
+            """
             WITH given AS MATERIALIZED (SELECT ?::bytea AS customer, ?::bytea AS after, ?::bigint AS pass), page AS MATERIALIZED (
                 SELECT * FROM (
                     SELECT k.*, count(*) OVER () AS found, row_number() OVER keys AS place,
-                        coalesce(sum(k.size * CASE WHEN k.role <> 'INHERIT' THEN 0 WHEN k.kind = 'HASH' THEN 4 ELSE 1 END)
+                        coalesce(sum(k.size * CASE WHEN k.role <> 'INHERIT' THEN 0 WHEN k.kind = 'STRING' THEN 1 ELSE 4 END)
                             OVER (keys ROWS BETWEEN UNBOUNDED PRECEDING AND 1 PRECEDING), 0) AS bytes_before
                     FROM given g, LATERAL (%%s LIMIT %1$d + 1) k WINDOW keys AS (ORDER BY k.item)) numbered
                 WHERE place <= %1$d AND bytes_before <= %2$d
@@ -51,8 +52,9 @@ record PostgresCustomerStore(PostgresPool pool, RecordRemoval removal) implement
                 WHERE g.pass = 0 AND c.pass > 0 AND p.role = 'INHERIT' AND p.version > 0 AND p.tracked > 0
             )
             SELECT item, role, version, fence_epoch, expires_at, place < found AS has_next, CASE role WHEN 'INHERIT' THEN kind END AS kind,
-                CASE role WHEN 'INHERIT' THEN value END AS value, CASE role WHEN 'INHERIT' THEN fields END AS fields
-            FROM page ORDER BY place""".formatted(MAX_KEYS, MAX_BYTES);
+                CASE role WHEN 'INHERIT' THEN value END AS value, CASE role WHEN 'INHERIT' THEN fields END AS fields,
+                size, CASE role WHEN 'INHERIT' THEN %3$s END AS elements
+            FROM page ORDER BY place""".formatted(MAX_KEYS, MAX_BYTES, PostgresStatements.elementsOf("page", "NULL"));
 
     private static final String COLUMNS =
             "i.role, i.version, i.fence_epoch, i.tracked, i.kind, i.value, i.fields, i.size, i.expires_at";

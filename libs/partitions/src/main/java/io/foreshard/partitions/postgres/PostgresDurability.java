@@ -16,7 +16,7 @@ final class PostgresDurability {
                 SELECT concat('a table is unlogged; run ALTER TABLE ', n.nspname, '.', c.relname, ' SET LOGGED')
                 FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace
                 WHERE c.relpersistence = 'u' AND n.nspname IN ('foreshard', 'foreshard_tables') AND c.relname IN (
-                    'item', 'batch_receipt', 'change_log', 'change_log_floor', 'customer_owner', 'customer_fence', 'written_key', 'partition', 'schema_version',
+                    'item', 'batch_receipt', 'change_log', 'change_log_floor', 'customer_owner', 'customer_fence', 'element', 'written_key', 'partition', 'schema_version',
                     'owner', 'table_group', 'group_options', 'member', 'policy_rule', 'old_copy', 'old_row', 'old_batch')) found (text)) AS weakness""";
 
     private PostgresDurability() {}

@@ -25,6 +25,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import org.jspecify.annotations.Nullable;
 
 /** Reads: one statement each, which sees role and data in one snapshot; they are judged here. */
 final class PostgresReads {
@@ -47,7 +48,10 @@ final class PostgresReads {
         String ofOne = items.stream().allMatch(Located::loadsValue)
                 ? PostgresStatements.READ_ONE
                 : PostgresStatements.OUTLINE_ONE;
-        String sql = one ? ofOne : PostgresStatements.READ_MANY;
+        String ofMany = items.stream().anyMatch(item -> item.probes().isPresent())
+                ? PostgresStatements.PROBE_MANY
+                : PostgresStatements.READ_MANY;
+        String sql = one ? ofOne : ofMany;
         try (PreparedStatement query =
                 connection.prepareStatement(tracked.isEmpty() ? sql : PostgresStatements.TRACK + sql)) {
             Parameters set = new Parameters(query);
@@ -59,10 +63,11 @@ final class PostgresReads {
             if (one) {
                 ItemId item = items.get(0).item();
                 byte[] customer = ItemKeys.bytes(item.customerId());
-                set.add(customer, ItemKeys.bytes(item.itemId()), customer);
+                set.add(probesOf(items.get(0)), customer, ItemKeys.bytes(item.itemId()), customer);
             } else {
                 set.items(items, Located::item);
                 set.flags(items, Located::loadsValue);
+                set.texts(items, PostgresReads::probesOf);
                 set.add(maxBytes);
             }
             long sentNanos = System.nanoTime();
@@ -76,14 +81,25 @@ final class PostgresReads {
         }
     }
 
+    private static @Nullable String probesOf(Located item) {
+        return item.probes()
+                .filter(_ -> item.loadsValue())
+                .map(PackedElements::format)
+                .orElse(null);
+    }
+
     private List<ReadOutcome> judged(ResultSet rows, List<Located> items, long sentNanos) throws SQLException {
         long receivedNanos = System.nanoTime();
         List<ReadOutcome> outcomes = new ArrayList<>(items.size());
+        long nowMillis = 0;
         while (rows.next()) {
             if (outcomes.isEmpty()) {
-                clock.answered(rows.getLong("now"), sentNanos, receivedNanos);
+                nowMillis = rows.getLong("now");
+                clock.answered(nowMillis, sentNanos, receivedNanos);
             }
-            outcomes.add(judged(rows, items.get(outcomes.size())));
+            Located located = items.get(outcomes.size());
+            String elementsColumn = items.size() > 1 && located.probes().isPresent() ? "probed" : "elements";
+            outcomes.add(judged(rows, located, elementsColumn, nowMillis));
         }
         return outcomes;
     }
@@ -94,7 +110,11 @@ final class PostgresReads {
             query.setBytes(2, ItemKeys.bytes(item.itemId()));
             try (ResultSet row = query.executeQuery()) {
                 return row.next()
-                        ? answered(row, PostgresRows.content(row), OptionalLong.of(row.getLong("shadow_as_of")), false)
+                        ? answered(
+                                row,
+                                PostgresRows.content(row).at(row.getLong("now")),
+                                OptionalLong.of(row.getLong("shadow_as_of")),
+                                false)
                         : new ReadOutcome.Refused(new Refusal.AskMap());
             }
         }
@@ -115,14 +135,19 @@ final class PostgresReads {
                 : Optional.of(new Home(new PartitionId(partition), row.getLong("customer_epoch")));
     }
 
-    private ReadOutcome judged(ResultSet row, Located located) throws SQLException {
+    private ReadOutcome judged(ResultSet row, Located located, String elementsColumn, long nowMillis)
+            throws SQLException {
         OwnerRecord effective = effective(row, located.item(), PostgresRows.owner(row));
         Optional<Refusal> refusal = OwnerRules.refusal(self, effective, located.epoch());
         return refusal.isPresent()
                 ? new ReadOutcome.Refused(refusal.get())
                 : answered(
                         row,
-                        located.loadsValue() ? PostgresRows.content(row) : PostgresRows.outline(row),
+                        (located.loadsValue()
+                                        ? PostgresRows.content(
+                                                row, located.probes().orElse(List.of()), elementsColumn)
+                                        : PostgresRows.outline(row))
+                                .at(nowMillis),
                         OptionalLong.empty(),
                         located.tracks() && row.getInt("tracked") > 0 && row.getLong("version") > 0 && !isCopied(row));
     }
@@ -133,9 +158,8 @@ final class PostgresReads {
                 && MoveMarker.of(customerHome(row)).isPresent();
     }
 
-    private static ReadOutcome answered(ResultSet row, ItemContent content, OptionalLong asOfMillis, boolean isTracked)
+    private static ReadOutcome answered(ResultSet row, ItemContent current, OptionalLong asOfMillis, boolean isTracked)
             throws SQLException {
-        ItemContent current = content.at(row.getLong("now"));
         return new ReadOutcome.Answered(
                 current.value(), row.getLong("version_or_floor"), current.expiresAtMillis(), asOfMillis, isTracked);
     }

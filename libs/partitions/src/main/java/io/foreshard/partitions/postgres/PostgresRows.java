@@ -7,22 +7,21 @@ import io.foreshard.core.store.Fence;
 import io.foreshard.core.store.ItemContent;
 import io.foreshard.core.store.ItemSnapshot;
 import io.foreshard.core.store.ItemValue;
-import io.foreshard.core.store.ItemValue.HashValue;
 import io.foreshard.core.store.ItemValue.StringValue;
 import io.foreshard.core.store.OwnerRecord;
+import io.foreshard.core.store.Probe;
 import io.foreshard.core.store.Role;
 import java.nio.charset.StandardCharsets;
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.util.HexFormat;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Between rows and the contract's values. */
 public final class PostgresRows {
-
-    private static final HexFormat HEX = HexFormat.of();
 
     private PostgresRows() {}
 
@@ -43,14 +42,28 @@ public final class PostgresRows {
 
     /** What is held, past its expiry or not. */
     static ItemContent content(ResultSet row) throws SQLException {
+        return content(row, List.of(), "elements");
+    }
+
+    /** @param elementsColumn has the answer to the probes */
+    static ItemContent content(ResultSet row, List<Probe> probes, String elementsColumn) throws SQLException {
         String kind = row.getString("kind");
-        if (kind == null) {
-            return ItemContent.ABSENT;
+        return kind == null
+                ? ItemContent.ABSENT
+                : new ItemContent(
+                        Optional.of(value(row, ItemValue.Type.valueOf(kind), probes, elementsColumn)),
+                        optionalLong(row, "expires_at"));
+    }
+
+    private static ItemValue value(ResultSet row, ItemValue.Type type, List<Probe> probes, String elementsColumn)
+            throws SQLException {
+        if (type == ItemValue.Type.STRING) {
+            return new StringValue(Bytes.wrap(row.getBytes("value")));
         }
-        ItemValue value = kind.equals("HASH")
-                ? HashJson.parse(row.getBytes("fields"))
-                : new StringValue(Bytes.wrap(row.getBytes("value")));
-        return new ItemContent(Optional.of(value), optionalLong(row, "expires_at"));
+        byte[] packed = row.getBytes(elementsColumn);
+        return packed == null
+                ? new ItemValue.CollectionValue(type, ElementsJson.parse(row.getBytes("fields")))
+                : PackedElements.parse(type, row.getLong("size"), packed, probes);
     }
 
     static Optional<ItemSnapshot> snapshot(ResultSet row) throws SQLException {
@@ -84,17 +97,15 @@ public final class PostgresRows {
         return new String(row.getBytes(column), StandardCharsets.UTF_8);
     }
 
-    static String name(Bytes field) {
-        return HEX.formatHex(field.array());
-    }
-
     /** The bytes of a string; null if it is none. */
     static byte @Nullable [] bytes(@Nullable ItemValue value) {
         return value instanceof StringValue string ? string.bytes().array() : null;
     }
 
-    /** The fields of a hash as JSON; null if it is none. */
+    /** The elements of a collection as JSON; null if it is none. */
     static @Nullable String json(@Nullable ItemValue value) {
-        return value instanceof HashValue hash ? HashJson.format(hash) : null;
+        return value instanceof ItemValue.CollectionValue collection
+                ? ElementsJson.format(collection.elements(), Set.of())
+                : null;
     }
 }

@@ -34,16 +34,17 @@ record PostgresSchema(PartitionId id) {
     private static final long SCHEMA_LOCK = StableHash.of("foreshard/schema");
 
     /** Raise this with every change of a function. */
-    private static final int REVISION = 10;
+    private static final int REVISION = 11;
 
     static final VersionedSql SQL = new VersionedSql(
             new VersionedSql.Schema("foreshard", "partition", 1),
-            scripts("step-1.sql", "step-2.sql", "step-3.sql"),
+            scripts("step-1.sql", "step-2.sql", "step-3.sql", "step-4.sql"),
             REVISION,
             String.join(
                     "\n",
                     scripts(
                             "basics.sql",
+                            "elements.sql",
                             "mutation.sql",
                             "command.sql",
                             "batch.sql",

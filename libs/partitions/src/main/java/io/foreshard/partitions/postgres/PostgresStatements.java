@@ -13,17 +13,16 @@ final class PostgresStatements {
             + " LEFT JOIN LATERAL (SELECT * FROM foreshard.customer_owner c WHERE c.customer = k.customer OFFSET 0) c ON true";
 
     /** Role, what it inherits from, and data in one snapshot. */
-    static final String READ_ONE = readOne("true");
+    static final String READ_ONE = readOne("true", elementsOf("i", "?::text"));
 
-    static final String OUTLINE_ONE = readOne("false");
+    static final String OUTLINE_ONE = readOne("false", "?::text");
 
-    /** The same for many items, as long as the values before each have at most a number of bytes. A hash counts fourfold, since it travels as hexadecimal JSON. */
-    static final String READ_MANY = "SELECT * FROM (SELECT" + itemColumns("k.loads")
-            + ", k.position, coalesce(sum(i.size::int * CASE WHEN NOT k.loads THEN 0 WHEN i.kind = 'HASH' THEN 4 ELSE 1 END)"
-            + " OVER (ORDER BY k.position ROWS BETWEEN UNBOUNDED PRECEDING AND 1 PRECEDING), 0) AS bytes_before"
-            + " FROM unnest(?::bytea[], ?::bytea[], ?::boolean[]) WITH ORDINALITY AS k(customer, item, loads, position)"
-            + RECORDS_OF_KEYS
-            + ") found WHERE bytes_before <= ? ORDER BY position";
+    /** The same for many items. */
+    static final String READ_MANY = readMany("NULL::bytea AS probed");
+
+    /** As {@link #READ_MANY}, if some items have probes. */
+    static final String PROBE_MANY =
+            readMany("CASE WHEN k.probes IS NOT NULL THEN " + elementsOf("i", "k.probes") + " END AS probed OFFSET 0");
 
     /** Comes before a read, in the same transaction and round trip. */
     static final String TRACK = "SELECT foreshard.track(?::bytea[], ?::bytea[], ?::bigint[], ?::bigint[]); ";
@@ -40,13 +39,11 @@ final class PostgresStatements {
                     + " k.value, k.fields::jsonb, k.size, k.expires_at, k.has_copy, ?) r";
 
     /** As {@link #READ_MANY}, but what is too large to come along is of kind LARGE. */
-    static final String INSPECT = "SELECT" + OWNER_COLUMNS
-            + " CASE WHEN i.size > m.most THEN 'LARGE' ELSE i.kind END AS kind,"
-            + " CASE WHEN i.size <= m.most THEN i.value END AS value, CASE WHEN i.size <= m.most THEN i.fields END AS fields"
-            + " FROM unnest(?::bytea[], ?::bytea[]) WITH ORDINALITY AS k(customer, item, position)"
-            + " CROSS JOIN (SELECT ?::bigint AS most) m"
-            + RECORDS_OF_KEYS
-            + " ORDER BY k.position";
+    static final String INSPECT =
+            inspect("i.tied_until, CASE WHEN i.size <= m.most THEN " + elementsOf("i", "NULL") + " END AS elements");
+
+    /** Commands also look at a store that no process of this release has initialized. */
+    static final String INSPECT_BEFORE_STEP_4 = inspect("0 AS tied_until, NULL::bytea AS elements");
 
     /** Commands and then, in the same transaction and round trip but in a snapshot of its own, taken after the drain, what is held. */
     static final String EXECUTE_AND_INSPECT = EXECUTE + "; " + INSPECT;
@@ -55,8 +52,9 @@ final class PostgresStatements {
 
     /** The count of the reads may be lost, so its commit waits for no standby. */
     static final String READ_SHADOW =
-            "SELECT set_config('synchronous_commit', 'local', true), foreshard.now_millis() AS now,"
-                    + " s.*, s.version AS version_or_floor FROM foreshard.read_shadow(?, ?) s";
+            "SELECT set_config('synchronous_commit', 'local', true), foreshard.now_millis() AS now," + " s.*, "
+                    + elementsOf("s", "NULL")
+                    + " AS elements, s.version AS version_or_floor FROM foreshard.read_shadow(?, ?) s";
 
     static final String LIST =
             "SELECT item, role, version, size, " + PostgresListing.CUSTOMERS_HOME + " FROM foreshard.item i"
@@ -117,9 +115,41 @@ final class PostgresStatements {
                 + " (SELECT f.fence_epoch FROM foreshard.item f WHERE f.customer = '' AND f.item = '')) AS version_or_floor";
     }
 
-    private static String readOne(String loads) {
-        return "SELECT" + itemColumns(loads) + " FROM foreshard.partition p"
+    /** Returns an expression for the packed elements of a row that holds a large collection. */
+    static String elementsOf(String row, String probes) {
+        return "CASE WHEN %1$s.fields IS NOT NULL THEN foreshard.read_elements(%1$s.kind, %1$s.fields, %1$s.size, %2$s) END"
+                .formatted(row, probes);
+    }
+
+    private static String readOne(String loads, String elements) {
+        return "SELECT " + elements + " AS elements," + itemColumns(loads) + " FROM foreshard.partition p"
                 + " LEFT JOIN foreshard.item i ON i.customer = ? AND i.item = ?"
                 + " LEFT JOIN foreshard.customer_owner c ON c.customer = ? WHERE p.singleton";
+    }
+
+    /**
+     * It answers an item as long as the values before it have at most a number of bytes, and loads none after that. A collection counts fourfold, since its
+     * elements travel with their lengths or as hexadecimal JSON.
+     */
+    private static String readMany(String probed) {
+        return "SELECT f.*, CASE WHEN f.probed IS NULL THEN " + elementsOf("f", "NULL")
+                + " END AS elements FROM (SELECT" + itemColumns("k.loads")
+                + ", k.position, x.probed, coalesce(sum(coalesce(length(x.probed),"
+                + " i.size::int * CASE WHEN NOT k.loads THEN 0 WHEN i.kind = 'STRING' THEN 1 ELSE 4 END))"
+                + " OVER (ORDER BY k.position ROWS BETWEEN UNBOUNDED PRECEDING AND 1 PRECEDING), 0) AS bytes_before"
+                + " FROM unnest(?::bytea[], ?::bytea[], ?::boolean[], ?::text[]) WITH ORDINALITY AS k(customer, item, loads, probes, position)"
+                + RECORDS_OF_KEYS
+                + " CROSS JOIN LATERAL (SELECT " + probed + ") x"
+                + ") f WHERE bytes_before <= ? ORDER BY position";
+    }
+
+    private static String inspect(String laterColumns) {
+        return "SELECT" + OWNER_COLUMNS + " i.size, " + laterColumns
+                + ", CASE WHEN i.size > m.most THEN 'LARGE' ELSE i.kind END AS kind,"
+                + " CASE WHEN i.size <= m.most THEN i.value END AS value, CASE WHEN i.size <= m.most THEN i.fields END AS fields"
+                + " FROM unnest(?::bytea[], ?::bytea[]) WITH ORDINALITY AS k(customer, item, position)"
+                + " CROSS JOIN (SELECT ?::bigint AS most) m"
+                + RECORDS_OF_KEYS
+                + " ORDER BY k.position";
     }
 }

@@ -4,7 +4,9 @@ import com.google.common.hash.HashFunction;
 import com.google.common.hash.Hashing;
 import io.foreshard.core.DefaultRule;
 import io.foreshard.core.ItemId;
+import io.foreshard.core.store.Bytes;
 import io.foreshard.core.store.ItemValue;
+import io.foreshard.core.store.JointWrites;
 import io.foreshard.core.store.Mutation;
 import io.foreshard.core.store.MutationRules;
 import io.foreshard.core.store.PartitionStore.Write;
@@ -24,7 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  */
 record PostgresWrites(PartitionOptions options, PostgresPool pool, Supplier<String> readClock)
         implements WriteSender.Calls {
-    private static final String APPLY = "SELECT * FROM foreshard.apply_batch(?" + ", ?".repeat(29) + ")";
+    private static final String APPLY = "SELECT * FROM foreshard.apply_batch(?" + ", ?".repeat(30) + ")";
 
     /** It always writes, so that its commit waits for the standby: the batch may be committed without being there. */
     private static final String INQUIRE = """
@@ -85,12 +87,21 @@ record PostgresWrites(PartitionOptions options, PostgresPool pool, Supplier<Stri
         @Nullable Long[] previous = new Long[writes.size()];
         List<Long> plain = new ArrayList<>();
         boolean isPlain = true;
+        int jointFrom = 0;
+        int jointUntil = 0;
         for (int i = 0; i < writes.size(); i++) {
             Write write = writes.get(i);
             previous[i] = latest.put(write.item(), i + 1L);
             isPlain = (isPlain || !write.follows()) && previous[i] == null && isPlain(write.mutation());
             if (isPlain) {
                 plain.add(i + 1L);
+            }
+            if (write.joins() > 0) {
+                jointFrom = i + 1;
+                jointUntil = jointFrom + write.joins();
+            }
+            while (!isPlain && i < jointUntil && !plain.isEmpty() && plain.getLast() >= jointFrom) {
+                plain.removeLast();
             }
         }
         set.numbers(keys.stream().map(ItemKeys::itemLock).sorted().toList(), lock -> lock);
@@ -106,6 +117,8 @@ record PostgresWrites(PartitionOptions options, PostgresPool pool, Supplier<Stri
         set.flags(writes, Write::follows);
         set.flags(writes, Write::onlyIfKnown);
         set.flags(writes, Write::isCacheable);
+        set.numbers(writes, write -> (long) write.joins());
+        set.flags(IntStream.range(0, writes.size()).boxed().toList(), JointWrites.ofSeveralKeys(writes)::get);
     }
 
     private static boolean isPlain(Mutation mutation) {
@@ -122,24 +135,24 @@ record PostgresWrites(PartitionOptions options, PostgresPool pool, Supplier<Stri
 
     private static void setMutations(Parameters set, List<FlatMutation> mutations) throws SQLException {
         set.texts(mutations, mutation -> mutation.kind().name());
-        set.values(mutations, FlatMutation::value);
+        set.texts(mutations, mutation -> mutation.type().map(Enum::name).orElse(null));
+        set.bytes(mutations, mutation -> mutation.string().map(Bytes::array).orElse(null));
+        set.texts(mutations, PostgresWrites::elements);
         set.texts(mutations, FlatMutation::expiry);
         set.numbers(mutations, FlatMutation::expiryMillis);
         set.texts(mutations, FlatMutation::condition);
         set.flags(mutations, FlatMutation::flag);
         set.numbers(mutations, FlatMutation::amount);
-        set.texts(mutations, PostgresWrites::names);
-        set.numbers(
+        set.texts(
                 mutations,
                 mutation ->
-                        mutation.ifVersion().isPresent() ? mutation.ifVersion().getAsLong() : null);
+                        mutation.guard().map(guard -> "{" + guard.text() + "}").orElse(null));
     }
 
-    /** They are hexadecimal, so that a comma can be between them. */
-    private static @Nullable String names(FlatMutation mutation) {
-        return mutation.names().isEmpty()
+    private static @Nullable String elements(FlatMutation mutation) {
+        return mutation.elements().isEmpty() && mutation.names().isEmpty()
                 ? null
-                : mutation.names().stream().map(PostgresRows::name).collect(Collectors.joining(","));
+                : ElementsJson.format(mutation.elements(), mutation.names());
     }
 
     @Override

@@ -37,6 +37,7 @@ record RedisAnswers(PartitionOptions options) {
     private static final int CONTENT = 10;
     private static final int SHADOW_AS_OF = 14;
     private static final int SHADOW_READS = 15;
+    private static final int TIED_UNTIL = 16;
 
     /** Where the final copy begins in the answer to a freeze. Its version comes before it. */
     private static final int FINAL_CONTENT = 9;
@@ -85,7 +86,12 @@ record RedisAnswers(PartitionOptions options) {
             return Optional.empty();
         }
         Optional<ItemSnapshot> snapshot = snapshot(row, VERSION);
-        return Optional.of(new Held(row.owner(0), effective(rows, row, item), snapshot, row.number(SHADOW_READS)));
+        return Optional.of(new Held(
+                row.owner(0),
+                effective(rows, row, item),
+                snapshot,
+                row.number(SHADOW_READS),
+                row.number(TIED_UNTIL) > rows.number(0)));
     }
 
     Holding holding(RedisRows rows, ItemId item) {
@@ -134,7 +140,12 @@ record RedisAnswers(PartitionOptions options) {
         ItemContent current = answer.isNil(first + 2)
                 ? ItemContent.ABSENT
                 : new ItemContent(
-                                Optional.of(located.loadsValue() ? answer.value(first + 2) : answer.outline(first + 2)),
+                                Optional.of(
+                                        located.loadsValue()
+                                                ? answer.value(
+                                                        first + 2,
+                                                        located.probes().orElse(List.of()))
+                                                : answer.outline(first + 2)),
                                 expiry)
                         .at(nowMillis);
         return new ReadOutcome.Answered(

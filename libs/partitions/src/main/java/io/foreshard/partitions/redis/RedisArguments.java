@@ -4,18 +4,22 @@ import io.foreshard.core.DefaultRule;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.store.Bytes;
+import io.foreshard.core.store.Elements;
 import io.foreshard.core.store.ItemSnapshot;
 import io.foreshard.core.store.ItemValue;
-import io.foreshard.core.store.ItemValue.HashValue;
 import io.foreshard.core.store.ItemValue.StringValue;
+import io.foreshard.core.store.JointWrites;
 import io.foreshard.core.store.MutationRules;
 import io.foreshard.core.store.PartitionStore;
+import io.foreshard.core.store.Probe;
 import io.foreshard.core.store.StoreCommand;
 import io.foreshard.core.store.StoreCommand.InstallShadow;
 import io.foreshard.core.store.StoreCommand.Prepare;
 import io.foreshard.core.store.StoreCommand.Release;
 import io.foreshard.partitions.calls.WriteSender.Envelope;
 import io.foreshard.partitions.codec.FlatMutation;
+import io.foreshard.partitions.codec.FlatProbes;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
 
@@ -32,10 +36,15 @@ final class RedisArguments {
                 .number(MutationRules.MAX_VALUE_BYTES)
                 .number(envelope.deadlineMillis());
         receipt(arguments, envelope);
-        for (PartitionStore.Write write : writes) {
+        BitSet ties = JointWrites.ofSeveralKeys(writes);
+        for (int i = 0; i < writes.size(); i++) {
+            PartitionStore.Write write = writes.get(i);
             FlatMutation flat = FlatMutation.of(write.mutation());
-            arguments.text(terms(rule, write, flat)).keys(write.item()).bytes(string(flat.value()));
-            fields(arguments, flat.value());
+            arguments
+                    .text(terms(rule, write, flat, ties.get(i)))
+                    .keys(write.item())
+                    .bytes(flat.string().orElse(Bytes.EMPTY));
+            elements(arguments, flat.elements());
             flat.names().forEach(arguments::bytes);
         }
         return arguments;
@@ -49,12 +58,10 @@ final class RedisArguments {
     }
 
     /** Returns what similar writes have in common as one argument, which the script takes apart only once for all of them. */
-    private static String terms(DefaultRule rule, PartitionStore.Write write, FlatMutation flat) {
-        String ifVersion =
-                flat.ifVersion().isPresent() ? Long.toString(flat.ifVersion().getAsLong()) : "";
+    private static String terms(DefaultRule rule, PartitionStore.Write write, FlatMutation flat, boolean ties) {
         return flat.kind().name()
                 + '|'
-                + kind(flat.value())
+                + flat.type().map(Enum::name).orElse("")
                 + '|'
                 + flat.expiry()
                 + '|'
@@ -66,7 +73,7 @@ final class RedisArguments {
                 + '|'
                 + flat.amount()
                 + '|'
-                + ifVersion
+                + flat.guard().map(FlatMutation.Guard::text).orElse("")
                 + '|'
                 + digit(write.onlyIfKnown())
                 + '|'
@@ -74,7 +81,13 @@ final class RedisArguments {
                 + '|'
                 + digit(write.follows())
                 + '|'
-                + (fieldArguments(flat.value()) + flat.names().size())
+                + write.joins()
+                + '|'
+                + digit(ties)
+                + '|'
+                + 2 * flat.elements().size()
+                + '|'
+                + flat.names().size()
                 + '|'
                 + write.epoch()
                 + '|'
@@ -108,7 +121,7 @@ final class RedisArguments {
                         .map(given -> Long.toString(given.expiresAtMillis().getAsLong()))
                         .orElse(""))
                 .number(most);
-        fields(arguments, value);
+        elements(arguments, elementsOf(value));
         return arguments;
     }
 
@@ -132,13 +145,40 @@ final class RedisArguments {
         return value.orElse(null) instanceof StringValue string ? string.bytes() : Bytes.EMPTY;
     }
 
-    static long fieldArguments(Optional<ItemValue> value) {
-        return value.orElse(null) instanceof HashValue hash ? 2L * hash.fields().size() : 0;
+    static Elements elementsOf(Optional<ItemValue> value) {
+        return value.orElse(null) instanceof ItemValue.CollectionValue collection
+                ? collection.elements()
+                : Elements.NONE;
     }
 
-    static void fields(ScriptArguments arguments, Optional<ItemValue> value) {
-        if (value.orElse(null) instanceof HashValue hash) {
-            hash.fields().forEach((name, content) -> arguments.bytes(name).bytes(content));
+    static void elements(ScriptArguments arguments, Elements elements) {
+        elements.forEach(element -> arguments.bytes(element.name()).bytes(element.value()));
+    }
+
+    static ScriptArguments read(List<PartitionStore.Located> items, long maxBytes) {
+        StringBuilder purposes = new StringBuilder(items.size());
+        for (PartitionStore.Located located : items) {
+            char letter = located.purpose().name().charAt(0);
+            purposes.append(located.probes().isPresent() ? Character.toLowerCase(letter) : letter);
         }
+        ScriptArguments arguments = new ScriptArguments().number(maxBytes).text(purposes.toString());
+        items.forEach(located -> arguments.keys(located.item()));
+        items.forEach(located -> located.probes().ifPresent(probes -> probes(arguments, probes)));
+        return arguments;
+    }
+
+    /** A bound has the form that {@code ZLEXCOUNT} takes for an exclusive one. */
+    private static void probes(ScriptArguments arguments, List<Probe> probes) {
+        Bytes exclusive = Bytes.utf8("(");
+        List<Bytes> words = probes.stream()
+                .flatMap(probe ->
+                        FlatProbes.wordsOf(
+                                probe,
+                                Bytes::utf8,
+                                bound -> bound.map(exclusive::concat).orElse(Bytes.EMPTY))
+                                .stream())
+                .toList();
+        arguments.number(words.size());
+        words.forEach(arguments::bytes);
     }
 }

@@ -84,8 +84,8 @@ record RedisCustomerStore(RedisConnections connections, RedisAnswers answers) im
                 .number(key.bytes())
                 .text(FlatWork.expiryOf(key).map(Object::toString).orElse(""))
                 .flag(key.isPinned())
-                .number(RedisArguments.fieldArguments(value));
-        RedisArguments.fields(arguments, value);
+                .number(2L * RedisArguments.elementsOf(value).size());
+        RedisArguments.elements(arguments, RedisArguments.elementsOf(value));
     }
 
     private CustomerRecord recordOf(RedisRows row) {

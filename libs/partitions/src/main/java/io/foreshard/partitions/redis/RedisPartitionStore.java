@@ -186,10 +186,7 @@ public final class RedisPartitionStore implements AsyncPartitionStore {
             throw new IllegalArgumentException(items.size() + " reads in one call: at most " + MAX_READS);
         }
         var _ = rule.get();
-        StringBuilder purposes = new StringBuilder(items.size());
-        items.forEach(located -> purposes.append(located.purpose().name().charAt(0)));
-        ScriptArguments arguments = new ScriptArguments().number(maxBytes).text(purposes.toString());
-        items.forEach(located -> arguments.keys(located.item()));
+        ScriptArguments arguments = RedisArguments.read(items, maxBytes);
         long sentNanos = System.nanoTime();
         RedisRows rows = connections.read(RedisScripts.READ_VALUES, arguments);
         clock.answered(rows.number(0), sentNanos, System.nanoTime());

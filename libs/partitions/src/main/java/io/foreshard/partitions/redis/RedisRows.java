@@ -3,15 +3,17 @@ package io.foreshard.partitions.redis;
 import io.foreshard.core.Home;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.store.Bytes;
+import io.foreshard.core.store.Elements;
 import io.foreshard.core.store.Fence;
-import io.foreshard.core.store.HashFields;
 import io.foreshard.core.store.ItemContent;
 import io.foreshard.core.store.ItemValue;
-import io.foreshard.core.store.ItemValue.HashValue;
 import io.foreshard.core.store.ItemValue.StringValue;
 import io.foreshard.core.store.OwnerRecord;
+import io.foreshard.core.store.Probe;
 import io.foreshard.core.store.Role;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 
@@ -51,9 +53,26 @@ record RedisRows(List<?> columns) {
         return columns.get(column) instanceof List;
     }
 
-    /** Returns a string, or a hash if the column is the list of its fields. */
-    ItemValue value(int column) {
-        return isList(column) ? new HashValue(list(column).fields()) : new StringValue(bytes(column));
+    /** Returns a string, or a collection if the column is what {@code read_elements} has answered to these probes. */
+    ItemValue value(int column, List<Probe> probes) {
+        if (!isList(column)) {
+            return new StringValue(bytes(column));
+        }
+        RedisRows read = list(column);
+        ItemValue.Type type = ItemValue.Type.valueOf(read.text(0));
+        RedisRows answers = read.list(1);
+        if (read.size() == 2) {
+            return new ItemValue.CollectionValue(type, answers.elements());
+        }
+        Map<Probe, Probe.Found> found = new HashMap<>();
+        for (int i = 0; i < probes.size(); i++) {
+            found.put(
+                    probes.get(i),
+                    answers.isList(i)
+                            ? new Probe.Found(answers.list(i).elements())
+                            : new Probe.Found((int) answers.number(i), Elements.NONE));
+        }
+        return new ItemValue.Excerpt(type, (int) read.number(2), read.number(3), found);
     }
 
     ItemValue outline(int column) {
@@ -91,13 +110,15 @@ record RedisRows(List<?> columns) {
         if (kind.isEmpty()) {
             return ItemContent.ABSENT;
         }
-        ItemValue value =
-                kind.equals("HASH") ? new HashValue(list(first + 3).fields()) : new StringValue(bytes(first + 2));
+        ItemValue value = kind.equals("STRING")
+                ? new StringValue(bytes(first + 2))
+                : new ItemValue.CollectionValue(
+                        ItemValue.Type.valueOf(kind), list(first + 3).elements());
         return new ItemContent(Optional.of(value), optionalLong(first + 1));
     }
 
-    private HashFields fields() {
-        HashFields.Builder fields = new HashFields.Builder();
+    private Elements elements() {
+        Elements.Builder fields = new Elements.Builder();
         for (int i = 0; i < size(); i += 2) {
             fields.add(bytes(i).array(), bytes(i + 1).array());
         }

@@ -15,7 +15,7 @@ enum RedisScripts {
     INQUIRE("inquire", resource("incarnation.lua")),
     EXECUTE("execute"),
     READ("read"),
-    READ_VALUES("read_values"),
+    READ_VALUES("read_values", resource("probes.lua")),
     ASSIGN("assign"),
     HAND_OVER("hand_over"),
     KEEP("keep"),

@@ -2,17 +2,15 @@ package io.foreshard.partitions.redis;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.google.common.collect.Iterables;
+import com.google.common.collect.Lists;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
-import io.foreshard.core.store.Bytes;
 import io.foreshard.core.store.ItemValue;
 import io.foreshard.core.store.StoreException;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -34,7 +32,7 @@ public final class SidecarClient implements AutoCloseable {
     /** Several writes can make a value that exceeds what a sidecar takes in one command. These sizes fit the default {@code sidecar.limits}. */
     private static final int BYTES_PER_COMMAND = 4 << 20;
 
-    private static final int FIELDS_PER_COMMAND = 8_000;
+    private static final int ELEMENTS_PER_COMMAND = 8_000;
 
     private final URI address;
     private final Jedis connection;
@@ -62,7 +60,8 @@ public final class SidecarClient implements AutoCloseable {
             if (connection.getDB() != entry.database()) {
                 connection.select(entry.database());
             }
-            if (entry.value() instanceof ItemValue.HashValue || entry.value().size() > BYTES_PER_COMMAND) {
+            if (entry.value() instanceof ItemValue.CollectionValue
+                    || entry.value().size() > BYTES_PER_COMMAND) {
                 return writeInParts(entry, overwrites);
             }
             CommandArguments set = entry.commands().get(0);
@@ -99,17 +98,10 @@ public final class SidecarClient implements AutoCloseable {
     }
 
     private static List<CommandArguments> parts(KeyFile.Entry entry) {
-        List<CommandArguments> parts = new ArrayList<>();
-        if (entry.value() instanceof ItemValue.HashValue hash) {
-            for (List<Map.Entry<Bytes, Bytes>> fields :
-                    Iterables.partition(hash.fields().entrySet(), FIELDS_PER_COMMAND)) {
-                CommandArguments part = entry.command(Protocol.Command.HSET);
-                fields.forEach(field ->
-                        part.add(field.getKey().array()).add(field.getValue().array()));
-                parts.add(part);
-            }
-            return parts;
+        if (entry.value() instanceof ItemValue.CollectionValue collection) {
+            return Lists.transform(Lists.partition(collection.elements(), ELEMENTS_PER_COMMAND), entry::addCommand);
         }
+        List<CommandArguments> parts = new ArrayList<>();
         byte[] string = ((ItemValue.StringValue) entry.value()).bytes().array();
         for (int from = 0; from < string.length; from += BYTES_PER_COMMAND) {
             byte[] part = Arrays.copyOfRange(string, from, Math.min(string.length, from + BYTES_PER_COMMAND));

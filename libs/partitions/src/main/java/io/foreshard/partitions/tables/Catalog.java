@@ -21,7 +21,7 @@ record Catalog(List<Table> tables, List<ForeignKey> foreignKeys) {
                 FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace LEFT JOIN found f ON f.relname = c.relname
                 WHERE c.relkind IN ('r', 'p') AND NOT c.relispartition AND n.nspname !~ '^(pg_|(information_schema|foreshard_tables)$)'
                     AND NOT (n.nspname = 'foreshard'
-                        AND c.relname IN ('change_log', 'change_log_floor', 'customer_owner', 'customer_fence', 'written_key', 'item', 'operation', 'partition', 'batch_receipt', 'schema_version'))
+                        AND c.relname IN ('change_log', 'change_log_floor', 'customer_owner', 'customer_fence', 'element', 'written_key', 'item', 'operation', 'partition', 'batch_receipt', 'schema_version'))
                     AND NOT EXISTS (SELECT FROM pg_depend WHERE classid = 'pg_class'::regclass AND objid = c.oid AND deptype = 'e'))
             """.formatted(SearchPath.TABLES_ON_FULL_PATH);
 

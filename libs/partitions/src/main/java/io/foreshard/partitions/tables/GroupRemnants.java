@@ -38,7 +38,7 @@ record GroupRemnants(PostgresPool pool) implements RemnantSearch {
             WHERE c.relkind IN ('r', 'p', 'm', 'f') AND c.relispopulated AND NOT c.relispartition
                 AND c.relnamespace::regnamespace::text !~ '^(pg_|information_schema$|foreshard_tables$)'
                 AND c.relnamespace::regnamespace::text || '.' || c.relname
-                    !~ '^foreshard[.](schema_version|partition|item|operation|batch_receipt|change_log|change_log_floor|customer_owner|customer_fence|written_key)$'
+                    !~ '^foreshard[.](schema_version|partition|item|operation|batch_receipt|change_log|change_log_floor|customer_owner|customer_fence|element|written_key)$'
                 AND NOT EXISTS (SELECT FROM pg_depend WHERE classid = 'pg_class'::regclass AND objid = c.oid AND deptype = 'e')
             UNION ALL SELECT 'UNKEYED', 'pg_largeobject' WHERE EXISTS (SELECT FROM pg_largeobject_metadata)
             ORDER BY 2""";

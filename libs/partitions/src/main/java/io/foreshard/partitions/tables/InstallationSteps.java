@@ -16,7 +16,7 @@ import java.util.stream.IntStream;
 final class InstallationSteps {
 
     /** Raise this with every change of a function, and with every new step. */
-    private static final int REVISION = 13;
+    private static final int REVISION = 14;
 
     /** The first step only adds what is missing, so it also completes the tables of the releases that have recorded no steps. */
     private static final VersionedSql.Schema SCHEMA = new VersionedSql.Schema("foreshard_tables", "table_group", 0);

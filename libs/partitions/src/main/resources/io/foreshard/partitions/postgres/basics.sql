@@ -4,10 +4,6 @@ CREATE OR REPLACE FUNCTION foreshard.now_millis() RETURNS bigint LANGUAGE sql VO
     SELECT floor(date_part('epoch', clock_timestamp()) * 1000)::bigint
 $$;
 
-CREATE OR REPLACE FUNCTION foreshard.fields_size(p_fields jsonb) RETURNS bigint LANGUAGE sql IMMUTABLE AS $$
-    SELECT coalesce(sum((length(key) + length(value)) / 2), 0)::bigint FROM jsonb_each_text(p_fields)
-$$;
-
 -- The sum in decimal, or why there is none: NOT_AN_INTEGER, OVERFLOW.
 CREATE OR REPLACE FUNCTION foreshard.add_decimal(p_text bytea, p_delta bigint, OUT failure text, OUT total bigint)
 LANGUAGE plpgsql IMMUTABLE AS $$

@@ -137,6 +137,7 @@ BEGIN
     closed := p_command IN ('THAW', 'DROP');
     IF v_take OR v_delete THEN
         version := CASE WHEN v_take THEN p_version ELSE 0 END;
+        p_fields := foreshard.store_elements(p_kind, p_fields, p_size);
         INSERT INTO foreshard.item AS i
             (customer, item, kind, value, fields, size, version, expires_at, role, epoch, fence_epoch, fence_claim, closed,
             inherited, successor, shadow_as_of)
@@ -232,8 +233,8 @@ BEGIN
     -- The second write of an item goes the way of all that are not plain.
     PERFORM foreshard.apply_batch(
         gen_random_uuid(), 1, 1::bigint << 62, 0, v_partition.partition_id, v_partition.rule_epoch, v_lock, 1, ARRAY[v_lock], '{1}', '{"",""}', ARRAY[v_item, v_item],
-        ARRAY[v_lock, v_lock], array_fill(v_partition.partition_id, '{2}'), array_fill(v_partition.rule_epoch, '{2}'), '{NULL,1}', '{f,f}', '{f,f}', '{f,f}',
-        '{ADD,ADD}', NULL, NULL, NULL, '{KEEP,KEEP}', NULL, NULL, '{f,f}', '{0,0}', NULL, NULL);
+        ARRAY[v_lock, v_lock], array_fill(v_partition.partition_id, '{2}'), array_fill(v_partition.rule_epoch, '{2}'), '{NULL,1}', '{f,f}', '{f,f}', '{f,f}', '{0,0}', '{f,f}',
+        '{ADD,ADD}', NULL, NULL, NULL, '{KEEP,KEEP}', NULL, NULL, '{f,f}', '{0,0}', NULL);
     PERFORM foreshard.obey_command(
         '', v_item, v_lock, v_lock, v_lock, v_partition.partition_id, v_partition.rule_epoch, v_partition.partition_id,
         'THAW', 1, 1, NULL, 0, 0, NULL, NULL, NULL, 0, NULL, false, true);

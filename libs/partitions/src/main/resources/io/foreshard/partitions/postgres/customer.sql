@@ -38,7 +38,8 @@ BEGIN
             RETURN 'CONFLICT';
         END IF;
         INSERT INTO foreshard.item AS i (customer, item, version, kind, value, fields, size, expires_at, role, fence_epoch, fence_claim, closed, tracked)
-        SELECT p_customer, k.item, k.version, k.kind, k.value, k.fields::jsonb, k.size, k.expires_at, CASE k.version WHEN 0 THEN 'RELEASED' ELSE 'INHERIT' END,
+        SELECT p_customer, k.item, k.version, k.kind, k.value, foreshard.store_elements(k.kind, k.fields::jsonb, k.size), k.size, k.expires_at,
+            CASE k.version WHEN 0 THEN 'RELEASED' ELSE 'INHERIT' END,
             k.pin::integer, 0, k.pin, 0
         FROM unnest(p_items, p_versions, p_kinds, p_values, p_fields, p_sizes, p_expiries, p_pins) AS k(item, version, kind, value, fields, size, expires_at, pin)
         ON CONFLICT (customer, item) DO UPDATE

@@ -1,21 +1,17 @@
 -- What a mutation does to what is there: the rules of core.store.MutationRules, to the letter.
--- In: the present content (kind null: absent). Out: the reply, and the new content if it changed.
-CREATE OR REPLACE FUNCTION foreshard.mutate(
-    p_mutation text, p_kind text, p_value bytea, p_fields jsonb, p_expiry text, p_expires_at bigint, p_condition text,
-    p_flag boolean, p_delta bigint, p_name text, p_names text[], p_now bigint,
-    INOUT kind text, INOUT value bytea, INOUT fields jsonb, INOUT expires_at bigint,
+-- In: the present content (kind null: absent). Out: the reply, and the new content if it changed. The elements of a collection are left to the caller.
+CREATE OR REPLACE FUNCTION foreshard.mutate_value(
+    p_mutation text, p_kind text, p_value bytea, p_expiry text, p_expires_at bigint, p_condition text, p_flag boolean, p_delta bigint, p_now bigint,
+    INOUT kind text, INOUT value bytea, INOUT expires_at bigint,
     OUT changed boolean, OUT reply text, OUT reply_amount bigint, OUT reply_text bytea)
 LANGUAGE plpgsql AS $$
 DECLARE
     v_present boolean := kind IS NOT NULL;
     v_previous text := CASE WHEN p_flag THEN CASE WHEN kind IS NULL THEN 'NONE' ELSE 'TEXT' END END;
     v_sum record;
-    v_count bigint;
 BEGIN
     changed := false;
-    IF (p_mutation IN ('PUT', 'DELETE', 'EXPIRE') AND p_flag AND kind = 'HASH')
-        OR (p_mutation IN ('ADD', 'APPEND') AND kind = 'HASH')
-        OR (p_mutation IN ('HASH_PUT', 'HASH_REMOVE', 'HASH_ADD') AND kind = 'STRING') THEN
+    IF kind <> 'STRING' AND (p_flag OR p_mutation IN ('ADD', 'APPEND')) THEN
         reply := 'WRONG_TYPE';
         RETURN;
     END IF;
@@ -34,7 +30,6 @@ BEGIN
             changed := true;
             kind := p_kind;
             value := p_value;
-            fields := p_fields;
             expires_at := CASE p_expiry WHEN 'AT' THEN p_expires_at WHEN 'KEEP' THEN expires_at END;
         END IF;
     WHEN 'DELETE' THEN
@@ -78,56 +73,73 @@ BEGIN
         kind := 'STRING';
         value := coalesce(value, '') || p_value;
         reply_amount := length(value);
-    WHEN 'HASH_PUT' THEN
-        SELECT count(*) INTO v_count FROM jsonb_object_keys(p_fields) k
-        WHERE NOT coalesce(fields, '{}') ? k;
-        reply := 'AMOUNT';
-        reply_amount := v_count;
-        IF p_flag AND v_count = 0 THEN
-            RETURN;
-        END IF;
-        changed := true;
-        kind := 'HASH';
-        fields := coalesce(fields, '{}') || p_fields;
-    WHEN 'HASH_REMOVE' THEN
-        SELECT count(*) INTO v_count FROM unnest(p_names) k WHERE coalesce(fields, '{}') ? k;
-        reply := 'AMOUNT';
-        reply_amount := v_count;
-        IF v_count = 0 THEN
-            RETURN;
-        END IF;
-        changed := true;
-        fields := fields - p_names;
-        IF fields = '{}' THEN
-            kind := NULL;
-        END IF;
-    WHEN 'HASH_ADD' THEN
-        SELECT * INTO v_sum
-        FROM foreshard.add_decimal(decode(coalesce(fields ->> p_name, '30'), 'hex'), p_delta);
-        IF v_sum.failure IS NOT NULL THEN
-            reply := v_sum.failure;
-            RETURN;
-        END IF;
-        changed := true;
-        reply := 'AMOUNT';
-        reply_amount := v_sum.total;
-        kind := 'HASH';
-        fields := coalesce(fields, '{}')
-            || jsonb_build_object(p_name, encode(convert_to(v_sum.total::text, 'UTF8'), 'hex'));
     END CASE;
     value := CASE WHEN kind = 'STRING' THEN value END;
-    fields := CASE WHEN kind = 'HASH' THEN fields END;
     expires_at := CASE WHEN kind IS NOT NULL THEN expires_at END;
 END
 $$;
 
+-- What PATCH and HASH_ADD do, with the same arguments. The only name in the fields of HASH_ADD is that of its field.
+CREATE OR REPLACE FUNCTION foreshard.mutate_elements(
+    p_mutation text, p_kind text, p_fields jsonb, p_expiry text, p_expires_at bigint, p_condition text, p_delta bigint, p_now bigint,
+    p_size_limit bigint, p_count_limit bigint,
+    INOUT kind text, INOUT fields jsonb, INOUT size bigint, INOUT expires_at bigint, OUT changed boolean, OUT reply text, OUT reply_amount bigint)
+LANGUAGE plpgsql AS $$
+DECLARE
+    v_name text;
+    v_sum record;
+    v_patched record;
+    v_is_past boolean := p_expiry = 'AT' AND p_expires_at <= p_now;
+BEGIN
+    changed := false;
+    IF kind <> p_kind THEN
+        reply := 'WRONG_TYPE';
+        RETURN;
+    END IF;
+    IF p_mutation = 'HASH_ADD' THEN
+        v_name := (SELECT jsonb_object_keys(p_fields));
+        v_sum := foreshard.add_decimal(decode(coalesce(foreshard.element_value(fields, v_name), '30'), 'hex'), p_delta);
+        reply := v_sum.failure;
+        IF reply IS NOT NULL THEN
+            RETURN;
+        END IF;
+        reply_amount := v_sum.total;
+        p_fields := jsonb_build_object(v_name, encode(convert_to(v_sum.total::text, 'UTF8'), 'hex'));
+    END IF;
+    reply := 'AMOUNT';
+    IF p_kind IS NULL THEN
+        reply_amount := 0;
+        changed := kind IS NOT NULL AND p_condition = 'ALWAYS';
+    ELSE
+        v_patched := foreshard.patch_elements(p_kind, p_fields, p_condition, p_size_limit, p_count_limit, fields, size);
+        reply := CASE WHEN v_patched.is_too_large THEN 'TOO_LARGE' ELSE reply END;
+        reply_amount := coalesce(reply_amount, v_patched.amount);
+        changed := v_patched.changed AND (kind IS NOT NULL OR NOT v_is_past);
+        IF v_is_past AND v_patched.changed THEN
+            -- No record will name the rows that the patch may have made.
+            DELETE FROM foreshard.element e WHERE e.collection = foreshard.collection_of(v_patched.fields);
+        END IF;
+        fields := v_patched.fields;
+        size := v_patched.size;
+        kind := CASE WHEN fields IS NOT NULL THEN p_kind END;
+    END IF;
+    kind := CASE WHEN NOT v_is_past THEN kind END;
+    expires_at := CASE WHEN kind IS NULL THEN NULL WHEN p_expiry = 'AT' THEN p_expires_at WHEN p_expiry = 'KEEP' THEN expires_at END;
+END
+$$;
+
+-- See core.store.JointWrites.tiedUntil.
+CREATE OR REPLACE FUNCTION foreshard.tied_until(p_held bigint, p_now bigint) RETURNS bigint LANGUAGE sql IMMUTABLE AS $$
+    SELECT CASE WHEN p_held IS NULL OR p_held = p_now THEN p_now WHEN p_held > p_now + 43200000 THEN p_held ELSE p_now + 86400000 END
+$$;
+
 -- One write of a batch, whose caller holds the item's lock. partitions.codec.AnswerLines describes the answer.
--- p_is_locked says whether the caller holds the customer's lock too.
+-- p_is_locked says whether the caller holds the customer's lock too. p_guard is null, or has the numbers of partitions.codec.FlatMutation.Guard.
 -- For a write that returns a string, p_delta is the length of the longest one that a receipt keeps: see core.store.RememberedReplies.
 CREATE OR REPLACE FUNCTION foreshard.apply_write(
     p_customer bytea, p_item bytea, p_customer_lock bigint, p_rule_lock bigint, p_self text, p_rule_epoch bigint, p_rule_home text, p_epoch bigint,
-    p_only_if_known boolean, p_cacheable boolean, p_logs_all boolean, p_is_locked boolean, p_place integer, p_now bigint, p_size_limit bigint, p_if_version bigint,
-    p_mutation text, p_kind text, p_value bytea, p_fields jsonb, p_expiry text, p_expires_at bigint, p_condition text, p_flag boolean, p_delta bigint, p_names text[],
+    p_only_if_known boolean, p_cacheable boolean, p_logs_all boolean, p_is_locked boolean, p_place integer, p_now bigint, p_size_limit bigint, p_guard bigint[],
+    p_mutation text, p_kind text, p_value bytea, p_fields jsonb, p_expiry text, p_expires_at bigint, p_condition text, p_flag boolean, p_delta bigint, p_ties boolean,
     OUT answer text, OUT reply_text bytea, OUT changed boolean)
 LANGUAGE plpgsql AS $$
 DECLARE
@@ -142,11 +154,13 @@ DECLARE
     v_version bigint;
     v_expires_at bigint;
     v_tracked integer := 0;
+    v_kind text;
+    v_value bytea;
+    v_fields jsonb;
     v_size bigint;
-    v_fields bigint;
-    v_too_large boolean;
     v_keeps_value boolean;
-    c_max_fields CONSTANT bigint := 250000;
+    v_tied_until bigint;
+    c_max_elements CONSTANT bigint := 250000;
 BEGIN
     changed := false;
     SELECT * INTO v_held FROM foreshard.item i WHERE i.customer = p_customer AND i.item = p_item;
@@ -175,6 +189,10 @@ BEGIN
         RETURN;
     END IF;
 
+    IF v_held.reserved_until > p_now AND v_held.reserved_by <> coalesce(p_guard[3], 0) THEN
+        answer := 'RESERVED';
+        RETURN;
+    END IF;
     v_present := v_held.kind IS NOT NULL AND (v_held.expires_at IS NULL OR v_held.expires_at > p_now);
     v_expires_at := CASE WHEN v_present THEN v_held.expires_at END;
     v_version := coalesce(v_held.version, 0);
@@ -186,33 +204,52 @@ BEGIN
         -- The epoch that the write carries proves the commit.
         UPDATE foreshard.item i SET role = 'OWNER' WHERE i.customer = p_customer AND i.item = p_item;
     END IF;
-    IF p_if_version <> v_version THEN
+    IF p_guard[1] <> v_version OR p_guard[2] = (NOT v_present)::integer THEN
         answer := concat('+NOT_PERFORMED ', v_version, ' 0 ', v_expires_at);
         RETURN;
     END IF;
 
-    -- A large value is read and written again as soon as it passes through a function's result, so it is handed over only where it is needed.
-    v_new := foreshard.mutate(
-        p_mutation, p_kind, p_value, p_fields, p_expiry, p_expires_at, p_condition, p_flag, p_delta, p_names[1], p_names,
-        p_now, CASE WHEN v_present THEN v_held.kind END, CASE WHEN v_present AND (p_flag OR p_mutation IN ('ADD', 'APPEND')) THEN v_held.value END,
-        CASE WHEN v_present AND p_mutation IN ('HASH_PUT', 'HASH_REMOVE', 'HASH_ADD') THEN v_held.fields END, v_expires_at);
-    v_keeps_value := p_mutation = 'EXPIRE' AND v_new.kind IS NOT NULL;
-    v_size := CASE WHEN v_keeps_value OR NOT v_new.changed THEN v_held.size
-        WHEN v_new.kind = 'STRING' THEN length(v_new.value) WHEN v_new.kind = 'HASH' THEN foreshard.fields_size(v_new.fields) ELSE 0 END;
-    v_too_large := v_new.changed AND v_size > p_size_limit;
-    -- All fields but one take a byte, so those of a smaller hash need not be counted.
-    IF v_new.changed AND NOT v_too_large AND v_new.kind = 'HASH' AND v_size >= c_max_fields THEN
-        SELECT count(*) INTO v_fields FROM jsonb_object_keys(v_new.fields);
-        IF v_fields > c_max_fields THEN
-            SELECT v_fields > count(*) INTO v_too_large FROM jsonb_object_keys(CASE WHEN v_present THEN v_held.fields END);
-        END IF;
-    END IF;
-    IF v_too_large THEN
-        answer := concat('+TOO_LARGE ', v_version, ' 0 ', v_expires_at);
+    IF p_logs_all AND p_kind NOT IN ('STRING', 'HASH') THEN
+        answer := concat('+NOT_UPGRADED ', v_version, ' 0 ', v_expires_at);
+        RETURN;
+    ELSIF p_mutation = 'CHECK' THEN
+        answer := concat('+AMOUNT ', v_version, ' 0 ', v_expires_at, ' 0');
         RETURN;
     END IF;
 
+    -- A large value is read and written again as soon as it passes through a function's result, so it is handed over only where it is needed.
+    v_kind := CASE WHEN v_present THEN v_held.kind END;
+    IF p_mutation IN ('PATCH', 'HASH_ADD') THEN
+        v_new := foreshard.mutate_elements(
+            p_mutation, p_kind, p_fields, p_expiry, p_expires_at, p_condition, p_delta, p_now, p_size_limit, c_max_elements,
+            v_kind, CASE WHEN v_kind = p_kind THEN v_held.fields END, CASE WHEN v_present THEN v_held.size ELSE 0 END, v_expires_at);
+        v_keeps_value := p_kind IS NULL AND v_new.kind IS NOT NULL;
+        v_fields := CASE WHEN v_new.kind IS NOT NULL THEN v_new.fields END;
+        v_size := CASE WHEN v_new.kind IS NULL THEN 0 ELSE v_new.size END;
+    ELSE
+        v_new := foreshard.mutate_value(
+            p_mutation, p_kind, p_value, p_expiry, p_expires_at, p_condition, p_flag, p_delta, p_now,
+            v_kind, CASE WHEN v_present AND (p_flag OR p_mutation IN ('ADD', 'APPEND')) THEN v_held.value END, v_expires_at);
+        v_keeps_value := p_mutation = 'EXPIRE' AND v_new.kind IS NOT NULL;
+        reply_text := v_new.reply_text;
+        v_value := v_new.value;
+        v_size := CASE WHEN v_keeps_value THEN v_held.size ELSE coalesce(length(v_value), 0) END;
+        IF v_new.changed AND p_mutation = 'PUT' AND v_new.kind <> 'STRING' THEN
+            v_fields := p_fields;
+            v_size := (SELECT sum(length(key) + length(value)) / 2 FROM jsonb_each_text(p_fields));
+        END IF;
+        IF v_new.changed AND (v_size > p_size_limit OR (v_size >= c_max_elements
+                AND foreshard.element_count(v_fields) > greatest(c_max_elements, foreshard.element_count(CASE WHEN v_present THEN v_held.fields END)))) THEN
+            reply_text := NULL;
+            answer := concat('+TOO_LARGE ', v_version, ' 0 ', v_expires_at);
+            RETURN;
+        END IF;
+        v_fields := foreshard.store_elements(p_kind, v_fields, v_size);
+    END IF;
     changed := v_new.changed;
+    IF p_ties THEN
+        v_tied_until := foreshard.tied_until(v_held.tied_until, p_now);
+    END IF;
     IF changed THEN
         v_version := v_version + 1;
         v_expires_at := v_new.expires_at;
@@ -223,21 +260,22 @@ BEGIN
         END IF;
         IF v_exists THEN
             UPDATE foreshard.item i
-            SET kind = v_new.kind, value = CASE WHEN v_keeps_value THEN i.value ELSE v_new.value END,
-                fields = CASE WHEN v_keeps_value THEN i.fields ELSE v_new.fields END, size = v_size, version = v_version, expires_at = v_expires_at, tracked = v_tracked
+            SET kind = v_new.kind, value = CASE WHEN v_keeps_value THEN i.value ELSE v_value END, fields = CASE WHEN v_keeps_value THEN i.fields ELSE v_fields END,
+                size = v_size, version = v_version, expires_at = v_expires_at, tracked = v_tracked, tied_until = coalesce(v_tied_until, i.tied_until)
             WHERE i.customer = p_customer AND i.item = p_item;
         ELSE
-            INSERT INTO foreshard.item (customer, item, kind, value, fields, size, version, expires_at, tracked)
-            VALUES (p_customer, p_item, v_new.kind, v_new.value, v_new.fields, v_size, v_version, v_expires_at, v_tracked);
+            INSERT INTO foreshard.item (customer, item, kind, value, fields, size, version, expires_at, tracked, tied_until)
+            VALUES (p_customer, p_item, v_new.kind, v_value, v_fields, v_size, v_version, v_expires_at, v_tracked, v_tied_until);
         END IF;
         IF p_logs_all OR coalesce(v_held.tracked > 0, p_cacheable) THEN
             INSERT INTO foreshard.change_log VALUES ((pg_current_xact_id()::text::bigint << 20) + p_place, 'WRITE', p_customer, p_item, p_epoch, v_version, p_now);
         END IF;
+    ELSIF v_exists AND v_tied_until <> coalesce(v_held.tied_until, 0) THEN
+        UPDATE foreshard.item i SET tied_until = v_tied_until WHERE i.customer = p_customer AND i.item = p_item;
     ELSIF v_exists AND current_setting('synchronous_standby_names') <> '' THEN
         -- A client may find a write done that is committed without being at the standby. A row's lock is logged, so this commit waits for the standby too.
         PERFORM FROM foreshard.item i WHERE i.customer = p_customer AND i.item = p_item FOR KEY SHARE;
     END IF;
-    reply_text := v_new.reply_text;
     answer := concat('+', v_new.reply, ' ', v_version, ' ', v_tracked, ' ', v_expires_at, ' ', coalesce(v_new.reply_amount, length(reply_text)), ' ',
         CASE WHEN length(reply_text) > p_delta THEN ('x' || encode(sha256(reply_text), 'hex'))::bit(52)::bigint END);
 END

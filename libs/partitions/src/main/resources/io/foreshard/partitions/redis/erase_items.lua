@@ -11,7 +11,7 @@ for i = 4, #ARGV do
     local item = ARGV[i]
     local key, held = item_key(customer, item), load(customer, item)
     values = values + (held.kind and 1 or 0)
-    redis.call('UNLINK', key, fields_key(customer, item))
+    redis.call('UNLINK', key, element_keys(customer, item))
     count(held, nil, 0)
     if held.fence_epoch == '0' then
         records = records + 1

@@ -6,7 +6,7 @@ local version, kind, value, size, expires = ARGV[11], ARGV[12], ARGV[13], tonumb
 local carries = ARGV[14] ~= '' -- a copy
 local most = tonumber(ARGV[16]) -- the names and values of fields follow
 
-local key, hash = item_key(customer, item), fields_key(customer, item)
+local key = item_key(customer, item)
 local held = load(customer, item)
 local owns, own_epoch = held.role == 'OWNER', held.epoch
 if held.role == 'INHERIT' then
@@ -93,7 +93,7 @@ if command == 'INSTALL_SHADOW' and compare(as_of, redis.call('HGET', key, 'shado
 end
 local version_held = held.version
 if takes or deletes then
-    redis.call('DEL', hash)
+    redis.call('UNLINK', element_keys(customer, item))
     redis.call('HDEL', key, 'kind', 'value', 'expires', 'size', 'version')
     version_held = '0'
 end
@@ -110,7 +110,7 @@ elseif takes then
     if expires ~= '' then redis.call('HSET', key, 'expires', expires) end
     local fields = {}
     for i = 17, #ARGV do fields[i - 16] = ARGV[i] end
-    call_in_parts('HSET', hash, fields)
+    put_elements(customer .. ':' .. item, kind, fields)
     redis.call('ZADD', list_key(customer), 0, item)
 end
 if logs then log('FREEZE', customer, item, held.epoch, version_held) end

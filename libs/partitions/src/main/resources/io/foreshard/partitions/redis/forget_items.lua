@@ -7,7 +7,7 @@ for i = 2, #ARGV, 2 do
     local key, held = item_key(customer, item), load(customer, item)
     local order = compare(held.fence_epoch, epoch)
     if redis.call('EXISTS', key) == 1 and (order < 0 or (order == 0 and held.closed == '0')) then
-        redis.call('UNLINK', key, fields_key(customer, item))
+        redis.call('UNLINK', key, element_keys(customer, item))
         redis.call('ZREM', list_key(customer), item)
         count(held, nil, 0)
         redis.call('HSET', key, 'fence_epoch', epoch, 'fence_claim', '1', 'closed', '1')

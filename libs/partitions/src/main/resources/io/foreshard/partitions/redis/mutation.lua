@@ -1,8 +1,8 @@
--- One write of a client: core.store.OwnerRules, MutationRules, Tracking and RememberedReplies, to the letter.
+-- One write of a client: core.store.OwnerRules, MutationRules, KeyReservation, Tracking and RememberedReplies, to the letter.
 -- A call to Redis costs about as much as a whole SET, and a new table or text a good part of one. So what the writes of a batch can share is done once.
 local self, rule_epoch, limit = ARGV[1], ARGV[2], tonumber(ARGV[3])
 local call, now = redis.call, now_millis()
-local NOTHING, MAX_FIELDS = {}, 250000
+local NOTHING, MAX_ELEMENTS = {}, 250000
 local held_rule_epoch, floor = unpack(call('HMGET', META, 'rule_epoch', 'version_floor'))
 -- Release 0.6 caches without asking for that.
 local logs_all = serves_release_06()
@@ -29,14 +29,18 @@ local function finish_batch()
     if #changes > 0 then log_changes(#changes / 3) end
 end
 
--- The terms are all that similar writes have in common; see RedisArguments. For a write that returns a string, delta is the length of the longest one that is
+-- The terms are all that similar writes have in common; see RedisArguments. The guard of a conditional write is partitions.codec.FlatMutation.Guard.
+-- For a write that returns a string, delta is the length of the longest one that is
 -- remembered.
 local function parse_terms(text)
-    local parts = {string.match(text, '^' .. string.rep('([^|]*)|', 13) .. '(.*)$')}
+    local parts = {string.match(text, '^' .. string.rep('([^|]*)|', 16) .. '(.*)$')}
+    local if_version, presence, holder, reserved_millis = string.match(parts[8], '^(.*),(.*),(.*),(.*)$')
     return {
         mutation = parts[1], kind = parts[2], expiry = parts[3], expires_at = parts[4], condition = parts[5], flag = parts[6] == '1',
-        delta = parts[7], if_version = parts[8], only_if_known = parts[9] == '1', is_cacheable = parts[10] == '1',
-        follows = parts[11] == '1', fields = tonumber(parts[12]), epoch = parts[13], rule_home = parts[14]
+        delta = parts[7], if_version = if_version, presence = presence, holder = holder ~= '0' and holder or nil, reserved_millis = reserved_millis,
+        only_if_known = parts[9] == '1', is_cacheable = parts[10] == '1',
+        follows = parts[11] == '1', joins = tonumber(parts[12]), ties = parts[13] == '1', fields = tonumber(parts[14]), names = tonumber(parts[15]),
+        epoch = parts[16], rule_home = parts[17]
     }
 end
 
@@ -91,61 +95,107 @@ local function require_memory(frees)
 end
 
 local function is_wrong_type(mutation, kind)
-    if kind == 'HASH' then
-        return mutation == 'ADD' or mutation == 'APPEND' or (terms.flag and (mutation == 'PUT' or mutation == 'DELETE' or mutation == 'EXPIRE'))
-    end
-    return kind == 'STRING' and (mutation == 'HASH_PUT' or mutation == 'HASH_REMOVE' or mutation == 'HASH_ADD')
+    if mutation == 'PATCH' or mutation == 'HASH_ADD' then return kind and terms.kind ~= '' and kind ~= terms.kind end
+    return kind and kind ~= 'STRING' and (mutation == 'ADD' or mutation == 'APPEND' or terms.flag)
 end
 
-local function field_sizes(pairs_list, replaces)
-    local total = replaces and 0 or (present and held_size or 0)
-    for i = 1, #pairs_list, 2 do
-        local old = (not replaces and present) and call('HGET', FIELDS .. name(), pairs_list[i]) or false
-        total = total + #pairs_list[i + 1] + (old and -#old or #pairs_list[i])
+-- Compares a patch with the collection: see core.store.ElementRules. Returns the number of new elements, whether any differs, the new size, the
+-- names to remove, and the places that end.
+local function compare_elements(set, names)
+    local added, differs, size, removed, ended = 0, false, present and held_size or 0, {}, {}
+    local function take_out(element, value)
+        local old = present and call('HGET', FIELDS .. name(), element)
+        if old then size = size - #element - #old end
+        if old and old ~= value and terms.kind ~= 'HASH' then ended[#ended + 1] = place_of(terms.kind, element, old) end
+        return old
     end
-    return total
+    for i = 1, #set, 2 do
+        local old = take_out(set[i], set[i + 1])
+        added, differs, size = added + (old and 0 or 1), differs or old ~= set[i + 1], size + #set[i] + #set[i + 1]
+    end
+    for _, element in ipairs(names) do
+        if take_out(element) then removed[#removed + 1], differs = element, true end
+    end
+    return added, differs, size, removed, ended
 end
 
--- Whether the hash would grow beyond the limit if these fields were set.
-local function has_too_many_fields(pairs_list, replaces)
-    local before = present and call('HLEN', FIELDS .. name()) or 0
-    local most, count = math.max(MAX_FIELDS, before), (replaces and 0 or before) + #pairs_list / 2
-    if count > most and present and not replaces then
-        for i = 1, #pairs_list, 2 do count = count - call('HEXISTS', FIELDS .. name(), pairs_list[i]) end
+local function held_count() return present and call('HLEN', FIELDS .. name()) or 0 end
+
+local function arguments(from, count)
+    local list = count > 0 and {} or NOTHING
+    for i = 1, count do list[i] = ARGV[from + i - 1] end
+    return list
+end
+
+-- Loads the item of the write whose arguments begin at this place. Returns its record, and the answer if the write may not go on.
+local function admit(given_terms, at)
+    terms, key, owner_key = given_terms, ARGV[at + 1], ARGV[at + 2]
+    local held = call('HMGET', key, 'kind', 'version', 'expires', 'size', 'role', 'epoch', 'tracked', 'reserved')
+    local refused = refusal(held[5] or 'INHERIT', held[6] or '0', not held[1])
+    if refused then return held, refused end
+    if held[8] then
+        local holder, reserved_until = string.match(held[8], '(.*) (.*)')
+        if holder ~= '0' and holder ~= terms.holder and compare(reserved_until, now) > 0 then return held, 'RESERVED' end
     end
-    return count > most
+    held_version, held_size = held[2] or floor or '0', tonumber(held[4] or '0')
+    if held[5] == 'PREPARED' then
+        -- The epoch that the write carries proves the commit.
+        call('HSET', key, 'role', 'OWNER')
+    end
+    present = held[1] and (not held[3] or compare(held[3], now) > 0)
+    expires = present and held[3] or ''
+    if terms.if_version and (terms.if_version ~= held_version or terms.presence == (present and '0' or '1')) then
+        return held, unchanged('NOT_PERFORMED')
+    end
+    if logs_all and (terms.kind == 'LIST' or terms.kind == 'SET' or terms.kind == 'ZSET') then return held, unchanged('NOT_UPGRADED') end
+    return held
+end
+
+-- Returns the answer of core.store.JointWrites.check. It raises the error of a full Redis for a write that may need memory.
+local function check(given_terms, at)
+    local _, answer = admit(given_terms, at)
+    if not answer and terms.mutation ~= 'DELETE' and (terms.mutation ~= 'PATCH' or terms.fields > 0) and terms.mutation ~= 'EXPIRE' then
+        require_memory(true)
+        require_memory(false)
+    end
+    return answer or '+AMOUNT ' .. held_version .. ' 0 ' .. expires .. ' 0'
+end
+
+-- Follows a write that was accepted, and keeps the reservation and the tie of a key that has a record. Neither is worth failing for.
+local function note_sharing(given_terms, at, is_conflict)
+    local item = ARGV[at + 1]
+    local version, reserved, tied_until = unpack(call('HMGET', item, 'version', 'reserved', 'tied_until'))
+    if not version then return end
+    local holder, reserved_until = string.match(reserved or '0 0', '(.*) (.*)')
+    local is_own = holder == given_terms.holder
+    if is_conflict and given_terms.holder and (is_own or compare(reserved_until, now) <= 0) then
+        redis.pcall('HSET', item, 'reserved', given_terms.holder .. ' ' .. add(now, given_terms.reserved_millis))
+    elseif is_own then
+        redis.pcall('HSET', item, 'reserved', '0 ' .. add(now, '50'))
+    end
+    if given_terms.ties and not is_conflict and tied_until ~= now and tonumber(tied_until or '0') <= now + 43200000 then
+        redis.pcall('HSET', item, 'tied_until', tied_until and add(now, '86400000') or now)
+    end
 end
 
 -- Does the write whose arguments begin at this place, and returns its answer.
 local function apply(given_terms, at)
-    terms, key, owner_key = given_terms, ARGV[at + 1], ARGV[at + 2]
+    local held, answer = admit(given_terms, at)
+    if answer then return answer end
     if terms.expiry == 'AFTER' then terms.expiry, terms.expires_at = 'AT', add(now, terms.expires_at) end
     local mutation, expiry, expires_at, condition, flag = terms.mutation, terms.expiry, terms.expires_at, terms.condition, terms.flag
     local new_value = ARGV[at + 3]
-
-    local held = call('HMGET', key, 'kind', 'version', 'expires', 'size', 'role', 'epoch', 'tracked')
     local held_kind, held_expires, role = held[1] or nil, held[3] or '', held[5] or 'INHERIT'
-    local refused = refusal(role, held[6] or '0', not held_kind)
-    if refused then return refused end
-    held_version, held_size = held[2] or floor or '0', tonumber(held[4] or '0')
-    if role == 'PREPARED' then
-        -- The epoch that the write carries proves the commit.
-        call('HSET', key, 'role', 'OWNER')
-    end
-    present = held_kind and (held_expires == '' or compare(held_expires, now) > 0)
-    expires = present and held_expires or ''
     local kind = present and held_kind or nil
-    if terms.if_version ~= '' and terms.if_version ~= held_version then return unchanged('NOT_PERFORMED') end
     if is_wrong_type(mutation, kind) then return unchanged('WRONG_TYPE') end
 
-    local list = terms.fields > 0 and {} or NOTHING
-    for i = 1, terms.fields do list[i] = ARGV[at + 3 + i] end
     local value = ''
     if kind == 'STRING' and (flag or mutation == 'ADD' or mutation == 'APPEND') then value = call('HGET', key, 'value') end
     local previous = flag and (present and 'TEXT' or 'NONE') or nil
     local reply, amount, text = nil, nil, flag and value or nil
-    -- What to do: 'string' and 'hash' replace the value, 'fields' changes some, 'expiry' none, 'delete' all of it.
-    local action, after, size, set, removed = nil, nil, held_size, NOTHING, NOTHING
+    -- What to do: 'string' and 'collection' replace the value, 'elements' changes some, 'expiry' none, 'delete' all of it.
+    local action, after, size, removed, ended, added = nil, nil, held_size, NOTHING, NOTHING, 0
+    local set = arguments(at + 4, terms.fields)
 
     if mutation == 'PUT' then
         if (condition == 'IF_ABSENT' and present) or (condition == 'IF_PRESENT' and not present) then
@@ -157,7 +207,8 @@ local function apply(given_terms, at)
         elseif terms.kind == 'STRING' then
             action, after, size = 'string', new_value, #new_value
         else
-            action, set, size = 'hash', list, field_sizes(list, true)
+            action, size = 'collection', 0
+            for _, part in ipairs(set) do size = size + #part end
         end
         if action ~= 'delete' and action then
             expires = (expiry == 'AT' and expires_at) or (expiry == 'KEEP' and expires) or ''
@@ -189,42 +240,37 @@ local function apply(given_terms, at)
         size = #value + #new_value
         if size > limit then return unchanged('TOO_LARGE') end
         reply, amount, action, after = 'AMOUNT', string.format('%.0f', size), 'string', value .. new_value
-    elseif mutation == 'HASH_PUT' then
-        local added = 0
-        for i = 1, #list, 2 do
-            if not present or call('HEXISTS', FIELDS .. name(), list[i]) == 0 then added = added + 1 end
+    else
+        local names, differs = arguments(at + 4 + terms.fields, terms.names), false
+        if mutation == 'HASH_ADD' then
+            local total, failure = add(present and call('HGET', FIELDS .. name(), names[1]) or '0', terms.delta)
+            if not total then return unchanged(failure) end
+            amount, set, names = total, {names[1], total}, NOTHING
         end
-        reply, amount = 'AMOUNT', tostring(added)
-        if flag and added == 0 then return unchanged(reply, amount) end
-        action, set, size, text = 'fields', list, field_sizes(list, false), nil
-    elseif mutation == 'HASH_REMOVE' then
-        size, removed = present and held_size or 0, {}
-        for i = 1, #list do
-            local old = present and call('HGET', FIELDS .. name(), list[i]) or false
-            if old then
-                removed[#removed + 1] = list[i]
-                size = size - #old - #list[i]
-            end
+        added, differs, size, removed, ended = compare_elements(set, names)
+        reply, amount = 'AMOUNT', amount or tostring(added + #removed)
+        if terms.kind == '' then
+            action = present and condition == 'ALWAYS' and 'expiry' or nil
+        elseif condition == 'NEVER' and added > 0 or condition ~= 'NEVER' and differs or condition == 'ALWAYS' and #set > 0 then
+            action = #set == 0 and held_count() == #removed and 'delete' or 'elements'
         end
-        reply, amount = 'AMOUNT', tostring(#removed)
-        if #removed == 0 then return unchanged(reply, amount) end
-        action = call('HLEN', FIELDS .. name()) == #removed and 'delete' or 'fields'
-    elseif mutation == 'HASH_ADD' then
-        local total, failure = add(present and call('HGET', FIELDS .. name(), list[1]) or '0', terms.delta)
-        if not total then return unchanged(failure) end
-        set = {list[1], total}
-        reply, amount, action, size = 'AMOUNT', total, 'fields', field_sizes({list[1], total}, false)
+        if action and expiry == 'AT' and compare(expires_at, now) <= 0 then
+            action = present and 'delete' or nil
+        elseif action and expiry ~= 'KEEP' then
+            expires = expiry == 'AT' and expires_at or ''
+        end
     end
     if not action then return unchanged(reply, amount, text) end
-    -- All fields but one take a byte, so those of a smaller hash need not be counted.
+    -- All elements but one take a byte, so those of a smaller collection need not be counted.
+    local before = size >= MAX_ELEMENTS and #set > 0 and held_count()
     if action ~= 'delete' and action ~= 'expiry'
-        and (size > limit or (size >= MAX_FIELDS and #set > 0 and has_too_many_fields(set, action == 'hash'))) then
+        and (size > limit or (before and (action == 'collection' and #set / 2 or before + added - #removed) > math.max(MAX_ELEMENTS, before))) then
         expires = present and held_expires or ''
         return unchanged('TOO_LARGE')
     end
 
     -- From here on nothing may fail: a script is not rolled back.
-    require_memory(action == 'delete' or action == 'expiry' or #removed > 0)
+    require_memory(action == 'delete' or action == 'expiry' or (#removed > 0 and #set == 0))
     local version = successor(held_version)
     if action == 'delete' then
         kind, size, expires = nil, 0, ''
@@ -239,14 +285,17 @@ local function apply(given_terms, at)
     elseif action == 'expiry' then
         call('HSET', key, 'version', version)
     else
-        kind = 'HASH'
+        kind = terms.kind
         call('HSET', key, 'version', version, 'size', string.format('%d', size), 'kind', kind)
         if held_kind == 'STRING' then call('HDEL', key, 'value') end
     end
-    local keeps_fields = present and (action == 'fields' or action == 'expiry')
-    if held_kind == 'HASH' and not keeps_fields then call('DEL', FIELDS .. name()) end
-    if #set > 0 then call_in_parts('HSET', FIELDS .. name(), set) end
-    if #removed > 0 and keeps_fields then call_in_parts('HDEL', FIELDS .. name(), removed) end
+    if present and action == 'elements' then
+        call_in_parts('HDEL', FIELDS .. name(), removed)
+        call_in_parts('ZREM', PLACES .. name(), ended)
+    elseif held_kind and held_kind ~= 'STRING' and action ~= 'expiry' then
+        call('UNLINK', FIELDS .. name(), PLACES .. name())
+    end
+    if action == 'elements' or action == 'collection' then put_elements(name(), kind, set) end
     if expires ~= held_expires and kind then
         if expires == '' then call('HDEL', key, 'expires') else call('HSET', key, 'expires', expires) end
     end

@@ -2,10 +2,12 @@
 local META, SIZE, LOG, SEQUENCE = 'fs:meta', 'fs:size', 'fs:log', 'fs:sequence'
 -- The keys of the receipts, by the time until which they are kept. They have no time to live, which would let a full Redis evict them.
 local RECEIPTS = 'fs:receipts'
-local ITEM, FIELDS, CUSTOMER = 'fs:i:', 'fs:h:', 'fs:c:'
+-- A collection is a hash of its elements. Unless it is itself a hash, a sorted set of their places gives them their order.
+local ITEM, FIELDS, PLACES, CUSTOMER = 'fs:i:', 'fs:h:', 'fs:p:', 'fs:c:'
 
 local function item_key(customer, item) return ITEM .. customer .. ':' .. item end
 local function fields_key(customer, item) return FIELDS .. customer .. ':' .. item end
+local function element_keys(customer, item) return fields_key(customer, item), PLACES .. customer .. ':' .. item end
 local function list_key(customer) return 'fs:l:' .. customer end
 local function customer_key(customer) return CUSTOMER .. customer end
 -- The keys that were written while their customer was being copied. Each member begins with the pass that has to send it.
@@ -82,7 +84,7 @@ end
 local function content(customer, item, held)
     return {
         held.kind or '', held.expires, held.kind == 'STRING' and redis.call('HGET', item_key(customer, item), 'value') or '',
-        held.kind == 'HASH' and redis.call('HGETALL', fields_key(customer, item)) or {}
+        held.kind and held.kind ~= 'STRING' and redis.call('HGETALL', fields_key(customer, item)) or {}
     }
 end
 
@@ -106,6 +108,18 @@ local function call_in_parts(command, key, list)
     for from = 1, #list, 1000 do
         redis.call(command, key, unpack(list, from, math.min(from + 999, #list)))
     end
+end
+
+-- See core.store.ItemValue.Type.placeOf.
+local function place_of(kind, name, value) return kind == 'ZSET' and value .. name or name end
+
+-- Adds names and values in turn to the collection with this id. The places of replaced elements are the caller's to remove.
+local function put_elements(id, kind, list)
+    call_in_parts('HSET', FIELDS .. id, list)
+    if kind == 'HASH' then return end
+    local places = {}
+    for i = 1, #list, 2 do places[i], places[i + 1] = '0', place_of(kind, list[i], list[i + 1]) end
+    call_in_parts('ZADD', PLACES .. id, places)
 end
 
 local function grow(items, bytes)

@@ -9,11 +9,11 @@ for i = 3, #ARGV, 2 do
     local entry = redis.call('HMGET', customer_key(customer), 'home', 'epoch')
     if mode == 'SHADOW' and held.role == 'SHADOW' then redis.call('HINCRBY', key, 'shadow_reads', 1) end
     local parts = held.size > most and {'LARGE', '', '', {}} or content(customer, item, held)
-    local shadow = redis.call('HMGET', key, 'shadow_as_of', 'shadow_reads')
+    local shadow = redis.call('HMGET', key, 'shadow_as_of', 'shadow_reads', 'tied_until')
     rows[#rows + 1] = {
         held.role, held.epoch, held.fence_epoch, held.fence_claim, held.closed, held.inherited, held.successor,
         entry[1] or '', entry[2] or '', held.version, parts[1], parts[2], parts[3], parts[4],
-        shadow[1] or '0', shadow[2] or '0'
+        shadow[1] or '0', shadow[2] or '0', shadow[3] or '0'
     }
 end
 return rows

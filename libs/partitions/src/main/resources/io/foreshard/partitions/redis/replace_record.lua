@@ -14,7 +14,7 @@ if ARGV[#ARGV] ~= '' and ARGV[#ARGV] ~= inherited_epoch then return 0 end
 -- The first write frees memory, so a Redis that is full runs this script too.
 redis.call('HDEL', key, 'shadow_reads')
 if deletes then
-    redis.call('UNLINK', key, fields_key(customer, item))
+    redis.call('UNLINK', key, element_keys(customer, item))
     count(held, nil, 0)
 end
 for _, field in ipairs(OWNER_FIELDS) do redis.call('HSET', key, field, record[field]) end

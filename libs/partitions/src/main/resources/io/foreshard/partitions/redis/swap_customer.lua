@@ -29,7 +29,7 @@ local function raised_fence(held) return compare(held.fence_epoch, attempt) > 0 
 -- Leaves only the fence of a record.
 local function remove(item, held)
     local key = item_key(customer, item)
-    redis.call('UNLINK', key, fields_key(customer, item))
+    redis.call('UNLINK', key, element_keys(customer, item))
     count(held, nil, 0)
     if held.fence_epoch == '0' then return end
     if work == 'DELETE' then
@@ -51,7 +51,7 @@ local function install(given, key, held)
         also('closed', '1')
     end
     redis.call('HSET', key, unpack(record))
-    call_in_parts('HSET', fields_key(customer, given.item), given.fields)
+    put_elements(customer .. ':' .. given.item, given.kind, given.fields)
 end
 
 local listed, more_items, more_bytes = {}, 0, 0

@@ -12,7 +12,7 @@ local function erase(customer, item, held)
     local key = item_key(customer, item)
     -- The first write frees memory, so a Redis that is full runs this script too.
     redis.call('HDEL', key, 'kind', 'value', 'expires', 'size')
-    redis.call('UNLINK', fields_key(customer, item))
+    redis.call('UNLINK', element_keys(customer, item))
     count(held, nil, 0)
     held.kind, held.version = nil, add(held.version, '1')
     redis.call('HSET', key, 'version', held.version)

@@ -15,7 +15,7 @@ WITH parameter AS (
     SELECT CASE o.type WHEN 'statistics object' THEN 'STATISTICS' ELSE upper(o.type) END || ' ' || o.identity AS id
     FROM pg_depend d, pg_identify_object(d.classid, d.objid, 0) o
     WHERE d.refclassid = 'pg_namespace'::regclass AND d.refobjid = to_regnamespace('foreshard') AND d.deptype = 'n'
-        AND o.identity !~ '^foreshard[.](schema_version|partition|item|operation|batch_receipt|change_log|change_log_floor|customer_owner|customer_fence|written_key)$'
+        AND o.identity !~ '^foreshard[.](schema_version|partition|item|operation|batch_receipt|change_log|change_log_floor|customer_owner|customer_fence|element|written_key)$'
         AND NOT EXISTS (SELECT FROM pg_depend part WHERE (part.classid, part.objid) = (d.classid, d.objid)
             AND (part.deptype = 'e' OR o.type = 'sequence' AND part.deptype IN ('a', 'i')))
         AND (d.classid <> 'pg_proc'::regclass OR EXISTS (SELECT FROM pg_depend u, pg_identify_object(u.classid, u.objid, 0) user_object

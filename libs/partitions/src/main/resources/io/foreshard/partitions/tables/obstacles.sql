@@ -48,7 +48,7 @@ WITH RECURSIVE parameter AS (
     FROM parameter p, pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace
     WHERE c.oid >= 16384 AND c.relkind IN ('r', 'p') AND NOT c.relispartition AND n.nspname !~ '^(pg_|(information_schema|foreshard_tables)$)'
         AND NOT (n.nspname = 'foreshard' AND c.relname IN ('schema_version', 'partition', 'item', 'operation', 'batch_receipt', 'change_log', 'change_log_floor', 'customer_owner',
-            'customer_fence', 'written_key'))
+            'customer_fence', 'element', 'written_key'))
         AND c.oid NOT IN (SELECT id FROM receiving UNION ALL SELECT id FROM staying UNION ALL SELECT child FROM reference)
         AND NOT EXISTS (SELECT FROM pg_trigger t WHERE t.tgrelid = c.oid AND t.tgname = 'zz_foreshard_row')
 ), link AS (

@@ -38,7 +38,7 @@ LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp AS $$
     SELECT c.oid::regclass, c.oid::regclass::text IN (SELECT m.name FROM foreshard_tables.member m) FROM pg_class c
     WHERE c.oid >= 16384 AND c.relkind IN ('r', 'p', 'm', 'f') AND c.relispopulated AND NOT c.relispartition
         AND c.relnamespace::regnamespace::text !~ '^(pg_|foreshard_tables$)'
-        AND c.oid::regclass::text !~ '^foreshard[.](schema_version|partition|item|operation|batch_receipt|change_log|change_log_floor|customer_owner|customer_fence|written_key)$'
+        AND c.oid::regclass::text !~ '^foreshard[.](schema_version|partition|item|operation|batch_receipt|change_log|change_log_floor|customer_owner|customer_fence|element|written_key)$'
 $$;
 
 -- Those outside all groups that have the group's key column. Every table has an id of its own, so for that key the names in the group's tables count.

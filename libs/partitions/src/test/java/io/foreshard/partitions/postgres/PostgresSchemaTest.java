@@ -10,7 +10,7 @@ class PostgresSchemaTest {
     @Test
     void changedFunctionsHaveANewRevision() {
         assertEquals(
-                "10 5be0ab6faa6f5167",
+                "11 40b138349df232a8",
                 PostgresSchema.SQL.revision() + " " + PostgresSchema.SQL.checksum(),
                 "raise PostgresSchema.REVISION, and then record both here");
     }

@@ -39,8 +39,8 @@ class VersionedSqlIT {
     private static final VersionedSql SQL = PostgresSchema.SQL;
     private static final String OWNER = "keeper";
     private static final String OTHER_SIZE =
-            "CREATE OR REPLACE FUNCTION foreshard.fields_size(p_fields jsonb) RETURNS bigint LANGUAGE sql IMMUTABLE AS $$ SELECT 77::bigint $$;";
-    private static final String SIZE = "SELECT foreshard.fields_size('{}')";
+            "CREATE OR REPLACE FUNCTION foreshard.element_count(p_fields jsonb) RETURNS bigint LANGUAGE sql IMMUTABLE AS $$ SELECT 77::bigint $$;";
+    private static final String SIZE = "SELECT foreshard.element_count('{}')";
     private static final String FORGET = "COMMENT ON TABLE foreshard.partition IS NULL;";
 
     private final TemporaryFolder folder = TemporaryFolder.create("versioned-sql");
@@ -146,7 +146,7 @@ class VersionedSqlIT {
 
     @Test
     void aCurrentDatabaseIsNotWrittenWhateverElseItsSchemaHolds() throws SQLException {
-        String writer = "SELECT xmin::text::bigint FROM pg_proc WHERE proname = 'fields_size'";
+        String writer = "SELECT xmin::text::bigint FROM pg_proc WHERE proname = 'element_count'";
         long before = number(writer);
         Statements.run(owner, "CREATE FUNCTION foreshard.users_own() RETURNS integer LANGUAGE sql AS 'SELECT 1'");
         assertEquals(List.of(), startAs(OWNER));

@@ -161,7 +161,7 @@ class FullRedisIT {
                 ITEM,
                 1,
                 new Mutation.Put(
-                        new ItemValue.HashValue(fields),
+                        ItemValue.CollectionValue.hash(fields),
                         new Mutation.Expiry.Never(),
                         Mutation.Condition.ALWAYS,
                         false));
@@ -173,7 +173,8 @@ class FullRedisIT {
                 () -> store.sweep(PartitionStore.ItemPage.START, 100, Duration.ofHours(1))
                                 .erased()
                         == 1);
-        WriteOutcome.Accepted removed = write(store, ITEM, 1, new Mutation.HashRemove(Set.of(Bytes.utf8("a"))));
+        WriteOutcome.Accepted removed =
+                write(store, ITEM, 1, Mutation.Patch.remove(ItemValue.Type.HASH, Set.of(Bytes.utf8("a"))));
 
         assertEquals(new Mutation.Reply.Amount(1), removed.reply());
         assertFull();

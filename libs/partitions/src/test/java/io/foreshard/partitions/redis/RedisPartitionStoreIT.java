@@ -251,7 +251,7 @@ class RedisPartitionStoreIT extends PartitionStoreContractTest
                 .mapToObj(i -> Bytes.utf8("f" + i))
                 .collect(Collectors.toMap(name -> name, name -> name));
         Mutation hash = new Mutation.Put(
-                new ItemValue.HashValue(fields), new Mutation.Expiry.Never(), Mutation.Condition.ALWAYS, false);
+                ItemValue.CollectionValue.hash(fields), new Mutation.Expiry.Never(), Mutation.Condition.ALWAYS, false);
         Mutation expiring = StoreFixture.put("one", new Mutation.Expiry.After(3_600_000));
         Mutation delete = new Mutation.Delete(false);
         Set<String> ofHash = Set.of("version", "size", "tracked", "kind");

@@ -10,7 +10,7 @@ class InstallationStepsTest {
     @Test
     void changedFunctionsHaveANewRevision() {
         assertEquals(
-                "13 4f430fd9ea92e006",
+                "14 54364a866284bfa4",
                 InstallationSteps.SQL.revision() + " " + InstallationSteps.SQL.checksum(),
                 "raise InstallationSteps.REVISION, and then record both here");
     }

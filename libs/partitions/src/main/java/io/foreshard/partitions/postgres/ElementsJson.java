@@ -2,42 +2,45 @@ package io.foreshard.partitions.postgres;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
-import io.foreshard.core.store.HashFields;
-import io.foreshard.core.store.ItemValue.HashValue;
+import io.foreshard.core.store.Bytes;
+import io.foreshard.core.store.Element;
+import io.foreshard.core.store.Elements;
 import java.sql.SQLException;
 import java.util.HexFormat;
+import java.util.Set;
 
 /**
- * Converts between a hash and the JSON object in which PostgreSQL keeps it. Names and values are hexadecimal, so nothing is escaped. A general parser limits
- * their lengths, and takes ten times the size of a large field in memory, which a sidecar does not have. Stateless.
+ * Converts between elements and the JSON object in which PostgreSQL takes them, and keeps a small collection. Names and values are hexadecimal, so nothing is escaped. A general parser limits
+ * their lengths, and takes ten times the size of a large element in memory, which a sidecar does not have. Stateless.
  */
-final class HashJson {
+final class ElementsJson {
 
     private static final HexFormat HEX = HexFormat.of();
     private static final int PUNCTUATION_PER_FIELD = "\"\":\"\",".length();
 
-    private HashJson() {}
+    private ElementsJson() {}
 
-    static String format(HashValue hash) {
-        long length =
-                2 * hash.size() + (long) PUNCTUATION_PER_FIELD * hash.fields().size() + 1;
+    /** @param removed these names get the value null; there must be a name or an element */
+    static String format(Elements elements, Set<Bytes> removed) {
+        long length = 2L * elements.contentBytes() + (long) PUNCTUATION_PER_FIELD * elements.size() + 1;
         StringBuilder json = new StringBuilder(Math.toIntExact(length)).append('{');
-        hash.fields().forEach((name, content) -> {
-            HEX.formatHex(json.append('"'), name.array()).append("\":");
-            HEX.formatHex(json.append('"'), content.array()).append("\",");
-        });
+        for (Element element : elements) {
+            HEX.formatHex(json.append('"'), element.name().array()).append("\":");
+            HEX.formatHex(json.append('"'), element.value().array()).append("\",");
+        }
+        removed.forEach(name -> HEX.formatHex(json.append('"'), name.array()).append("\":null,"));
         json.setCharAt(json.length() - 1, '}');
         return json.toString();
     }
 
     /** @param json as PostgreSQL prints it, such as <code>{"61": "31", "62": ""}</code> */
-    static HashValue parse(byte[] json) throws SQLException {
-        HashFields.Builder fields = new HashFields.Builder();
+    static Elements parse(byte[] json) throws SQLException {
+        Elements.Builder fields = new Elements.Builder();
         Cursor cursor = new Cursor(json);
         for (String before = "{"; cursor.position < json.length - 1 || cursor.position == 0; before = ", ") {
             fields.add(cursor.stringAfter(before), cursor.stringAfter(": "));
         }
-        return new HashValue(fields.build());
+        return fields.build();
     }
 
     /** Reads the strings in their order. */

@@ -1,0 +1,4 @@
+@NullMarked
+package io.foreshard.core.types;
+
+import org.jspecify.annotations.NullMarked;
