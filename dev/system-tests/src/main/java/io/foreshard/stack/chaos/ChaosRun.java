@@ -20,7 +20,8 @@ import java.util.stream.Stream;
  * One run on a stack that runs: load, faults, convergence, check. For one thread.
  *
  * <p>The stack has two regions that are 12 ms apart. Sixteen clients write and read 40 items, take locks, count in items that expire, and set and
- * delete registers under conditions, while five migrations per second move these items or whole customers. Every two seconds, a new customer appears in both regions at once and gets further items. With
+ * delete registers under conditions, while five migrations per second move these items or whole customers. A {@link Bank} writes two keys at once.
+ * Every two seconds, a new customer appears in both regions at once and gets further items. With
  * tables, eight customers of a shop also buy through the data source while their rows move. A fault keeps one of {@link #FAULTS_AT_ONCE} places until its
  * target works again.
  *
@@ -93,13 +94,23 @@ record ChaosRun(ChaosPlan plan, LocalStack stack, Path historyFile, ProgressLog 
             OpenRegions regions, List<ForeshardDataSource> shops, List<ItemId> others, Tasks.Task stopShop)
             throws IOException, InterruptedException {
         try (Tasks faults = new Tasks("chaos-fault", FAULTS_AT_ONCE);
-                CheckedLoad load = new CheckedLoad(stack, historyFile, plan.seed(), progress, others);
+                CheckedLoad load = new CheckedLoad(
+                        stack,
+                        historyFile,
+                        plan.seed(),
+                        progress,
+                        Stream.concat(others.stream(), Bank.items().stream()).toList());
                 Residency residency = new Residency(stack, load, regions.staying(), progress::log);
                 Operator operator = new Operator(stack, progress::log);
                 Interventions interventions = new Interventions(stack, operator, regions, load, shops)) {
             load.start(plan.clients(), plan.seed());
             interventions.start(plan.length().dividedBy(2));
-            Map<FaultKind, Integer> done = play(faults, residency, load);
+            Map<FaultKind, Integer> done;
+            try (Bank bank = new Bank(operator)) {
+                bank.start(stack, plan.seed());
+                done = play(faults, residency, load);
+                progress.log(bank.summary());
+            }
             // On a busy machine, the load alone can make every attempt of a command time out.
             load.stop();
             progress.log("waiting for the operators' last commands and the evacuation");

@@ -21,6 +21,8 @@ public record Violation(Kind kind, String key, String story) {
         STALE,
         /** A lock had a second holder, or a counter started again, before its time to live was over. */
         EXPIRED_EARLY,
+        /** Only some keys of an atomic command were written. */
+        TORN,
         /** A value was where a policy forbids it. */
         MISPLACED,
         /** A value was still there, or back, after its customer was erased or its partition was reported empty. */
