@@ -14,6 +14,7 @@ import io.foreshard.benchmarks.prefetch.PrefetchBenchmark;
 import io.foreshard.benchmarks.results.ResultsBenchmark;
 import io.foreshard.benchmarks.shift.ShiftBenchmark;
 import io.foreshard.benchmarks.sidecar.SidecarBenchmark;
+import io.foreshard.benchmarks.strict.ElementsBenchmark;
 import io.foreshard.benchmarks.strict.StrictBenchmark;
 import io.foreshard.benchmarks.tables.BulkBenchmark;
 import io.foreshard.benchmarks.tables.PauseBenchmark;
@@ -48,6 +49,7 @@ import picocli.CommandLine.Spec;
             SidecarBenchmark.class,
             SidecarSoak.class,
             StrictBenchmark.class,
+            ElementsBenchmark.class,
             TablesBenchmark.class,
             TaskManagersBenchmark.class,
             BulkBenchmark.class

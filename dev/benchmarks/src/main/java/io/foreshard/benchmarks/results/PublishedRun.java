@@ -56,6 +56,7 @@ record PublishedRun(String name, String command) {
                 bench("migration", "migration --moves-per-second 0"),
                 bench("sidecar", "sidecar --groups local,redis --short --rounds 9 --keys 20000 --requests 50000"),
                 bench("strict", "strict"),
+                bench("elements", "elements"),
                 bench("cost", "cost"),
                 bench("pipeline", "pipeline --session-length 30 --live-percent 0"),
                 bench("growth", "growth --customers 10000 --idle-seconds 5"),
