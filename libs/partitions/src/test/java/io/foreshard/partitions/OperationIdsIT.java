@@ -54,6 +54,10 @@ class OperationIdsIT {
                             + " CREATE FUNCTION foreshard.apply_set(integer) RETURNS integer RETURN 1"),
                     millis -> server.execute(
                             database + "INSERT INTO foreshard.operation VALUES ('ada', 'cart', " + millis + ")"));
+            // Release 0.6 reads a hash only from that column.
+            server.execute(
+                    database
+                            + "DO $$ BEGIN ASSERT (SELECT jsonb_typeof(fields) FROM foreshard.item WHERE item = 'profile') = 'object'; END $$");
             server.execute(database + "DO $$ BEGIN ASSERT to_regproc('foreshard.apply_set') IS NULL;"
                     + " ASSERT (SELECT max(version) FROM foreshard.schema_version) = 5; END $$");
         }
@@ -100,6 +104,11 @@ class OperationIdsIT {
             assertEquals(
                     new Mutation.Reply.Failed(Mutation.Failure.NOT_UPGRADED),
                     write(store, set, 1, member).reply());
+            write(
+                    store,
+                    new ItemId("ada", "profile"),
+                    1,
+                    Mutation.Patch.setFields(Map.of(Bytes.utf8("f"), Bytes.utf8("long".repeat(1_000))), false));
             long now = System.currentTimeMillis();
             leaveId.accept(now - 120_000);
             StoreCommand freeze = new StoreCommand.Freeze(new Fence(2, 1));
@@ -125,7 +134,8 @@ class OperationIdsIT {
             assertEquals(
                     List.of(1L, 2L, 3L, 4L),
                     store.changesSince(0, 100).entries().stream()
-                            .filter(entry -> entry.kind() == ChangeLogPage.Kind.WRITE)
+                            .filter(entry -> entry.kind() == ChangeLogPage.Kind.WRITE
+                                    && entry.item().equals(ITEM))
                             .map(ChangeLogPage.Entry::version)
                             .toList());
             assertEquals(
