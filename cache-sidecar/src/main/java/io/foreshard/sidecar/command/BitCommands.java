@@ -3,7 +3,7 @@ package io.foreshard.sidecar.command;
 import io.foreshard.core.store.Bytes;
 import io.foreshard.core.store.ItemValue;
 import io.foreshard.core.store.Mutation;
-import io.foreshard.sidecar.command.CommandGroup.Keys;
+import io.foreshard.sidecar.command.CommandSection.Keys;
 import io.foreshard.sidecar.command.StringRanges.Range;
 import io.foreshard.sidecar.items.Key;
 import io.foreshard.sidecar.resp.Reply;
@@ -23,7 +23,7 @@ final class BitCommands {
 
     private BitCommands() {}
 
-    static void addTo(CommandGroup group) {
+    static void addTo(CommandSection group) {
         group.read("getbit", 3, "Returns a bit", BitCommands::getbit);
         group.read(
                 "bitcount",

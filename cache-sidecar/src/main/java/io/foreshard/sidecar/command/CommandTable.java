@@ -1,6 +1,6 @@
 package io.foreshard.sidecar.command;
 
-import io.foreshard.sidecar.command.CommandGroup.Keys;
+import io.foreshard.sidecar.command.CommandSection.Keys;
 import io.foreshard.sidecar.command.Expiries.Unit;
 import io.foreshard.sidecar.resp.Reply;
 import java.time.Duration;
@@ -25,13 +25,13 @@ final class CommandTable {
 
     CommandTable(CommandPlanner.Services services) {
         addStrings();
-        StringRanges.addTo(new CommandGroup("string", commands));
-        BitCommands.addTo(new CommandGroup("bitmap", commands));
-        HashCommands.addTo(new CommandGroup("hash", commands));
-        ListCommands.addTo(new CommandGroup("list", commands));
-        SetCommands.addTo(new CommandGroup("set", commands));
-        SortedSetCommands.addTo(new CommandGroup("sorted-set", commands));
-        KeyCopies.addTo(new CommandGroup("generic", commands));
+        StringRanges.addTo(new CommandSection("string", commands));
+        BitCommands.addTo(new CommandSection("bitmap", commands));
+        HashCommands.addTo(new CommandSection("hash", commands));
+        ListCommands.addTo(new CommandSection("list", commands));
+        SetCommands.addTo(new CommandSection("set", commands));
+        SortedSetCommands.addTo(new CommandSection("sorted-set", commands));
+        KeyCopies.addTo(new CommandSection("generic", commands));
         group = "generic";
         addGeneric();
         Scans scans = new Scans(services.keys(), services.listings());
@@ -62,7 +62,7 @@ final class CommandTable {
         add("incrbyfloat", 3, WRITE, 1, "Adds to a number", Floats::incrbyfloat);
         add("getdel", 2, WRITE, 1, "Returns a string and deletes it", Writes::getdel);
         add("getex", -2, WRITE, 1, "Returns a string and sets its time to live", Writes::getex);
-        CommandGroup strings = new CommandGroup(group, commands);
+        CommandSection strings = new CommandSection(group, commands);
         strings.write("mset", -3, Keys.EVERY_OTHER, "Sets strings", Writes::mset);
         strings.write("msetnx", -3, Keys.EVERY_OTHER, "Sets strings if none of the keys exists", Writes::msetnx);
         add("incr", 2, WRITE, 1, "Adds one to an integer", a -> Writes.add(a, 1));

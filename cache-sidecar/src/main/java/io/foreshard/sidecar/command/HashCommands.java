@@ -22,7 +22,7 @@ final class HashCommands {
 
     private HashCommands() {}
 
-    static void addTo(CommandGroup group) {
+    static void addTo(CommandSection group) {
         group.read(
                 "hget",
                 3,

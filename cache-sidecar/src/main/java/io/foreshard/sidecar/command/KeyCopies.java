@@ -4,7 +4,7 @@ import io.foreshard.core.keys.ClientKey;
 import io.foreshard.core.store.Mutation;
 import io.foreshard.sidecar.access.Draft;
 import io.foreshard.sidecar.access.Drafts;
-import io.foreshard.sidecar.command.CommandGroup.Keys;
+import io.foreshard.sidecar.command.CommandSection.Keys;
 import io.foreshard.sidecar.items.Key;
 import io.foreshard.sidecar.resp.Reply;
 import java.util.List;
@@ -17,7 +17,7 @@ final class KeyCopies {
 
     private KeyCopies() {}
 
-    static void addTo(CommandGroup group) {
+    static void addTo(CommandSection group) {
         group.write("rename", 3, Keys.FIRST_TWO, "Renames a key", a -> rename(a, true));
         group.write(
                 "renamenx", 3, Keys.FIRST_TWO, "Renames a key if the new one does not exist", a -> rename(a, false));

@@ -7,7 +7,7 @@ import io.foreshard.core.store.ElementSelection;
 import io.foreshard.core.store.Elements;
 import io.foreshard.core.store.Span;
 import io.foreshard.core.types.Positions;
-import io.foreshard.sidecar.command.CommandGroup.Keys;
+import io.foreshard.sidecar.command.CommandSection.Keys;
 import io.foreshard.sidecar.items.Key;
 import io.foreshard.sidecar.resp.ElementReplies;
 import io.foreshard.sidecar.resp.Reply;
@@ -19,7 +19,7 @@ final class ListCommands {
 
     private ListCommands() {}
 
-    static void addTo(CommandGroup group) {
+    static void addTo(CommandSection group) {
         group.read(
                 "llen",
                 2,

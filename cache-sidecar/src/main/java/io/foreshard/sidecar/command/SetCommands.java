@@ -9,7 +9,7 @@ import io.foreshard.core.store.ElementSelection;
 import io.foreshard.core.store.Elements;
 import io.foreshard.core.store.Mutation;
 import io.foreshard.sidecar.access.Drafts;
-import io.foreshard.sidecar.command.CommandGroup.Keys;
+import io.foreshard.sidecar.command.CommandSection.Keys;
 import io.foreshard.sidecar.command.SetAlgebra.Operation;
 import io.foreshard.sidecar.items.Key;
 import io.foreshard.sidecar.resp.ElementReplies;
@@ -23,7 +23,7 @@ final class SetCommands {
 
     private SetCommands() {}
 
-    static void addTo(CommandGroup group) {
+    static void addTo(CommandSection group) {
         group.read(
                 "scard",
                 2,
@@ -53,7 +53,7 @@ final class SetCommands {
         addAlgebra(group, "sdiff", Operation.DIFFERENCE);
     }
 
-    private static void addAlgebra(CommandGroup group, String name, Operation operation) {
+    private static void addAlgebra(CommandSection group, String name, Operation operation) {
         String result = "the " + operation.name().toLowerCase(Locale.ROOT) + " of sets";
         group.read(name, -2, Keys.ALL, "Returns " + result, arguments -> {
             List<Key> keys = arguments.keysFrom(1);

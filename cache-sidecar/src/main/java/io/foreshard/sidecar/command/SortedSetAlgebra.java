@@ -6,7 +6,7 @@ import io.foreshard.core.store.ElementDraft;
 import io.foreshard.core.store.Elements;
 import io.foreshard.core.store.ItemValue;
 import io.foreshard.sidecar.access.Drafts;
-import io.foreshard.sidecar.command.CommandGroup.Keys;
+import io.foreshard.sidecar.command.CommandSection.Keys;
 import io.foreshard.sidecar.command.SetAlgebra.Operation;
 import io.foreshard.sidecar.items.Key;
 import io.foreshard.sidecar.resp.Reply;
@@ -31,7 +31,7 @@ final class SortedSetAlgebra {
         this.weights = new ArrayList<>(Collections.nCopies(inputs.size(), 1.0));
     }
 
-    static void addTo(CommandGroup group) {
+    static void addTo(CommandSection group) {
         add(group, "zunion", Operation.UNION);
         add(group, "zinter", Operation.INTERSECTION);
         add(group, "zdiff", Operation.DIFFERENCE);
@@ -44,7 +44,7 @@ final class SortedSetAlgebra {
         });
     }
 
-    private static void add(CommandGroup group, String name, Operation operation) {
+    private static void add(CommandSection group, String name, Operation operation) {
         String result = "the " + operation.name().toLowerCase(Locale.ROOT) + " of sorted sets";
         group.read(name, -3, Keys.COUNTED, "Returns " + result, arguments -> {
             List<Key> keys = keys(arguments, 1);

@@ -7,7 +7,7 @@ import io.foreshard.core.store.Element;
 import io.foreshard.core.store.Elements;
 import io.foreshard.core.store.Span;
 import io.foreshard.core.types.Scores;
-import io.foreshard.sidecar.command.CommandGroup.Keys;
+import io.foreshard.sidecar.command.CommandSection.Keys;
 import io.foreshard.sidecar.command.MemberRange.Kind;
 import io.foreshard.sidecar.resp.ElementReplies.Part;
 import io.foreshard.sidecar.resp.Reply;
@@ -20,7 +20,7 @@ final class SortedSetCommands {
 
     private SortedSetCommands() {}
 
-    static void addTo(CommandGroup group) {
+    static void addTo(CommandSection group) {
         group.read(
                 "zcard",
                 2,
@@ -57,7 +57,7 @@ final class SortedSetCommands {
         SortedSetAlgebra.addTo(group);
     }
 
-    private static void addRanges(CommandGroup group) {
+    private static void addRanges(CommandSection group) {
         group.read(
                 "zrange",
                 -4,

@@ -3,7 +3,7 @@ package io.foreshard.sidecar.command;
 import io.foreshard.core.store.Bytes;
 import io.foreshard.core.store.MutationRules;
 import io.foreshard.sidecar.access.Drafts;
-import io.foreshard.sidecar.command.CommandGroup.Keys;
+import io.foreshard.sidecar.command.CommandSection.Keys;
 import io.foreshard.sidecar.items.Key;
 import io.foreshard.sidecar.resp.Reply;
 import java.util.Arrays;
@@ -15,7 +15,7 @@ final class StringRanges {
 
     private StringRanges() {}
 
-    static void addTo(CommandGroup group) {
+    static void addTo(CommandSection group) {
         group.read("getrange", 4, "Returns a part of a string", StringRanges::getrange);
         group.read("substr", 4, "Returns a part of a string", StringRanges::getrange);
         group.write("setrange", 4, "Overwrites a part of a string", StringRanges::setrange);

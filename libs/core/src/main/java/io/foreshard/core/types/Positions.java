@@ -5,7 +5,6 @@ import io.foreshard.core.store.Element;
 import io.foreshard.core.store.ElementDraft;
 import io.foreshard.core.store.Elements;
 import io.foreshard.core.store.Span;
-import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -53,12 +52,10 @@ public final class Positions {
     }
 
     private static Bytes encode(long position) {
-        return Bytes.wrap(ByteBuffer.allocate(Long.BYTES)
-                .putLong(position ^ Long.MIN_VALUE)
-                .array());
+        return BigEndian.encode(position ^ Long.MIN_VALUE);
     }
 
     private static long decode(Bytes name) {
-        return ByteBuffer.wrap(name.array()).getLong() ^ Long.MIN_VALUE;
+        return BigEndian.decode(name) ^ Long.MIN_VALUE;
     }
 }

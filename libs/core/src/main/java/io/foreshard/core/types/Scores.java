@@ -4,7 +4,6 @@ import io.foreshard.core.store.Bytes;
 import java.math.BigDecimal;
 import java.math.MathContext;
 import java.math.RoundingMode;
-import java.nio.ByteBuffer;
 import java.util.Locale;
 import java.util.OptionalDouble;
 import java.util.regex.Matcher;
@@ -25,20 +24,17 @@ public final class Scores {
     /** Both zeros have the same bytes. */
     public static Bytes encode(double score) {
         long bits = Double.doubleToLongBits(score + 0.0);
-        return Bytes.wrap(ByteBuffer.allocate(Long.BYTES)
-                .putLong(bits < 0 ? ~bits : bits | Long.MIN_VALUE)
-                .array());
+        return BigEndian.encode(bits < 0 ? ~bits : bits | Long.MIN_VALUE);
     }
 
     public static double decode(Bytes value) {
-        long bits = ByteBuffer.wrap(value.array()).getLong();
+        long bits = BigEndian.decode(value);
         return Double.longBitsToDouble(bits < 0 ? bits & Long.MAX_VALUE : ~bits);
     }
 
     /** Returns the first place after all members with this score. */
     public static Bytes after(double score) {
-        long bits = ByteBuffer.wrap(encode(score).array()).getLong();
-        return Bytes.wrap(ByteBuffer.allocate(Long.BYTES).putLong(bits + 1).array());
+        return BigEndian.encode(BigEndian.decode(encode(score)) + 1);
     }
 
     /** Reads a number as C's {@code strtod} does. It is empty for NaN, and for one that a double cannot hold. */

@@ -71,10 +71,11 @@ interface JointWriteContract extends StoreFixture {
     }
 
     @Test
-    default void keysAreTiedFromTheirSecondJointWrite() {
+    default void keysAreTiedFromTheirSecondJointWrite() throws InterruptedException {
         List<ItemId> keys = twoKeys();
         jointly(keys, put("loaded"), put("loaded"));
         assertFalse(here().inspect(keys.getFirst()).isTied());
+        Thread.sleep(2); // Writes of one millisecond count as one.
         jointly(keys, put("again"), put("again"));
         keys.forEach(key -> assertTrue(here().inspect(key).isTied()));
     }

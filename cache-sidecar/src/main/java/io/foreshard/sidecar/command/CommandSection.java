@@ -9,7 +9,7 @@ import java.util.stream.Stream;
  *
  * @param name for COMMAND DOCS
  */
-record CommandGroup(String name, Map<String, Command> table) {
+record CommandSection(String name, Map<String, Command> table) {
 
     private static final List<String> READ = List.of("readonly", "fast");
     private static final List<String> WRITE = List.of("write", "denyoom", "fast");
