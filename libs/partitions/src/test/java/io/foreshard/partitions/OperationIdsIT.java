@@ -17,13 +17,16 @@ import io.foreshard.core.store.Elements;
 import io.foreshard.core.store.Fence;
 import io.foreshard.core.store.ItemValue;
 import io.foreshard.core.store.Mutation;
+import io.foreshard.core.store.PartitionStore;
 import io.foreshard.core.store.StoreCommand;
 import io.foreshard.core.store.StoreException;
+import io.foreshard.servers.Await;
 import io.foreshard.servers.PostgresOptions;
 import io.foreshard.servers.PostgresServer;
 import io.foreshard.servers.RedisOptions;
 import io.foreshard.servers.RedisServer;
 import io.foreshard.servers.TemporaryFolder;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -130,16 +133,21 @@ class OperationIdsIT {
 
             assertTrue(store.operationIds().areGone());
             List.of(put("4"), put("5"), append).forEach(mutation -> write(store, ITEM, 1, mutation));
-            // A cache of release 0.6 may hold version 3.
-            assertEquals(
-                    List.of(1L, 2L, 3L, 4L),
-                    store.changesSince(0, 100).entries().stream()
-                            .filter(entry -> entry.kind() == ChangeLogPage.Kind.WRITE
-                                    && entry.item().equals(ITEM))
-                            .map(ChangeLogPage.Entry::version)
-                            .toList());
+            // A cache of release 0.6 may hold version 3. PostgreSQL shows an entry only after all older transactions
+            // have ended.
+            Await.atMost(Duration.ofSeconds(30))
+                    .until("the fourth entry", () -> loggedVersions(store).size() >= 4);
+            assertEquals(List.of(1L, 2L, 3L, 4L), loggedVersions(store));
             assertEquals(
                     new Mutation.Reply.Amount(1), write(store, set, 1, member).reply());
         }
+    }
+
+    private static List<Long> loggedVersions(PartitionStore store) {
+        return store.changesSince(0, 100).entries().stream()
+                .filter(entry ->
+                        entry.kind() == ChangeLogPage.Kind.WRITE && entry.item().equals(ITEM))
+                .map(ChangeLogPage.Entry::version)
+                .toList();
     }
 }
