@@ -22,8 +22,13 @@ final class ReplyComparison {
             case "hgetall" -> sorted(ours, 2).equals(sorted(theirs, 2));
             case "hkeys", "hvals", "smembers", "sinter", "sunion", "sdiff" ->
                 sorted(ours, 1).equals(sorted(theirs, 1));
-            default -> ours.equals(theirs);
+            default -> ours.equals(theirs) || ours.equals(withoutNegativeZero(theirs));
         };
+    }
+
+    /** Redis itself answers 0 or -0 for the same score, depending on how it has encoded the sorted set. */
+    private static String withoutNegativeZero(String reply) {
+        return reply.replace(",-0\r\n", ",0\r\n").replace("$2\r\n-0\r\n", "$1\r\n0\r\n");
     }
 
     /** Numbers above zero, this far apart at most; anything else must be the same. */
