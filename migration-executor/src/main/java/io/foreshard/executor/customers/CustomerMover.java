@@ -33,10 +33,8 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -143,7 +141,7 @@ public final class CustomerMover implements AutoCloseable {
 
     private void lead() throws InterruptedException {
         CountDownLatch caughtUp = following;
-        Set<String> begun = ConcurrentHashMap.newKeySet();
+        BegunMoves begun = new BegunMoves(this::leads);
         var follower = kafka.events().follower(new Events(caughtUp));
         try (Resources resources = new Resources()) {
             Thread _ = resources.thread("customer-move-events", follower, follower::stop);
@@ -162,7 +160,7 @@ public final class CustomerMover implements AutoCloseable {
             }
         } finally {
             following = new CountDownLatch(1);
-            begun.clear();
+            begun.names().clear();
             tracker.giveUpAll();
         }
     }
@@ -181,19 +179,17 @@ public final class CustomerMover implements AutoCloseable {
         }
     }
 
-    /** @param begun the ids of the moves that have a thread, which ends when its id is gone */
-    private void beginRecorded(Set<String> begun) {
+    private void beginRecorded(BegunMoves begun) {
         Collection<Move> recorded = records.current().values().values();
-        begun.retainAll(recorded.stream().map(CustomerMover::nameOf).collect(Collectors.toSet()));
+        begun.names().retainAll(recorded.stream().map(CustomerMover::nameOf).collect(Collectors.toSet()));
         List<Move> next = recorded.stream()
-                .filter(move -> !begun.contains(nameOf(move)))
+                .filter(move -> !begun.names().contains(nameOf(move)))
                 .sorted(Comparator.comparing(Move::deadline))
-                .limit(MAX_MOVING - begun.size())
+                .limit(MAX_MOVING - begun.names().size())
                 .toList();
         for (Move move : next) {
-            begun.add(nameOf(move));
-            var servers = new CustomerServers(
-                    move, homes, tracker, kafka.reporter(), () -> leads() && begun.contains(nameOf(move)));
+
+            var servers = new CustomerServers(move, homes, tracker, kafka.reporter(), begun.begin(nameOf(move)));
             Thread.ofVirtual().name("customer-move").start(() -> carryOut(servers));
         }
     }
